@@ -19,6 +19,7 @@ from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.services import begin_or_extend
 from app.funding.reports import queries, services
 from app.funding.reports.models import ProgressReport
+from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Actor
 from tests.factories.applications import create_application, full_answers
 
@@ -77,7 +78,7 @@ def send_report(
     session.refresh(found)  # a page may have started it
     own = queries.schedule(session, found)
     assert own.owed
-    sheet = queries.sheet(session, own, own.owed.number)
+    sheet = build_sheet(session, own, own.owed.number)
     answers = {**invented(sheet), "reason": "Vi har räknat om."}
     if used is not None:
         answers |= {name: used.get((one.text, one.year), 0) for name, one in sheet.lines.items()}

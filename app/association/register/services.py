@@ -1,7 +1,7 @@
 """What can be done in the register, where nothing is ever deleted (rule O7); the packages' hub.
 
-Applications and meetings never import each other. The one asks here, and the other answers by
-subscribing in its ``init_app``, in the same transaction.
+The register and the meetings cannot import the areas above them. They ask through the hooks here,
+and those areas answer, in the same transaction, by subscribing in their ``wiring.py``.
 """
 
 from __future__ import annotations
@@ -51,13 +51,6 @@ case_deadlines: Hook[[Session], dict[int, domain.CaseDeadline]] = Hook("registry
 matter_panels: Hook[[Session, int, Actor], domain.CasePanel] = Hook("registry.matter_panels")
 """Answers with what stands beside a case on an agenda and in the minutes, by the case's id."""
 
-meetings_ahead: Hook[[Session, date], tuple[domain.MeetingAhead, ...]] = Hook(
-    "registry.meetings_ahead"
-)
-"""Answers with the meetings from a day on whose agenda can still be written, nearest first."""
-
-appeal_ends: Hook[[Session, int], date | None] = Hook("registry.appeal_ends")
-"""Answers with the last day to appeal a decision (its record's id); None before it is posted."""
 
 decisions_published: Hook[
     [Session, Collection[domain.DecisionCited]], dict[domain.DecisionCited, str]
@@ -69,10 +62,6 @@ decisions_read: Hook[
 ] = Hook("registry.decisions_read")
 """Answers with where somebody reads decisions in the minutes, of those that she may read there."""
 
-matter_placed: Hook[[Session, Actor, int, domain.AgendaMatter], None] = Hook(
-    "registry.matter_placed"
-)
-"""Puts a case on the agenda of a meeting, or writes anew the item that it already has there."""
 
 matters_waiting: Hook[[Session], tuple[domain.AgendaMatter, ...]] = Hook("registry.matters_waiting")
 """Answers with the cases that are ready for the board and stand on no agenda, the oldest first."""
@@ -83,13 +72,6 @@ matter_called: Hook[[Session, Actor, int, int], bool] = Hook("registry.matter_ca
 Answers whether the case was waiting there.
 """
 
-matter_taken_off: Hook[[Session, Actor, int], bool] = Hook("registry.matter_taken_off")
-"""Takes a case (its id) off the agendas that can still be written; answers whether it could."""
-
-matter_meetings: Hook[[Session, int], tuple[domain.MeetingAhead, ...]] = Hook(
-    "registry.matter_meetings"
-)
-"""Answers with the meetings on whose agenda a case (its id) stands, the latest first."""
 
 matter_lost: Hook[[Session, Actor | None, int], None] = Hook("registry.matter_lost")
 """Called when a case (its id) is no longer on the agenda that it was put on."""
@@ -103,10 +85,6 @@ matter_regained: Hook[[Session, Actor | None, int, date], bool] = Hook("registry
 Answers whether the case still comes up there; it does not when it has gone another way since.
 """
 
-decision_worded: Hook[[Session, Actor, int, Sequence[str], Sequence[str]], int] = Hook(
-    "registry.decision_worded"
-)
-"""Writes a decision's att-satser into the open minutes' §§ about a case; answers with how many."""
 
 decision_unstated: Hook[[Session, int, Actor, Sequence[str]], PanelLink | None] = Hook(
     "registry.decision_unstated"

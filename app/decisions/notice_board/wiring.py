@@ -3,7 +3,6 @@
 from flask import Flask
 
 from app.association.organisation.services import board_used
-from app.association.register.services import appeal_ends
 from app.decisions.notice_board import domain, queries, routes, services
 from app.decisions.notice_board.routes import public
 from app.decisions.notice_board.services import proving
@@ -26,7 +25,6 @@ def init_app(app: Flask) -> None:
     attested_immediately.subscribe(services.announce)
     notice_sentence.subscribe(services.announced_sentence)
     board_used.subscribe(queries.has_notices)
-    appeal_ends.subscribe(services.appeal_ends)
     worker.periodic_tasks.subscribe(services.take_down_due)
     worker.periodic_tasks.subscribe(proving.queue_warning_when_unseen)
     public.init_app(app)

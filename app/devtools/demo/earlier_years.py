@@ -17,6 +17,7 @@ from app.funding.payments import queries as payments
 from app.funding.payments.services import adjusting
 from app.funding.reports import queries, services
 from app.funding.reports.domain.sheet import Sheet
+from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 
@@ -101,7 +102,7 @@ def _pay(session: Session, office: Actor, found: Initiative, seed: Earlier) -> N
 
 
 def _report(session: Session, office: Actor, found: Initiative, seed: Earlier, number: int) -> None:
-    sheet = queries.sheet(session, queries.schedule(session, found), number)
+    sheet = build_sheet(session, queries.schedule(session, found), number)
     which: dict[str, Any] = {"actor": office, "initiative": found, "number": number}
     row = services.save(session, version=0, answers=_answers(sheet, seed), **which)
     services.send(session, version=row.version_id, **which)

@@ -10,6 +10,7 @@ from app.devtools.demo import at
 from app.funding.figures.domain.goals import reaches
 from app.funding.reports import queries, services
 from app.funding.reports.domain.sheet import Sheet
+from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Actor
 
 _TEXTS = {
@@ -64,7 +65,7 @@ def report(session: Session, owner: Actor, office: Actor, today: date) -> None:
     for place, (initiative, periods) in enumerate(due):
         by = owner if owner.person_id in queries.writers(session, initiative).owner_side else office
         for period in periods:
-            sheet = queries.sheet(session, queries.schedule(session, initiative), period.number)
+            sheet = build_sheet(session, queries.schedule(session, initiative), period.number)
             which: dict[str, Any] = {"initiative": initiative, "number": period.number}
             with at(period.due_on - timedelta(days=2)):
                 row = services.save(

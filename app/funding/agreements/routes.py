@@ -21,6 +21,7 @@ from app.funding.applications import documents, domain, notifications, routes
 from app.funding.applications.domain import Access, tailoring
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION, READ_APPLICATION
+from app.funding.initiatives import routes as initiative_routes
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.services import letters
 from app.kernel.core import settings
@@ -170,7 +171,7 @@ def _writing(application: Application, row: Agreement, form: AgreementForm) -> V
 
 
 def _reading(application: Application, row: Agreement) -> ViewResponse:
-    leads = services.leads_to(
+    initiative = initiative_routes.initiative_link(
         db.session(), application.extends_id or application.id, require_actor()
     )
     return render_template(
@@ -180,7 +181,7 @@ def _reading(application: Application, row: Agreement) -> ViewResponse:
         d=services.agreement_context(db.session(), application, row),
         replaced_by=in_force.replaced_by(db.session(), application),
         states=AgreementState,
-        initiative=next(filter(None, leads), None),
+        initiative=initiative,
     )
 
 
@@ -249,7 +250,9 @@ def _sign(
         "content": file.read() if file else b"",
     }
     services.sign_agreement(session, actor=actor, application_id=application_id, **signed)
-    initiative = next(filter(None, services.leads_to(session, application_id, actor)))
+    initiative = initiative_routes.initiative_link(session, application_id, actor)
+    if initiative is None:
+        raise RuntimeError(f"The signed application {application_id} has no initiative to link to")
     page = settings.absolute_url(initiative.href)
     welcome_owner(
         session, actor=actor, application_id=application_id, link_of=routes.login_link, page=page

@@ -41,7 +41,7 @@ from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock, money
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Hook, PanelLink
+from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db, editing
 
 
@@ -145,15 +145,6 @@ def terms_of(row: Agreement) -> Terms:
         our_signatory=row.our_signatory,
     )
 
-
-leads_to: Hook[[Session, int, Actor], PanelLink | None] = Hook("applications.leads_to")
-"""Answers with the initiative that an application's money (its id) goes to, for who may read it."""
-
-left_behind: Hook[[Session, int, Actor], list[PanelLink]] = Hook("applications.left_behind")
-"""Answers with what a former owner still reads of the initiative of an application (its id)."""
-
-shown_at: Hook[[Session], dict[int, PanelLink]] = Hook("applications.shown_at")
-"""Answers with the public pages of initiatives, by the ids of their applications."""
 
 agreement_signed: Hook[[Session, Actor, domain.SignedAgreement], None] = Hook(
     "applications.agreement_signed"

@@ -1,7 +1,7 @@
 """Every question about initiatives, with a deterministic order."""
 
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 
@@ -11,36 +11,22 @@ from sqlalchemy.orm import Session, joinedload, selectinload
 from app.association.accounts.models import Person
 from app.association.register.models import Case
 from app.funding.agreements import domain as agreement_domain
-from app.funding.agreements.domain import GrantedLine, PlannedPayment, PlannedReport, Terms
+from app.funding.agreements.domain import GrantedLine
 from app.funding.agreements.models import Agreement, AgreementPayment, AgreementReport
-from app.funding.agreements.queries import in_force as in_force_queries
 from app.funding.applications import models
 from app.funding.applications import queries as applications
 from app.funding.applications.domain import WriterPart
-from app.funding.applications.domain.budget import ApplicationBudget, budget_of
-from app.funding.applications.domain.changes import Grant, Line, Topic
+from app.funding.applications.domain.budget import budget_of
+from app.funding.applications.domain.changes import Line, Topic
 from app.funding.applications.queries import TOPIC
-from app.funding.initiatives.domain import HANDED_OVER, OVER, InitiativeAccess, InitiativeState
+from app.funding.initiatives.domain import HANDED_OVER, OVER, InitiativeAccess
 from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.queries import open_data
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import Hook
 from app.kernel.database import db
-
-committed: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("followup.committed")
-"""Answers with öre by granted line (text, year) that no change can take away: it has been paid."""
-
-moved: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("followup.moved")
-"""Answers with öre that the office has moved to or from a line, and that no agreement has yet."""
-
-released: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("followup.released")
-"""Answers with öre that the office has given back to the frame, by line."""
-
-reported: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("followup.reported")
-"""Answers with öre that the owner's last report says are used, by line."""
 
 
 def initiative(session: Session, initiative_id: int) -> Initiative:
@@ -233,7 +219,7 @@ def granted_by_year(session: Session, found: Initiative) -> dict[int, int]:
     return ruling_queries.granted_by_year(session, application_ids(found))
 
 
-def _counting(session: Session, found: Initiative) -> Sequence[Agreement]:
+def list_signed_agreements(session: Session, found: Initiative) -> Sequence[Agreement]:
     """Return its signed agreements that still say something, in the order they were signed."""
     ids = [found.agreement_id, *(one.agreement_id for one in found.extensions)]
     parts = selectinload(Agreement.reports), selectinload(Agreement.payments)
@@ -245,12 +231,14 @@ def _counting(session: Session, found: Initiative) -> Sequence[Agreement]:
 
 def report_days(session: Session, found: Initiative) -> list[AgreementReport]:
     """Return the reports that are to be made, by day, after all changes: the only place for it."""
-    return agreement_domain.report_days([(one, one.reports) for one in _counting(session, found)])
+    return agreement_domain.report_days(
+        [(one, one.reports) for one in list_signed_agreements(session, found)]
+    )
 
 
 def planned_payments(session: Session, found: Initiative) -> list[AgreementPayment]:
     """Return the payments that are planned, by day, after all changes: the only place for it."""
-    rows = (payment for one in _counting(session, found) for payment in one.payments)
+    rows = (payment for one in list_signed_agreements(session, found) for payment in one.payments)
     return sorted(rows, key=lambda one: (one.due_on, one.id))
 
 
@@ -260,49 +248,7 @@ def granted_lines(session: Session, found: Initiative) -> tuple[GrantedLine, ...
     It is the budget that both parties have signed; each year adds up to what §§ have granted.
     """
     return agreement_domain.granted_lines(
-        budget_of(one.budget) for one in _counting(session, found)
-    )
-
-
-def in_force(session: Session, application_id: int) -> in_force_queries.InForce | None:
-    """Return all that a change begins from, of the initiative that an application belongs to."""
-    found = initiative_of(session, application_id)
-    if found is None:
-        return None
-    return db.memoize(session, f"in force {found.id}", lambda: _in_force(session, found))
-
-
-def _in_force(session: Session, found: Initiative) -> in_force_queries.InForce:
-    signed = _counting(session, found)
-    lines = tuple(((one.text, one.year), one.ore) for one in granted_lines(session, found))
-    number = owners_application(found).organisation_number
-    paid, moves, used, back = (
-        {line: ore for answer in hook(session, found) for line, ore in answer.items() if ore}
-        for hook in (committed, moved, reported, released)
-    )
-    return in_force_queries.InForce(
-        grant=Grant(found.owner, number, found.starts_on, found.ends_on, lines).plus(moves),
-        terms=Terms(
-            budget=ApplicationBudget(
-                costs=tuple(c for one in signed for c in budget_of(one.budget).costs)
-            ),
-            reports=tuple(
-                PlannedReport(one.due_on, one.final) for one in report_days(session, found)
-            ),
-            payments=tuple(
-                PlannedPayment(p.due_on, p.ore) for p in planned_payments(session, found)
-            ),
-            terms="\n\n".join(dict.fromkeys(p for one in signed for p in one.terms.split("\n\n"))),
-            our_signatory=signed[-1].our_signatory,
-        ),
-        paid=paid,
-        moved=moves,
-        used=used,
-        released=back,
-        applications=[found.application, *(one.application for one in found.extensions)],
-        people=owner_side(session, found),
-        begun=found.state is not InitiativeState.AGREED or bool(used),
-        over=found.state in OVER,
+        budget_of(one.budget) for one in list_signed_agreements(session, found)
     )
 
 
@@ -329,7 +275,7 @@ def moves_signed_until(found: Initiative) -> date:
     return max(map(clock.local_date, signed), default=date.min)
 
 
-def unused(session: Session) -> list[tuple[int, int]]:
+def list_unused_amounts(session: Session) -> list[tuple[int, int]]:
     """Return (calendar year, öre) of all that initiatives were granted and never used."""
     kept = session.scalars(select(Initiative.unused).order_by(Initiative.id))
     return [(int(year), ore) for years in kept for year, ore in years.items()]

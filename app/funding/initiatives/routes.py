@@ -11,12 +11,14 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import CasePanel, DecisionCited
 from app.association.register.services import decisions_published, places_of
+from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import applicants_word
 from app.funding.initiatives import domain, forms, queries, services
 from app.funding.initiatives.domain import InitiativeEvent, InitiativePanel, InitiativeState
 from app.funding.initiatives.models import Initiative
+from app.funding.reports.routes import panels as report_panels
 from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_auditor, is_board, is_office
@@ -70,7 +72,10 @@ def initiative(initiative_id: int) -> ViewResponse:
     grants = queries.grants(session, found)
     places = places_of(session, actor, {one.application.decision_cited for one in grants})
     ids = queries.application_ids(found)
-    changes = [*in_force.under_way(session, ids), *in_force.drafts(session, ids)]
+    changes = [
+        *agreement_queries.list_changes_under_way(session, ids),
+        *agreement_queries.list_draft_changes(session, ids),
+    ]
     opens = application_queries.readable(session, actor, [*ids, *(one.id for one in changes)])
     panels = [
         InitiativePanel(40, "funding/initiatives/_goals.html"),
@@ -115,7 +120,8 @@ def public_initiative(initiative_id: int) -> ViewResponse:
     if not grants or not all(one.open for one in grants):  # what is moved in is not published
         raise NotFound
     cited = {DecisionCited(one.record_id, one.paragraph_label) for one in grants}
-    panels = list(filter(None, services.public_panels(session, found)))
+    results = report_panels.public_panel(session, found)
+    panels = [results] if results else []
     if open_data_queries.masked(session).isdisjoint(one.application_id for one in grants):
         by_year = queries.granted_by_year(session, found)
         panels.insert(
@@ -156,7 +162,7 @@ def _word(found: Initiative) -> str:
 
 
 def _can_be_changed(session: Session, found: Initiative, actor: Actor) -> bool:
-    now = queries.in_force(session, found.application_id)
+    now = in_force.find_in_force(session, found.application_id)
     writes = is_office(actor, None) or (now is not None and now.is_written_by(actor))
     return writes and in_force.obstacle(session, found.application, now) is None
 
@@ -188,7 +194,7 @@ def _moving_in(session: Session, found: Initiative) -> list[audit_log.AuditEntry
 
 
 def initiative_link(session: Session, application_id: int, actor: Actor) -> PanelLink | None:
-    """Return the way to the initiative that an application's money goes to."""
+    """Link to the initiative that an application's money goes to, if the actor may read it."""
     found = queries.initiative_of(session, application_id)
     if found is None or not actor.may(domain.READ_INITIATIVE, queries.access(session, found)):
         return None

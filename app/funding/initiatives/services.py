@@ -11,7 +11,6 @@ from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreement_services
 from app.funding.agreements.domain import SignedAgreement
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
-from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as applications
 from app.funding.applications.domain import INHERITING, InitiativeDirection
 from app.funding.applications.domain.changes import Topic
@@ -23,6 +22,7 @@ from app.funding.initiatives.domain import (
     InitiativeState,
 )
 from app.funding.initiatives.models import Initiative, InitiativeExtension
+from app.funding.reports import queries as report_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -37,12 +37,6 @@ initiative_panels: Hook[[Session, Initiative, Actor], InitiativePanel | None] = 
     "followup.initiative_panels"
 )
 """Answers with a part of an initiative's page, which its owner reads too, for this reader."""
-
-public_panels: Hook[[Session, Initiative], InitiativePanel | None] = Hook("followup.public_panels")
-"""Answers with a part of the page about an initiative that everybody may read."""
-
-reports_begun: Hook[[Session, Initiative], bool] = Hook("followup.reports_begun")
-"""Answers whether anybody has begun to report against the initiative's goals."""
 
 
 _note = audit_log.Recorder("initiative")
@@ -189,10 +183,13 @@ def move_out(session: Session, *, actor: Actor | None, found: Initiative) -> Non
 
 def can_be_described(session: Session, found: Initiative) -> bool:
     """Say whether it was moved in, and nothing rests on its direction and goals (rule TYPE)."""
-    if not found.moved_in or found.extensions or any(reports_begun(session, found)):
+    if not found.moved_in or found.extensions or report_queries.has_begun_reporting(session, found):
         return False
     own = [found.application_id]
-    return not (in_force.under_way(session, own) or in_force.drafts(session, own))
+    return not (
+        agreement_queries.list_changes_under_way(session, own)
+        or agreement_queries.list_draft_changes(session, own)
+    )
 
 
 def describe(
@@ -247,7 +244,7 @@ def _step(
 
 def facts(session: Session, found: Initiative) -> InitiativeFacts:
     """Return what the machine looks at: the agreement is signed by today (rule AGR)."""
-    changes = in_force.under_way(session, queries.application_ids(found))
+    changes = agreement_queries.list_changes_under_way(session, queries.application_ids(found))
     return InitiativeFacts(
         agreement_signed=found.agreement_signed_on <= clock.today(),
         starts_on=found.starts_on,

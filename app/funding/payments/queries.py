@@ -15,7 +15,6 @@ from app.association.register.models import Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.domain import AgreementState
-from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as applications
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
@@ -98,7 +97,11 @@ def account(session: Session, found: Initiative) -> Account:
 
 def _unsigned(session: Session, signed: Sequence[int]) -> list[int]:
     """Return the changes that the board has granted and that wait for their agreement."""
-    return [one.id for one in in_force.under_way(session, signed) if one.awaits_agreement]
+    return [
+        one.id
+        for one in agreement_queries.list_changes_under_way(session, signed)
+        if one.awaits_agreement
+    ]
 
 
 def _decided_lines(session: Session, changes: Sequence[int]) -> Counter[tuple[int, Key]]:
@@ -136,27 +139,31 @@ def _grants(
     )
 
 
-def committed(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
+def committed_by_line(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
     """Return what each line of the agreement must keep, whatever is changed."""
     return dict(rules.committed(account(session, found)).items())
 
 
-def moved(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
-    """Return what the office has moved to each line, or from it."""
+def moved_by_line(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
+    """Return what the office has moved to or from each line, and that no agreement has yet."""
     lines = account(session, found).lines if line_changes(session, found) else ()
     return {one.key: one.moved for one in lines if one.moved}
 
 
-def released(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
+def released_by_line(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
     """Return what the office has given back to the frame from each line."""
     lines = account(session, found).lines if line_changes(session, found) else ()
     return {one.key: one.released for one in lines}
 
 
-def back_already(
+def already_returned_by_year(
     session: Session, application_id: int, change: Mapping[tuple[str, int], int]
 ) -> dict[int, int]:
-    """Return by year what the frame would get twice, were a change added to what it has back."""
+    """Return by year what the frame would get twice, were a change added to what it has back.
+
+    ``application_id`` is the application that the change goes on from, and ``change`` is what
+    each line gets or gives up.
+    """
     found = initiatives.initiative_of(session, application_id)
     if found is None or not found.unused:
         return {}
@@ -167,7 +174,7 @@ def back_already(
 
 def agreement_is_out(session: Session, found: Initiative) -> bool:
     """Say whether a new budget has been sent to be signed."""
-    changes = in_force.under_way(session, initiatives.application_ids(found))
+    changes = agreement_queries.list_changes_under_way(session, initiatives.application_ids(found))
     rows = (agreement_queries.agreement(session, one.id) for one in changes if one.topic)
     return any(one and one.state is AgreementState.OFFERED for one in rows)
 
@@ -213,7 +220,9 @@ def lowering(session: Session, found: Initiative) -> dict[Application, set[int]]
             for year, ore in line.years.items()
             if ore < 0
         }
-        for one in in_force.under_way(session, initiatives.application_ids(found))
+        for one in agreement_queries.list_changes_under_way(
+            session, initiatives.application_ids(found)
+        )
     }
 
 

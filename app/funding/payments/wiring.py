@@ -4,13 +4,11 @@ from flask import Flask
 
 from app.association.register.services import case_panels, decision_recorded
 from app.association.reminders.services import awaited
-from app.funding.agreements.services import agreement_signed, left_behind
-from app.funding.initiatives.queries import committed, moved, released
+from app.funding.agreements.services import agreement_signed
 from app.funding.initiatives.services import initiative_panels
-from app.funding.payments import domain, notifications, queries, routes
+from app.funding.payments import domain, notifications, routes
 from app.funding.payments.routes import accounts, paying, requesting
 from app.funding.payments.services import adjusting
-from app.funding.rulings.queries.frame import back_already
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.http import menu
@@ -20,11 +18,6 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     for part in (requesting, accounts, paying):
         app.register_blueprint(part.pages)
-    committed.subscribe(queries.committed)
-    released.subscribe(queries.released)
-    moved.subscribe(queries.moved)
-    back_already.subscribe(queries.back_already)
-    left_behind.subscribe(routes.former_requests)
     decision_recorded.subscribe(adjusting.follow_decision)
     agreement_signed.subscribe(adjusting.follow_agreement)
     awaited.subscribe(notifications.awaited)

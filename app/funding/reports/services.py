@@ -21,6 +21,7 @@ from app.funding.reports import documents, domain, notifications, queries
 from app.funding.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, closed
 from app.funding.reports.domain.sheet import Sheet, faults
 from app.funding.reports.models import ProgressReport, ReportVersion
+from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError
@@ -38,7 +39,7 @@ def _open(session: Session, initiative: Initiative, number: int) -> tuple[querie
     own = queries.schedule(session, initiative)
     if code := closed(own.period(number), own.periods, clock.today()):
         raise DomainError(code)
-    return own, queries.sheet(session, own, number)
+    return own, build_sheet(session, own, number)
 
 
 def _row(session: Session, own: queries.Schedule, number: int) -> ProgressReport:

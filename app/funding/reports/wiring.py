@@ -3,9 +3,8 @@
 from flask import Flask
 
 from app.association.reminders.services import awaited
-from app.funding.initiatives.queries import reported
-from app.funding.initiatives.services import initiative_panels, public_panels, reports_begun
-from app.funding.reports import domain, notifications, queries, routes
+from app.funding.initiatives.services import initiative_panels
+from app.funding.reports import domain, notifications, routes
 from app.funding.reports.routes import panels, results
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
@@ -17,12 +16,9 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.register_blueprint(results.pages)
     awaited.subscribe(notifications.awaited)
-    reported.subscribe(queries.used_so_far)
-    reports_begun.subscribe(queries.begun)
     tasks.subscribe(panels.tasks)
     initiative_panels.subscribe(panels.results_panel)
     initiative_panels.subscribe(panels.reports_panel)
-    public_panels.subscribe(panels.public_panel)
     menu.add_item(
         app,
         "Insatser",

@@ -58,7 +58,7 @@ READ_AGENDA = permission(
     (is_board, in_its_body, is_shared),
     (is_auditor, is_shared),
 )
-# Open an annex: those who may read the agenda, and those whom ``may_read_annex`` lets in.
+# Open an annex: those who may read the agenda, and those who sign minutes that it belongs to.
 READ_ANNEX = permission("meetings.read_annex", is_signed_in)
 # Plan, change and cancel meetings, write the agenda, send the summons.
 PLAN_MEETINGS = permission("meetings.plan", is_office)

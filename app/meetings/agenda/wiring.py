@@ -19,7 +19,7 @@ from app.meetings.agenda.routes import (  # add pages
     tasks,
     workspace,
 )
-from app.meetings.agenda.services import replying, summoning, waiting
+from app.meetings.agenda.services import replying, summoning
 
 
 def init_app(app: Flask) -> None:
@@ -32,10 +32,6 @@ def init_app(app: Flask) -> None:
     register_renderer("kallelse", summoning.render_summons)
     register.case_panels.subscribe(workspace.meeting_panel)
     register.meeting_cases.subscribe(own_cases)
-    register.meetings_ahead.subscribe(waiting.ahead)
-    register.matter_meetings.subscribe(waiting.meetings_of)
-    register.matter_placed.subscribe(waiting.place)
-    register.matter_taken_off.subscribe(waiting.take_off)
     seat_used.subscribe(sending.called_by_seat)
     hooks.tasks.subscribe(tasks.summons_tasks)
     hooks.tasks.subscribe(agenda.author_tasks)

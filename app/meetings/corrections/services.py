@@ -177,7 +177,7 @@ def _register(
     _note(session, actor, meeting, "made", said, **facts)
 
 
-def paragraph_notes(session: Session, paragraph_ids: Sequence[int]) -> list[ParagraphNote]:
+def list_paragraph_notes(session: Session, paragraph_ids: Sequence[int]) -> list[ParagraphNote]:
     """Return the rättelser of §§ as the minutes, their extracts and lists show them."""
     found = queries.of_paragraphs(session, paragraph_ids)
     if not found:

@@ -11,14 +11,12 @@ from app.meetings.agenda.services import workspace_panels
 from app.meetings.corrections import domain, routes, services
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes.exchange import MEETING
-from app.meetings.minutes.services import paragraph_notes
 
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     _join_the_file()
     app.register_blueprint(routes.pages)
-    paragraph_notes.subscribe(services.paragraph_notes)
     workspace_panels.subscribe(routes.meeting_panel)
     case_panels.subscribe(routes.case_panel)
     verifications.subscribe(services.verify_corrections)

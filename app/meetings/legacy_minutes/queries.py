@@ -94,7 +94,9 @@ def marked() -> Select[int]:
     return select(EarlierMinutes.id).join(EarlierMinutes.case).where(either).correlate(None)
 
 
-def last_headings(session: Session, body_id: int, day: date) -> tuple[date, dict[int, str]] | None:
+def find_last_headings(
+    session: Session, body_id: int, day: date
+) -> tuple[date, dict[int, str]] | None:
     """Return the day of a body's last minutes before a day, and its open headings by §."""
     found = session.scalar(
         select(EarlierMinutes)

@@ -93,8 +93,8 @@ def _files(
     ]
 
 
-def listed(session: Session, actor: Actor) -> list[tuple[int, PanelLink]]:
-    """Return the meetings that somebody may read of, for the list of meetings."""
+def list_meeting_links(session: Session, actor: Actor) -> list[tuple[int, PanelLink]]:
+    """Return the meetings from before Klubba that somebody may read of, each with its year."""
     return [
         (row.held_on.year, _meeting_link(row))
         for row in queries.listed(session)

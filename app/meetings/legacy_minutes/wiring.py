@@ -4,15 +4,12 @@ from flask import Flask
 
 from app.association.register.services import case_panels, decisions_read, meeting_cases
 from app.kernel.core import errors
-from app.meetings.agenda.services import held_earlier, waiting
 from app.meetings.legacy_minutes import domain, queries, routes
 
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    held_earlier.subscribe(routes.listed)
-    waiting.earlier_headings.subscribe(queries.last_headings)
     case_panels.subscribe(routes.case_panel)
     decisions_read.subscribe(routes.decision_places)
     meeting_cases.subscribe(queries.own_cases)

@@ -3,22 +3,16 @@
 from flask import Flask
 
 from app.association.organisation.services import number_series, numbers_given, seat_used
-from app.association.register.services import case_panels, decision_worded, decisions_read
+from app.association.register.services import case_panels, decisions_read
 from app.documents.files.services import register_renderer
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.database import audit_chain
 from app.kernel.http import menu
-from app.meetings.agenda.services import (
-    may_read_annex,
-    previous_changed,
-    put_back_other,
-    workspace_panels,
-)
+from app.meetings.agenda.services import previous_changed, workspace_panels
 from app.meetings.minutes import cli, routes, services
 from app.meetings.minutes.domain import SENTENCES
 from app.meetings.minutes.policies import READ_DECISIONS
-from app.meetings.minutes.queries import frozen
 from app.meetings.minutes.queries import writing as writing_queries
 from app.meetings.minutes.routes import (  # they bring the others along
     attendance,
@@ -37,13 +31,10 @@ def init_app(app: Flask) -> None:
     cli.init_app(app)
     register_renderer("protokoll", freezing.render_minutes)
     register_renderer("protokollsutdrag", attestation.render_extract)
-    put_back_other.subscribe(writing.put_back)
     previous_changed.subscribe(writing.follow)
-    may_read_annex.subscribe(frozen.signs_with_annex)
     workspace_panels.subscribe(panel.minutes_panel)
     workspace_panels.subscribe(immediate_links)
     case_panels.subscribe(panel.treatment_panel)
-    decision_worded.subscribe(outcomes.word_decision)
     decisions_read.subscribe(panel.decision_places)
     services.attested.subscribe(outcomes.bring_back)
     services.attested_immediately.subscribe(freezing.bring_back_immediate)

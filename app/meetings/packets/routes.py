@@ -97,7 +97,7 @@ def packet_file(day: date) -> ViewResponse:
     return stream_stored(db.or_404(found.file_version if found else None))
 
 
-def paper_panel(session: Session, meeting: Meeting, actor: Actor) -> PaperPanel | None:
+def packet_panel(session: Session, meeting: Meeting, actor: Actor) -> PaperPanel | None:
     """Return what the page of the summons says about the packet, to those who may read it."""
     office = actor.may(MAKE_PACKETS, meeting)
     last = queries.newest(session, meeting.id, drafts=office)

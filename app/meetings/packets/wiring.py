@@ -4,7 +4,7 @@ from flask import Flask
 
 from app.kernel.core import errors
 from app.kernel.jobs import worker
-from app.meetings.agenda.services import by_link, paper_panels
+from app.meetings.agenda.services import by_link
 from app.meetings.packets import domain, routes, services
 
 
@@ -14,7 +14,6 @@ def init_app(app: Flask) -> None:
     worker.long_jobs.subscribe(make_packets)
     worker.long_jobs.subscribe(copy_annexes)
     by_link.packet_wanted.subscribe(services.for_letters)
-    paper_panels.subscribe(routes.paper_panel)
 
 
 def make_packets() -> None:

@@ -37,7 +37,7 @@ def notes(session: Session, *, meeting_id: int, person_id: int) -> tuple[NoteRow
 def notes_by_item(
     session: Session, meeting_id: int, person_id: int
 ) -> list[tuple[int | None, str]]:
-    """Return what a person has noted at each item."""
+    """Return a person's own notes on a meeting, as (the agenda item's id, the text)."""
     found = notes(session, meeting_id=meeting_id, person_id=person_id)
     return [(note.item_id, note.text) for note in found]
 

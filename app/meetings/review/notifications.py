@@ -7,13 +7,23 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.kernel.core import clock
+from app.association.organisation import domain
+from app.association.organisation import queries as association
+from app.kernel.core import clock, settings
 from app.kernel.http import ui
 from app.kernel.mail import outbox
+from app.meetings.agenda import queries as meetings
+from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.freezing import AttestationDates
+from app.meetings.minutes.domain.terms import signed_for
+from app.meetings.review import queries
 
 if TYPE_CHECKING:
     from app.meetings.minutes.models import MinutesVersion
+
+PATH = "/sammantraden/{day}/granskning/{version}"
+SIGN_PATH = "/sammantraden/{day}/justering"
+WRITE_PATH = "/sammantraden/{day}/protokoll/skriv"
 
 _LETTER = """Hej {name}
 
@@ -138,3 +148,26 @@ def queue_sent_back(
     heading = f"{signer} har skickat tillbaka protokollet från {letter.meeting}"
     text = _SENT_BACK.format(letter=letter, signer=signer, reason=reason)
     letter.send(session, to, heading, text, "du arbetar på förbundets kansli.")
+
+
+def build_letter(session: Session, version: MinutesVersion, path: str = PATH) -> Letter:
+    held = meetings.meeting(session, version.meeting_id)
+    immediate = version.data["paragrafer"][0]["nummer"] if version.paragraph_id else ""
+    return Letter(
+        version=version,
+        association=association.get_association(session).name,
+        what=f"{immediate} i protokollet" if immediate else "Protokollet",
+        meeting=f"sammanträdet den {ui.long_date(held.day)} ({domain.spoken(held.body.name)})",
+        link=settings.absolute_url(path.format(day=held.day.slug, version=version.id)),
+        dates=minutes.attestation(session, version.meeting_id),
+    )
+
+
+def queue_to_signers(session: Session, version: MinutesVersion) -> None:
+    """Write to everybody who is to sign a version that was just frozen, where they have mail."""
+    session.flush()
+    letter, addresses = build_letter(session, version), queries.addresses(session, version.id)
+    spans = signed_for(version.data)
+    for signer, own in zip(version.signers, spans, strict=True):
+        if email := addresses[signer.person_id]:
+            queue_frozen(session, letter, (signer.name, email), own)

@@ -351,10 +351,14 @@ def comment_panel(
     )
 
 
-def signer_reads(session: Session, version: MinutesVersion, actor: Actor) -> PanelLink | None:
-    """Note that a signer reads a version where it is signed; tell what is new since the last."""
+def record_signer_reading(session: Session, version: MinutesVersion, actor: Actor) -> None:
+    """Note that a signer reads a version where it is signed."""
     if request.method == "GET":  # a refused form holds the database that the note would wait for
         services.remember_reading(session, version=version, person_id=actor.person_id)
+
+
+def link_to_changes(session: Session, version: MinutesVersion, actor: Actor) -> PanelLink | None:
+    """Return what has changed since the version that a signer last read, if there was one."""
     readings = queries.readings(session, version) if version.number > 1 else []
     earlier = _earlier(readings, version, actor.person_id)
     if earlier is None:
@@ -364,7 +368,7 @@ def signer_reads(session: Session, version: MinutesVersion, actor: Actor) -> Pan
     return PanelLink(f"Du läste version {earlier.number}, och {changed}.", href)
 
 
-def own_comments(session: Session, version: MinutesVersion, actor: Actor) -> list[PanelLink]:
+def list_own_comments(session: Session, version: MinutesVersion, actor: Actor) -> list[PanelLink]:
     """Return what somebody has said about a version before signing it, with what was answered."""
     rows = queries.comments(session, version)
     own = [row for row in rows if row.person_id == actor.person_id]

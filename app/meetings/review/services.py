@@ -9,18 +9,15 @@ from typing import TYPE_CHECKING
 from sqlalchemy.exc import IntegrityError, OperationalError
 from sqlalchemy.orm import Session
 
-from app.association.organisation import domain
 from app.association.organisation import queries as association
-from app.kernel.core import clock, settings
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
-from app.kernel.http import ui
 from app.meetings.agenda import queries as meetings
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.domain.freezing import attestation_dates
-from app.meetings.minutes.domain.terms import signed_for
 from app.meetings.review import models, notifications, queries
 from app.meetings.review.domain import WaitingSigner, fingerprints, labels_of, to_remind
 
@@ -29,9 +26,6 @@ if TYPE_CHECKING:
 
 log = logging.getLogger(__name__)
 
-PATH = "/sammantraden/{day}/granskning/{version}"
-SIGN_PATH = "/sammantraden/{day}/justering"
-WRITE_PATH = "/sammantraden/{day}/protokoll/skriv"
 MORNING = 7  # the hour in Sweden before which nobody is reminded
 
 _note = audit_log.Recorder("review")
@@ -42,16 +36,6 @@ def is_open(version: MinutesVersion) -> bool:
     return version.voided_at is None and bool(version.waiting)
 
 
-def queue_to_signers(session: Session, _actor: Actor | None, version: MinutesVersion) -> None:
-    """Write to everybody who is to sign a version that was just frozen, where they have mail."""
-    session.flush()
-    letter, addresses = _letter(session, version), queries.addresses(session, version.id)
-    spans = signed_for(version.data)
-    for signer, own in zip(version.signers, spans, strict=True):
-        if email := addresses[signer.person_id]:
-            notifications.queue_frozen(session, letter, (signer.name, email), own)
-
-
 def queue_to_those_who_signed(
     session: Session, actor: Actor | None, version: MinutesVersion
 ) -> None:
@@ -59,23 +43,11 @@ def queue_to_those_who_signed(
     given = {one.person_id for one in version.attestations} - {actor.person_id if actor else 0}
     if not given:
         return
-    letter, addresses = _letter(session, version), queries.addresses(session, version.id)
+    letter = notifications.build_letter(session, version)
+    addresses = queries.addresses(session, version.id)
     for signer in version.signers:
         if signer.person_id in given and (email := addresses[signer.person_id]):
             notifications.queue_unlocked(session, letter, (signer.name, email))
-
-
-def _letter(session: Session, version: MinutesVersion, path: str = PATH) -> notifications.Letter:
-    held = meetings.meeting(session, version.meeting_id)
-    immediate = version.data["paragrafer"][0]["nummer"] if version.paragraph_id else ""
-    return notifications.Letter(
-        version=version,
-        association=association.get_association(session).name,
-        what=f"{immediate} i protokollet" if immediate else "Protokollet",
-        meeting=f"sammanträdet den {ui.long_date(held.day)} ({domain.spoken(held.body.name)})",
-        link=settings.absolute_url(path.format(day=held.day.slug, version=version.id)),
-        dates=minutes.attestation(session, version.meeting_id),
-    )
 
 
 def _locked(session: Session, version_id: int, signer: Actor | None = None) -> MinutesVersion:
@@ -220,7 +192,7 @@ def _unlock(session: Session, actor: Actor, version: MinutesVersion, reason: str
 def _queue_to_office(
     session: Session, version: MinutesVersion, refusal: models.ReviewRefusal
 ) -> None:
-    letter = _letter(session, version, WRITE_PATH)
+    letter = notifications.build_letter(session, version, notifications.WRITE_PATH)
     office = association.office_at(session, clock.today())
     for email, name in {row.email: row.name for row in office if row.email}.items():
         notifications.queue_sent_back(
@@ -275,6 +247,7 @@ def _remind(session: Session, signer: WaitingSigner, today: date) -> None:
             minutes_version_id=version.id, person_id=signer.person_id, sent_on=today
         )
     )
-    letter = _letter(session, version, PATH if version.paragraph_id else SIGN_PATH)
+    path = notifications.PATH if version.paragraph_id else notifications.SIGN_PATH
+    letter = notifications.build_letter(session, version, path)
     notifications.remind(session, letter, (signer.name, signer.email))
     _note(session, None, version.meeting, "reminded", f"påminde {signer.name} om justeringen")

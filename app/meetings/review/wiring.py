@@ -13,10 +13,7 @@ from app.meetings.review import domain, routes, services
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    minutes.frozen.subscribe(services.queue_to_signers)
     minutes.unlocked.subscribe(services.queue_to_those_who_signed)
-    minutes.own_comments.subscribe(routes.own_comments)
-    minutes.signer_reads.subscribe(routes.signer_reads)
     minutes.paragraph_panels.subscribe(routes.comment_panel)
     workspace_panels.subscribe(routes.review_panel)
     tasks.subscribe(routes.review_tasks)

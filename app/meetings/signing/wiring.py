@@ -8,7 +8,7 @@ from app.documents.sealing.services import may_read_pdf
 from app.kernel.core import errors
 from app.kernel.database.audit_chain import verifications
 from app.kernel.jobs import worker
-from app.meetings.minutes.services import attested, attested_immediately, signed_files, unlocked
+from app.meetings.minutes.services import attested, attested_immediately, unlocked
 from app.meetings.signing import queries, routes, services
 from app.meetings.signing.domain import SENTENCES
 from app.meetings.signing.routes import outside as outside_pages  # adds its pages
@@ -23,7 +23,6 @@ def init_app(app: Flask) -> None:
     errors.register_messages(SENTENCES)
     app.register_blueprint(routes.pages)
     attested.subscribe(services.make_attested_document)
-    signed_files.subscribe(queries.attested_document)
     signed_copies.subscribe(queries.signed_copies)
     attested_immediately.subscribe(services.make_attested_document)
     unlocked.subscribe(services.cancel_all)

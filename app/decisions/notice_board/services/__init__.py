@@ -187,7 +187,7 @@ def announced_sentence(session: Session, version_id: int) -> str:
     return f"Justeringen tillkännagavs på förbundets anslagstavla den {format_day(first)}."
 
 
-def appeal_ends(session: Session, record_id: int) -> date | None:
+def find_last_day_to_appeal(session: Session, record_id: int) -> date | None:
     """Return the last day to appeal a decision, by its record; None before it is posted (K20)."""
     version_id = minutes_queries.version_behind(session, record_id)
     return queries.last_day(session, version_id) if version_id else None

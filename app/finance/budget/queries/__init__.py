@@ -12,7 +12,6 @@ from app.association.accounts.domain import hash_token
 from app.association.organisation import queries as association
 from app.association.organisation.models import MemberOrganisation
 from app.association.register.domain import MeetingAhead
-from app.association.register.services import meetings_ahead
 from app.finance.books import queries as books
 from app.finance.books.domain.lines import BookLine
 from app.finance.books.models import Book
@@ -34,6 +33,7 @@ from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.core.money import sum_by_key
 from app.kernel.database import db
+from app.meetings.agenda import queries as meeting_queries
 
 R = TypeVar("R")
 
@@ -162,8 +162,8 @@ def planned_initiative_lines(session: Session, year: int) -> dict[str, str]:
 def board_meetings(session: Session) -> list[MeetingAhead]:
     """Return the board's meetings whose agenda can still be written, the nearest first."""
     board = association.board(session).name
-    ahead = meetings_ahead(session, clock.today())
-    return [one for answer in ahead for one in answer if one.body_name == board]
+    ahead = meeting_queries.list_meetings_ahead(session, clock.today())
+    return [meeting for meeting in ahead if meeting.body_name == board]
 
 
 @dataclass(frozen=True, slots=True)

@@ -36,6 +36,7 @@ from app.kernel.http.web import (
 )
 from app.kernel.text import table_reader
 from app.kernel.text.swedish import format_day, pluralize
+from app.meetings.agenda import queries as meeting_queries
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
@@ -84,7 +85,9 @@ def _page(year: int, row: Budget | None = None) -> ViewResponse:
         return render_template("finance/budget/no_budget.html", **around)
     row = row or every[0]
     plan = queries.plan_of(session, row)
-    standing = register.matter_meetings(session, found.case_id or 0) if row.clause else ()
+    standing = (
+        meeting_queries.list_meetings_for_case(session, found.case_id or 0) if row.clause else ()
+    )
     holding = next((one for one in every if one.state is rules.BudgetState.ADOPTED), None)
     since = holding.decided_on + timedelta(days=1) if holding and holding.decided_on else date.min
     events = audit_log.list_entries(session, found)
@@ -100,7 +103,7 @@ def _page(year: int, row: Budget | None = None) -> ViewResponse:
         versions=every,
         holding=holding,
         this_year=clock.today().year,
-        meetings=[one for answer in standing for one in answer if one.held_on >= since],
+        meetings=[meeting for meeting in standing if meeting.held_on >= since],
         consulted=queries.consultation(session, year),
         revision=queries.revision(session, plan),
         places=register.places_of(

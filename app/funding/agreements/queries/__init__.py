@@ -1,12 +1,15 @@
 """The agreements of an application."""
 
+from collections.abc import Sequence
 from datetime import date
 
-from sqlalchemy import func, select
+from sqlalchemy import and_, func, or_, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.models import Agreement, AgreementReport
+from app.funding.applications import domain as application_domain
+from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.queries import chain
 
@@ -52,3 +55,33 @@ def last_report_before(session: Session, application: Application) -> date | Non
             break
     days = select(func.max(AgreementReport.due_on)).join_from(AgreementReport, Agreement)
     return session.scalar(days.where(Agreement.application_id.in_(earlier)))
+
+
+def list_changes_under_way(
+    session: Session, application_ids: Sequence[int]
+) -> Sequence[Application]:
+    """Return the changes of these that have been sent and are neither signed nor at an end."""
+    unsigned = and_(
+        Application.state == ApplicationState.DECIDED,
+        Application.outcome.in_(application_domain.GRANTED),
+    )
+    return session.scalars(
+        select(Application)
+        .where(
+            Application.extends_id.in_(application_ids),
+            or_(Application.state.in_(application_domain.UNDECIDED), unsigned),
+        )
+        .order_by(Application.id)
+    ).all()
+
+
+def list_draft_changes(session: Session, application_ids: Sequence[int]) -> Sequence[Application]:
+    """Return the changes of these that are being written."""
+    return session.scalars(
+        select(Application)
+        .where(
+            Application.extends_id.in_(application_ids),
+            Application.state == ApplicationState.DRAFT,
+        )
+        .order_by(Application.id)
+    ).all()

@@ -4,24 +4,33 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from sqlalchemy import and_, or_, select
 from sqlalchemy.orm import Session
 
 from app.funding.agreements import domain
-from app.funding.applications import domain as application_domain
+from app.funding.agreements.queries import list_changes_under_way
 from app.funding.applications import queries
-from app.funding.applications.domain import ApplicationState, WriterPart, changes
+from app.funding.applications.domain import WriterPart, changes
+from app.funding.applications.domain.budget import ApplicationBudget, budget_of
 from app.funding.applications.domain.changes import STILL_CHANGED, Change, Grant, Line, Topic
 from app.funding.applications.models import Application, Collaborator
+from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.domain import OVER, InitiativeState
+from app.funding.initiatives.models import Initiative
+from app.funding.payments import queries as payments
+from app.funding.reports import queries as reports
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Hook
+from app.kernel.database import db
 
 
 @dataclass(frozen=True, slots=True)
 class InForce:
-    """An initiative after all its signed agreements; ``applications`` are theirs, in order."""
+    """An initiative after all its signed agreements; ``applications`` are theirs, in order.
+
+    The amounts are öre by line: ``paid`` no change can take away, ``moved`` the office has moved
+    since the last agreement, ``used`` is from the last report, ``released`` is back in the frame.
+    """
 
     grant: Grant
     terms: domain.Terms
@@ -59,14 +68,62 @@ class InForce:
         return any(one.person_id == actor.person_id for one in writing)
 
 
-initiative_in_force: Hook[[Session, int], InForce | None] = Hook("applications.in_force")
-"""Answers with the initiative that an application (its id) began or has been added to."""
-
-
 def in_force(session: Session, application: Application) -> InForce | None:
     """Return the initiative that an application belongs to or goes on from, or None."""
-    asked = (initiative_in_force(session, one.id) for one in queries.chain(session, application))
-    return next((found for answers in asked for found in answers if found), None)
+    for earlier in queries.chain(session, application):
+        if now := find_in_force(session, earlier.id):
+            return now
+    return None
+
+
+def find_in_force(session: Session, application_id: int) -> InForce | None:
+    """Return all that a change begins from, of the initiative that an application belongs to."""
+    found = initiatives.initiative_of(session, application_id)
+    if found is None:
+        return None
+    return db.memoize(session, f"in force {found.id}", lambda: _build_in_force(session, found))
+
+
+def _build_in_force(session: Session, found: Initiative) -> InForce:
+    signed = initiatives.list_signed_agreements(session, found)
+    lines = tuple(
+        ((one.text, one.year), one.ore) for one in initiatives.granted_lines(session, found)
+    )
+    number = initiatives.owners_application(found).organisation_number
+    paid = _without_zeros(payments.committed_by_line(session, found))
+    moves = _without_zeros(payments.moved_by_line(session, found))
+    used = _without_zeros(reports.used_so_far(session, found))
+    released = _without_zeros(payments.released_by_line(session, found))
+    return InForce(
+        grant=Grant(found.owner, number, found.starts_on, found.ends_on, lines).plus(moves),
+        terms=domain.Terms(
+            budget=ApplicationBudget(
+                costs=tuple(c for one in signed for c in budget_of(one.budget).costs)
+            ),
+            reports=tuple(
+                domain.PlannedReport(one.due_on, one.final)
+                for one in initiatives.report_days(session, found)
+            ),
+            payments=tuple(
+                domain.PlannedPayment(p.due_on, p.ore)
+                for p in initiatives.planned_payments(session, found)
+            ),
+            terms="\n\n".join(dict.fromkeys(p for one in signed for p in one.terms.split("\n\n"))),
+            our_signatory=signed[-1].our_signatory,
+        ),
+        paid=paid,
+        moved=moves,
+        used=used,
+        released=released,
+        applications=[found.application, *(one.application for one in found.extensions)],
+        people=initiatives.owner_side(session, found),
+        begun=found.state is not InitiativeState.AGREED or bool(used),
+        over=found.state in OVER,
+    )
+
+
+def _without_zeros(amounts: Mapping[Line, int]) -> dict[Line, int]:
+    return {line: ore for line, ore in amounts.items() if ore}
 
 
 def replaced_by(session: Session, application: Application) -> Application | None:
@@ -74,34 +131,6 @@ def replaced_by(session: Session, application: Application) -> Application | Non
     now = in_force(session, application)
     later = [one for one in (now.applications if now else ()) if one.id > application.id]
     return next((one for one in reversed(later) if one.topic), None)
-
-
-def under_way(session: Session, application_ids: Sequence[int]) -> Sequence[Application]:
-    """Return the changes of these that have been sent and are neither signed nor at an end."""
-    unsigned = and_(
-        Application.state == ApplicationState.DECIDED,
-        Application.outcome.in_(application_domain.GRANTED),
-    )
-    return session.scalars(
-        select(Application)
-        .where(
-            Application.extends_id.in_(application_ids),
-            or_(Application.state.in_(application_domain.UNDECIDED), unsigned),
-        )
-        .order_by(Application.id)
-    ).all()
-
-
-def drafts(session: Session, application_ids: Sequence[int]) -> Sequence[Application]:
-    """Return the changes of these that are being written."""
-    return session.scalars(
-        select(Application)
-        .where(
-            Application.extends_id.in_(application_ids),
-            Application.state == ApplicationState.DRAFT,
-        )
-        .order_by(Application.id)
-    ).all()
 
 
 def obstacle(session: Session, earlier: Application, now: InForce | None) -> DomainError | None:
@@ -114,6 +143,7 @@ def obstacle(session: Session, earlier: Application, now: InForce | None) -> Dom
     ends_on = now.grant.ends_on if now else earlier.ends_on
     if ends_on and ends_on < clock.today() - STILL_CHANGED:
         return DomainError("change.too_late", day=ends_on.isoformat())
-    for other in under_way(session, [one.id for one in (now.applications if now else [earlier])]):
+    signed_ids = [one.id for one in (now.applications if now else [earlier])]
+    for other in list_changes_under_way(session, signed_ids):
         return DomainError("change.under_way", number=other.case and other.case.number)
     return None

@@ -2,7 +2,7 @@
 
 from flask import url_for
 
-from app.funding.agreements import services as agreement_services
+from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.queries import in_force
 from app.funding.applications import domain, models, policies, queries
 from app.funding.applications.domain.changes import TOPIC_HELP, Topic, declined
@@ -11,6 +11,7 @@ from app.funding.applying.forms import WHOLE_FORM, DeclineForm, TopicForm
 from app.funding.applying.routes import see_part
 from app.funding.applying.services import changes
 from app.funding.applying.services import declines as services
+from app.funding.initiatives import routes as initiative_routes
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core.actor import is_office
 from app.kernel.core.errors import NotFound, format_error
@@ -58,11 +59,11 @@ def change(application_id: int) -> ViewResponse:
     ):
         return see_part(made.id, "change", "Ansökan är påbörjad. Allt sparas medan du skriver.")
     session = db.session()
-    drafts = in_force.drafts(session, [now.applications[-1].id if now else found.id])
-    own = queries.readable(session, require_actor(), [one.id for one in drafts])
-    initiative = next(
-        filter(None, agreement_services.leads_to(session, found.id, require_actor())), None
+    drafts = agreement_queries.list_draft_changes(
+        session, [now.applications[-1].id if now else found.id]
     )
+    own = queries.readable(session, require_actor(), [one.id for one in drafts])
+    initiative = initiative_routes.initiative_link(session, found.id, require_actor())
     return form.render(
         "funding/applying/change.html",
         drafts=[one for one in drafts if one.id in own],

@@ -5,7 +5,6 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
 from app.association.register.domain import AgendaMatter, RecordDirection
 from app.documents import kinds
 from app.documents.files import domain
@@ -25,6 +24,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import format_day
+from app.meetings.agenda import services as meeting_services
 
 
 def may_decline(session: Session, actor: Actor, application: Application) -> bool:
@@ -112,5 +112,5 @@ def call_up_decline(session: Session, actor: Actor, case_id: int, meeting_id: in
     """Put a declined grant on a meeting's agenda, and say whether it waited for one."""
     waiting = {one.case_id: one for one in declines_waiting(session)}
     if case_id in waiting:
-        register.matter_placed(session, actor, meeting_id, waiting[case_id])
+        meeting_services.put_case_on_agenda(session, actor, meeting_id, waiting[case_id])
     return case_id in waiting

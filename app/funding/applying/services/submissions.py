@@ -35,6 +35,8 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.kernel.text.swedish import format_datetime, format_day
+from app.meetings.agenda import queries as meeting_queries
+from app.meetings.agenda import services as meeting_services
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -196,8 +198,8 @@ def _board(session: Session, application: Application, prepared_on: date | None)
     first = checks.ready_from(clock.local_date(came) if came else today)
     waited_for = application_queries.open_request(session, application.id)
     earliest = max(today, prepared_on or first, waited_for.due_on if waited_for else today)
-    answers = register.meetings_ahead(session, earliest)
-    days = [one.held_on for answer in answers for one in answer if one.held_on >= earliest]
+    ahead = meeting_queries.list_meetings_ahead(session, earliest)
+    days = [meeting.held_on for meeting in ahead if meeting.held_on >= earliest]
     return min(days, default=None)
 
 
@@ -399,7 +401,9 @@ def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str
     if refusal := too_late_to_withdraw(session, application):
         raise refusal
     if application.state is ApplicationState.ON_AGENDA:
-        register.matter_taken_off(session, actor, application_queries.case_id_of(application))
+        meeting_services.take_case_off_agenda(
+            session, actor, application_queries.case_id_of(application)
+        )
     if asked := application_queries.open_request(session, application.id):
         sentence = "avslutade begäran om komplettering, eftersom ansökan återtogs"
         services.advance_request(

@@ -8,12 +8,11 @@ from flask import render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as association
-from app.association.register import services as register
 from app.association.register.services import decisions_published
+from app.decisions.notice_board import services as notice_board
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.queries import in_force
-from app.funding.agreements.services import leads_to, left_behind
 from app.funding.applications import domain, policies, queries
 from app.funding.applications.domain.tailoring import FILES
 from app.funding.applications.models import Application
@@ -28,6 +27,8 @@ from app.funding.casework.domain import journey
 from app.funding.casework.domain.journey import Act, NextStep, Seen, Step
 from app.funding.casework.queries import workspace
 from app.funding.casework.queries.lists import open_calls
+from app.funding.initiatives import routes as initiative_routes
+from app.funding.payments import routes as payment_routes
 from app.funding.preparation import queries as preparation_queries
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import OUTCOME_SENTENCES
@@ -110,9 +111,7 @@ def applicant_page(
     return render_template(
         "funding/casework/applicant.html",
         former=former,
-        requests=[link for one in left_behind(session, application.id, actor) for link in one]
-        if former
-        else (),
+        requests=payment_routes.former_requests(session, application.id, actor) if former else (),
         application=application,
         word=journey.status_word(seen),
         mark=_mark(application, act),
@@ -120,8 +119,8 @@ def applicant_page(
         next=step or _next(session, application, act, seen, leads=leads),
         outcome=OUTCOME_SENTENCES.get(application.outcome) if application.outcome else None,
         comparison=ruling_queries.comparison(session, application),
-        initiatives=list(
-            filter(None, leads_to(session, application.extends_id or application.id, actor))
+        initiative=initiative_routes.initiative_link(
+            session, application.extends_id or application.id, actor
         ),
         put_off=ruling_queries.effect(session, application.id)
         if application.state in domain.UNDECIDED and seen.last_decision
@@ -160,7 +159,7 @@ def _refused(session: Session, application: Application) -> dict[str, Any] | Non
     if sent is None or sent.file_version.data is None:
         return None
     cited = application.decision_cited
-    last_day = next(filter(None, register.appeal_ends(session, cited.record_id)), None)
+    last_day = notice_board.find_last_day_to_appeal(session, cited.record_id)
     return {
         "letter": sent.file_version.data,
         "published": next(

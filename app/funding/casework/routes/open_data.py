@@ -7,9 +7,9 @@ from flask import Blueprint, Response, render_template, request
 from app.association.organisation import queries as association
 from app.association.register.domain import DecisionCited
 from app.association.register.services import decisions_published
-from app.funding.agreements.services import shown_at
 from app.funding.applications import policies
 from app.funding.casework.queries import lists
+from app.funding.initiatives import routes as initiative_routes
 from app.funding.rulings.domain.open_data import CSV_HEAD, Funder, as_360giving, csv_row
 from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.database import db
@@ -41,7 +41,7 @@ def granted() -> str:
         year=year,
         years=years,
         pages=published,
-        initiatives={key: page for found in shown_at(session) for key, page in found.items()},
+        initiatives=initiative_routes.public_addresses(session),
     )
 
 

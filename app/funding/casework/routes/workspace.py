@@ -13,7 +13,6 @@ from app.association.register.domain import CasePanel, should_be_registered_by
 from app.association.register.services import places_of
 from app.documents.files.domain import format_size
 from app.funding.agreements import queries as agreement_queries
-from app.funding.agreements import services as agreement_services
 from app.funding.applications import domain, policies, queries, routes
 from app.funding.applications.domain import (
     GRANTED,
@@ -40,6 +39,7 @@ from app.funding.casework.routes.applicant_page import (
     question_rows,
     step_rows,
 )
+from app.funding.initiatives import routes as initiative_routes
 from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.services import opinions
 from app.funding.rulings import queries as ruling_queries
@@ -310,9 +310,9 @@ def workspace(application_id: int) -> ViewResponse:
     """Show one application: to its writers their own page, to all others the whole of it."""
     session, actor = db.session(), require_actor()
     found = queries.application(session, application_id)
-    if found.moved_in:  # its page is the initiative's
-        for link in filter(None, agreement_services.leads_to(session, application_id, actor)):
-            return make_response(redirect(link.href))
+    # The page of an application that was moved in is the initiative's.
+    if found.moved_in and (link := initiative_routes.initiative_link(session, found.id, actor)):
+        return make_response(redirect(link.href))
     found, access = routes.opened(application_id, policies.READ_APPLICATION)
     office = actor.may(policies.HANDLE_APPLICATION, access)
     if actor.person_id in {*access.parts, *access.former} and not office:
@@ -334,11 +334,7 @@ def workspace(application_id: int) -> ViewResponse:
         steps=_steps(found, access, progress),
         next=_next(session, found, access, progress, asked),
         missing=list(_missing(found, access, content, asked)) if office and pending else None,
-        initiatives=[
-            link
-            for link in agreement_services.leads_to(session, found.extends_id or found.id, actor)
-            if link
-        ],
+        initiative=initiative_routes.initiative_link(session, found.extends_id or found.id, actor),
         short=_short(found, content, _decided_at(session, found, actor)),
         comparison=ruling_queries.comparison(session, found),
         reason=content.get("change", {}).get("reason"),

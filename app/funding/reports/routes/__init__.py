@@ -17,6 +17,7 @@ from app.funding.reports.domain.sheet import changes, faults, live_texts
 from app.funding.reports.forms import ActForm, report_form
 from app.funding.reports.models import ReportVersion
 from app.funding.reports.queries import Schedule
+from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
 from app.kernel.core.errors import format_error
 from app.kernel.database import audit_log, db
@@ -92,7 +93,7 @@ def _page(own: Schedule, number: int, form: ActForm) -> ViewResponse:
     form.asks("Varför behövs den inte?" if period.unsent else "Vad behöver ändras?")
     changed = []
     if len(versions) > 1:
-        sheet = replace(queries.sheet(session, own, number), answers=versions[-1].answers)
+        sheet = replace(build_sheet(session, own, number), answers=versions[-1].answers)
         changed = changes(sheet, versions[-2].answers)
     return form.render(
         "funding/reports/report.html",
@@ -120,7 +121,7 @@ def write(initiative_id: int, number: int) -> ViewResponse:
     here = {"initiative_id": initiative_id, "number": number}
     if request.method != "POST" and _closed(own, number):
         return redirect_to("reports.report", **here)
-    sheet = queries.sheet(db.session(), own, number)
+    sheet = build_sheet(db.session(), own, number)
     form, row = report_form(sheet, _version(own, number)), None
     if form.validate_on_submit():
         for _ in form.save_attempts():
@@ -180,7 +181,7 @@ def check(initiative_id: int, number: int) -> ViewResponse:
             "Rapporten är inskickad och diarieförd.", "reports.report", **here
         )
     session, today = db.session(), clock.today()
-    sheet, head = queries.sheet(session, own, number), association.get_association(session)
+    sheet, head = build_sheet(session, own, number), association.get_association(session)
     serial = own.sent[number].number + 1 if number in own.sent else 1
     form.version.data = _version(own, number)
     return form.render(

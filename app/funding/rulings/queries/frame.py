@@ -1,7 +1,7 @@
 """The year's frame, and what is decided and reserved against it (rule FRAME)."""
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -9,8 +9,9 @@ from sqlalchemy import BigInteger, Select, cast, func, select
 from sqlalchemy.orm import Session
 
 from app.funding.applications import domain, models
-from app.funding.applications.domain.changes import Line
 from app.funding.applications.models import Application
+from app.funding.initiatives import queries as initiative_queries
+from app.funding.payments import queries as payment_queries
 from app.funding.rulings import queries
 from app.funding.rulings.domain import Ruling, Stage
 from app.funding.rulings.domain.frame import FrameFacts, FrameYear, frame_years
@@ -18,21 +19,8 @@ from app.funding.rulings.models import ApplicationDecision, FundFrame, GrantLine
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
 
-never_used: Hook[[Session], Iterable[tuple[int, int]]] = Hook("applications.never_used")
-"""Answers with (calendar year, öre) that was granted and has come back (rule FRAME)."""
-
-
 budgeted: Hook[[Session, int], str] = Hook("applications.budgeted")
 """Answers with the decision on the budget that gives a year its frame, or nothing (rule FRAME)."""
-
-
-back_already: Hook[[Session, int, Mapping[Line, int]], Mapping[int, int]] = Hook(
-    "applications.back_already"
-)
-"""Answers with öre by year that the frame has back already of what a change would give it.
-
-It is given the application that the change goes on from, and what each line gets or gives up.
-"""
 
 
 def frames(session: Session) -> Sequence[FundFrame]:
@@ -100,8 +88,8 @@ def takes(session: Session, application: Application, ruling: Ruling) -> dict[in
     if application.extends_id and any(ore < 0 for ore in ruling.amounts.values()):
         texts = {one.position: one.text for one in queries.lines_of(session, application.id)}
         lines = {(texts.get(at, ""), year): ore for (year, at), ore in ruling.amounts.items()}
-        for answer in back_already(session, application.extends_id, lines):
-            found |= {year: found.get(year, 0) + ore for year, ore in answer.items()}
+        returned = payment_queries.already_returned_by_year(session, application.extends_id, lines)
+        found |= {year: found.get(year, 0) + ore for year, ore in returned.items()}
     return found
 
 
@@ -148,7 +136,7 @@ def frame_facts(
 def _decided(session: Session) -> dict[int, int]:
     """Return what §§ have granted, less what has been declined or never used (rule FRAME)."""
     found = queries.by_year(session, standing_grants())
-    for year, ore in (one for answer in never_used(session) for one in answer):
+    for year, ore in initiative_queries.list_unused_amounts(session):
         found[year] = found.get(year, 0) - ore
     return found
 

@@ -5,7 +5,6 @@ from dataclasses import dataclass
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
 from app.association.register.domain import DecisionRecorded
 from app.funding.applications import domain, notifications, services
 from app.funding.applications import queries as application_queries
@@ -18,6 +17,7 @@ from app.funding.rulings.services.proposals import checked, composed, write_ruli
 from app.kernel.core import clock, money
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.meetings.minutes import services as minutes_services
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,11 +70,8 @@ def state_decision(
     if attested is not None:
         _apply(session, actor, application, row, attested)
         return Stated(row, 0, applied=True)
-    worded = sum(
-        register.decision_worded(
-            session, actor, application_queries.case_id_of(application), texts, earlier
-        )
-    )
+    case_id = application_queries.case_id_of(application)
+    worded = minutes_services.write_case_decision(session, actor, case_id, texts, earlier)
     return Stated(row, worded, applied=False)
 
 

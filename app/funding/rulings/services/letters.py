@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.decisions.notice_board import services as notice_board
 from app.documents import kinds
 from app.documents.files import services as documents
 from app.funding.applications import documents as application_documents
@@ -40,7 +40,7 @@ def letter(session: Session, application: Application) -> tuple[ApplicationDecis
     sent = queries.letter(session, row.id)
     if sent is not None and sent.file_version.data is not None:
         return row, sent.file_version.data
-    last_day = next(filter(None, register.appeal_ends(session, paragraph.record_id)), None)
+    last_day = notice_board.find_last_day_to_appeal(session, paragraph.record_id)
     context = papers.letter_context(session, application, row, paragraph, appeal_ends=last_day)
     return row, context
 

@@ -2,7 +2,6 @@
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
 from app.association.register.domain import MeetingAhead
 from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications
@@ -18,6 +17,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, editing
 from app.kernel.text.swedish import format_day
+from app.meetings.agenda import queries as meeting_queries
 
 PROPOSABLE = (application_domain.PENDING - {ApplicationState.SUBMITTED}) | {
     ApplicationState.ON_AGENDA
@@ -129,16 +129,14 @@ def composed(session: Session, application: Application, ruling: Ruling) -> tupl
 
 def meetings_ahead(session: Session) -> tuple[MeetingAhead, ...]:
     """Return the meetings whose agenda can still be written, nearest first."""
-    answers = register.meetings_ahead(session, clock.today())
-    return tuple(meeting for answer in answers for meeting in answer)
+    return meeting_queries.list_meetings_ahead(session, clock.today())
 
 
 def standing_on(session: Session, application: Application) -> tuple[MeetingAhead, ...]:
     """Return the meetings on whose agenda the case stands, the latest first."""
     if application.case_id is None:
         return ()
-    answers = register.matter_meetings(session, application.case_id)
-    return tuple(meeting for answer in answers for meeting in answer)
+    return meeting_queries.list_meetings_for_case(session, application.case_id)
 
 
 def meeting_has_begun(session: Session, application: Application) -> bool:

@@ -4,6 +4,8 @@ from app.meetings.agenda.queries.agenda import (
     annex_of_document,
     cases_for_items,
     item_about,
+    list_meetings_ahead,
+    list_meetings_for_case,
     matter_from,
     matters_of_item,
     meetings_about,

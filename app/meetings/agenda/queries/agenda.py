@@ -8,7 +8,7 @@ from sqlalchemy import ColumnElement, and_, case, func, or_, select
 from sqlalchemy.orm import Session, contains_eager, joinedload
 
 from app.association.accounts.models import Person, User
-from app.association.register.domain import CaseState
+from app.association.register.domain import CaseState, MeetingAhead
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
 from app.kernel.database import audit_log, db
@@ -372,3 +372,20 @@ def removed(session: Session, meeting_id: int) -> list[AuditEntry]:
 def heading_of(entry: AuditEntry) -> str:
     """Return what was removed; older rows have it in their sentence only."""
     return str(entry.details.get("heading") or entry.sentence.partition("”")[2].rstrip("”"))
+
+
+def list_meetings_ahead(session: Session, day: date) -> tuple[MeetingAhead, ...]:
+    """Return the meetings from a day on whose agenda can still be written, nearest first."""
+    return _as_ahead(meetings_with_open_agenda(session, day))
+
+
+def list_meetings_for_case(session: Session, case_id: int) -> tuple[MeetingAhead, ...]:
+    """Return the meetings on whose agenda a case stands, the latest first."""
+    return _as_ahead(meetings_about(session, case_id))
+
+
+def _as_ahead(meetings: Iterable[Meeting]) -> tuple[MeetingAhead, ...]:
+    return tuple(
+        MeetingAhead(one.id, one.day, one.body.name, one.state is MeetingState.SUMMONED)
+        for one in meetings
+    )

@@ -32,6 +32,7 @@ from app.meetings.agenda.queries import agenda as agenda_queries
 from app.meetings.agenda.routes import parts, planning
 from app.meetings.agenda.services import agenda as agenda_services
 from app.meetings.agenda.services import annexes, waiting
+from app.meetings.minutes.queries.frozen import signs_with_annex
 
 _AGENDA = "/<day:day>/dagordning"
 _ITEM = f"{_AGENDA}/<int:item_id>"
@@ -294,11 +295,7 @@ def _readable(day: date, number: int, version: int | None) -> queries.AnnexRow:
     session = db.session()
     meeting = queries.meeting_on(session, day)
     found = agenda_queries.numbered(agenda_queries.annexes(session, meeting.id), number)
-    if (
-        version
-        or found is None
-        or not any(services.may_read_annex(session, require_actor(), found))
-    ):
+    if version or found is None or not signs_with_annex(session, require_actor(), found):
         written = require_actor().may(PLAN_MEETINGS, routes.meeting_for(day, READ_AGENDA))
         found = queries.annex_read(session, meeting, number, written=written, version=version)
     authorize(READ_ANNEX, found)

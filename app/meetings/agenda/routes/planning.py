@@ -28,7 +28,8 @@ from app.meetings.agenda.queries import agenda as agenda_queries
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.meetings import latest_meeting, year_and_next, years
 from app.meetings.agenda.routes.parts import listed, listed_meetings
-from app.meetings.agenda.services import planning, summoning, waiting
+from app.meetings.agenda.services import planning, restoring, summoning, waiting
+from app.meetings.legacy_minutes import routes as legacy_routes
 
 _ONE = "/<day:day>"
 
@@ -45,7 +46,7 @@ def index() -> ViewResponse:
     rows, upcoming = year_and_next(session, year, today)
     upcoming = upcoming if upcoming and year == today.year and may(upcoming) else None
     others = [row for row in rows if row != upcoming and may(row)]
-    earlier = [one for answer in services.held_earlier(session, require_actor()) for one in answer]
+    earlier = legacy_routes.list_meeting_links(session, require_actor())
     other_years = {today.year, *dict(earlier)} if earlier else ()
     return render_template(
         "meetings/agenda/index.html",
@@ -281,7 +282,7 @@ def put_back(day: date, entry_id: int) -> ViewResponse:
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     try:
         with db.transaction() as session:
-            name = waiting.put_back(
+            name = restoring.put_back(
                 session, actor=require_actor(), meeting=meeting, entry_id=entry_id
             )
     except DomainError as error:

@@ -20,7 +20,7 @@ from app.kernel.mail import statuses
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import documents as papers
 from app.meetings.agenda import domain, queries, services
-from app.meetings.agenda.domain import PanelLack, PaperPanel, changes, journey, replying
+from app.meetings.agenda.domain import PanelLack, changes, journey, replying
 from app.meetings.agenda.forms import SendForm
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
@@ -31,6 +31,7 @@ from app.meetings.agenda.queries.sent import sent_papers
 from app.meetings.agenda.routes import meeting_for, pages, parts
 from app.meetings.agenda.services import by_link, summoning
 from app.meetings.agenda.services.replying import reply_link
+from app.meetings.packets import routes as packet_routes
 
 _SUMMONS = "/<day:day>/kallelse"
 _VERSION = f"{_SUMMONS}/<int:version>"
@@ -142,7 +143,7 @@ def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     return form.render(
         "meetings/agenda/summons.html",
         meeting=meeting,
-        panels=_panels(meeting),
+        packet=packet_routes.packet_panel(db.session(), meeting, require_actor()),
         context=before.data if before and not changed else context,
         before=before,
         changed=changed,
@@ -186,12 +187,6 @@ def _outside_reach(
     back = url_for("meetings.summons", day=meeting.day)
     href = url_if_allowed("accounts.invite_all", next=back) or url_for("accounts.people")
     return [PanelLack(f"{who} kan inte logga in{so}. Bjud in", href, "warning")]
-
-
-def _panels(meeting: Meeting) -> list[PaperPanel]:
-    """Return what others have to do with the papers."""
-    found = services.paper_panels(db.session(), meeting, require_actor())
-    return [panel for panel in found if panel is not None]
 
 
 @pages.post(_SUMMONS)
@@ -243,7 +238,7 @@ def _read(meeting: Meeting, found: Summons) -> ViewResponse:
     return render_template(
         "meetings/agenda/summons_read.html",
         meeting=meeting,
-        panels=_panels(meeting),
+        packet=packet_routes.packet_panel(db.session(), meeting, require_actor()),
         summons=found,
         context=changes.since_read(earlier.data, found.data) if earlier else found.data,
         news=changes.change_sentences(earlier.data, found.data) if earlier else (),

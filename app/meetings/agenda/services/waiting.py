@@ -1,4 +1,4 @@
-"""Items that come from elsewhere: what waits, is copied or put back, and who else writes."""
+"""Items that come from elsewhere: what waits or is copied, and who else writes."""
 
 import re
 from collections.abc import Collection, Iterable
@@ -9,48 +9,25 @@ from typing import Any
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
-from app.association.register.domain import AgendaMatter, MeetingAhead
+from app.association.register.domain import AgendaMatter
 from app.documents.word import has_markup
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.core.hooks import Hook
-from app.kernel.database import audit_log, db
-from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database import audit_log
 from app.kernel.text import cleaning
 from app.meetings.agenda import domain, queries
-from app.meetings.agenda.domain import (
-    ItemDetails,
-    ItemKind,
-    MeetingState,
-    StandingPart,
-    WaitingReason,
-)
+from app.meetings.agenda.domain import ItemDetails, ItemKind, WaitingReason
 from app.meetings.agenda.models import AgendaItem, Annex, ItemAuthor, Meeting, WaitingMatter
 from app.meetings.agenda.queries import ItemRow
 from app.meetings.agenda.queries import agenda as agenda_queries
 from app.meetings.agenda.services import agenda, annexes
+from app.meetings.legacy_minutes import queries as legacy_queries
 
 
-def ahead(session: Session, day: date) -> tuple[MeetingAhead, ...]:
-    """Return the meetings from a day on given agenda can still be written, nearest first."""
-    return _as_ahead(queries.meetings_with_open_agenda(session, day))
-
-
-def meetings_of(session: Session, case_id: int) -> tuple[MeetingAhead, ...]:
-    """Return the meetings on given agenda a case stands, the latest first."""
-    return _as_ahead(queries.meetings_about(session, case_id))
-
-
-def _as_ahead(meetings: Iterable[Meeting]) -> tuple[MeetingAhead, ...]:
-    return tuple(
-        MeetingAhead(one.id, one.day, one.body.name, one.state is MeetingState.SUMMONED)
-        for one in meetings
-    )
-
-
-def place(session: Session, actor: Actor, meeting_id: int, matter: AgendaMatter) -> None:
+def put_case_on_agenda(
+    session: Session, actor: Actor, meeting_id: int, matter: AgendaMatter
+) -> None:
     """Put a case on a meeting's agenda, or write anew the item that it has there already.
 
     Papers are stored files: one that is an annex already is not added again, and a newer version
@@ -78,7 +55,7 @@ def place(session: Session, actor: Actor, meeting_id: int, matter: AgendaMatter)
     annexes.add_stored(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
 
 
-def take_off(session: Session, actor: Actor, case_id: int) -> bool:
+def take_case_off_agenda(session: Session, actor: Actor, case_id: int) -> bool:
     """Take a case off every agenda that can still be written; say whether it stood on any."""
     open_items = [
         item
@@ -318,79 +295,6 @@ def _still_waiting(session: Session, waiting_id: int) -> WaitingMatter:
     return matter
 
 
-put_back_other: Hook[[Session, Actor, Meeting, AuditEntry], None] = Hook("meetings.put_back_other")
-"""Called with what somebody else has removed, who makes it anew."""
-
-
-def put_back(session: Session, *, actor: Actor, meeting: Meeting, entry_id: int) -> str:
-    """Make anew what one row of the log says was removed; returns its heading.
-
-    Raises:
-        NotFound: it was not removed from this meeting, or has been put back.
-        DomainError: the agenda, or the minutes, can no longer be written.
-    """
-    rows = agenda_queries.removed(session, meeting.id)
-    found = db.or_404(next((row for row in rows if row.id == entry_id), None))
-    if found.action == agenda_queries.ITEM_REMOVED:
-        _item(session, actor, meeting, found)
-    else:
-        put_back_other(session, actor, meeting, found)
-    if (case_id := found.details.get("case_id")) and found.details.get("kind") == ItemKind.DECISION:
-        register.matter_regained(session, actor, case_id, meeting.held_on)
-    heading = agenda_queries.heading_of(found)
-    sentence = f"lade tillbaka ”{heading}”"
-    audit_log.Recorder("meeting")(session, actor, meeting, "put_back", sentence, entry=found.id)
-    return heading
-
-
-def _item(session: Session, actor: Actor, meeting: Meeting, entry: AuditEntry) -> None:
-    kept = entry.details
-    item = agenda.add_item(
-        session,
-        actor=actor,
-        meeting=meeting,
-        heading=agenda_queries.heading_of(entry),
-        kind=ItemKind(kept.get("kind", ItemKind.DECISION)),
-        background=kept.get("background", ""),
-        marked_up=kept.get("marked_up", False),
-        presenter=kept.get("presenter", ""),
-        clauses=kept.get("clauses", ()),
-        case_id=kept.get("case_id"),
-        standing=StandingPart(kept.get("standing", StandingPart.NONE)),
-        subordinate=kept.get("subordinate", False),
-        details=ItemDetails(**kept.get("more", {})),
-        former_id=kept.get("item_id"),
-    )
-    for matter_id in kept.get("matters", ()):
-        matter = session.get(WaitingMatter, matter_id)
-        if matter is not None and matter.waits:
-            matter.agenda_item_id = item.id
-    papers = kept.get("papers", ())
-    annexes.add_stored(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
-    if "order" in kept:
-        order = [one.id for one in agenda_queries.items(session, meeting.id) if one is not item]
-        above = kept["order"][: kept["order"].index(kept["item_id"])]
-        order.insert(max((order.index(n) + 1 for n in above if n in order), default=0), item.id)
-        agenda.order_items(session, actor=actor, meeting=meeting, order=order)
-        _number_as_sent(session, meeting, item, kept["item_id"])
-
-
-def _number_as_sent(session: Session, meeting: Meeting, item: AgendaItem, former_id: int) -> None:
-    """Give an item and its annexes the numbers that the last summons has for them (rule SUM)."""
-    sent = queries.last_document(session, meeting.id)
-    for was in sent.data.get("arenden", ()) if sent else ():
-        if was["id"] == item.id == former_id:
-            item.sent_as = was["nr"]
-            numbers = {(one["titel"], one.get("sha256")): int(one["nr"]) for one in was["bilagor"]}
-            for paper in agenda_queries.papers_of(session, item):
-                paper.number = numbers.pop((paper.title, paper.file_version.sha256), paper.number)
-
-
-earlier_headings: Hook[[Session, int, date], tuple[date, dict[int, str]] | None] = Hook(
-    "meetings.earlier_headings"
-)
-"""Answers with the day and the headings by § of a body's last minutes from before Klubba."""
-
 _FIXED = re.compile(  # what every agenda has already, in whatever words
     r"(?i)öppna|justera|dagordning|föregående|övriga frågor|mötets? avslut|^avslut|^se filen$"
 )
@@ -411,8 +315,8 @@ def missing(session: Session, meeting: Meeting, source: Meeting) -> list[ItemRow
 def missing_from_earlier(session: Session, meeting: Meeting) -> tuple[date | None, dict[int, str]]:
     """Return the day of the last moved-in minutes, and by § the headings that the agenda lacks."""
     there = {one.heading.casefold() for one in agenda_queries.items(session, meeting.id)}
-    found = filter(None, earlier_headings(session, meeting.body_id, meeting.held_on))
-    held_on, headings = next(found, (None, {}))
+    last = legacy_queries.find_last_headings(session, meeting.body_id, meeting.held_on)
+    held_on, headings = last or (None, {})
     return held_on, {
         number: heading
         for number, heading in headings.items()

@@ -19,7 +19,6 @@ from app.kernel.text.swedish import format_time
 from app.meetings.agenda import queries as meetings
 from app.meetings.agenda.domain import AGENDA_OPEN, MeetingState, StandingPart
 from app.meetings.agenda.policies import READ_MEETINGS
-from app.meetings.agenda.services import own_notes
 from app.meetings.minutes import documents, queries, routes
 from app.meetings.minutes.domain.acts import acts, deliberation_problems
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
@@ -40,6 +39,7 @@ from app.meetings.minutes.queries.writing import planned_minutes, room_of, wall_
 from app.meetings.minutes.routes import editor, immediate
 from app.meetings.minutes.services import access
 from app.meetings.minutes.services.outcomes import AtParagraph
+from app.meetings.reader import queries as reader_queries
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
@@ -258,9 +258,7 @@ def lead_state(day: date) -> Response:
 def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
     here, actor = RoomView(meeting), require_actor()
     facts, paragraph = here.facts, here.paragraph
-    notes = [
-        note for answer in own_notes(db.session(), meeting.id, actor.person_id) for note in answer
-    ]
+    notes = reader_queries.notes_by_item(db.session(), meeting.id, actor.person_id)
     amended = unwritten_amendment(facts, paragraph.place)
     problems = list(deliberation_problems(facts, paragraph))
     decided = paragraph.outcome is Outcome.DECIDED and not amended

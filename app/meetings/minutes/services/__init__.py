@@ -1,15 +1,6 @@
 """What other packages may do with minutes."""
 
-from app.meetings.minutes.services.access import (
-    frozen,
-    own_comments,
-    paragraph_leaving,
-    paragraph_notes,
-    paragraph_panels,
-    signed_files,
-    signer_reads,
-    unlocked,
-)
+from app.meetings.minutes.services.access import paragraph_leaving, paragraph_panels, unlocked
 from app.meetings.minutes.services.attestation import (
     Proof,
     attested,
@@ -23,4 +14,4 @@ from app.meetings.minutes.services.attestation import (
     sign,
 )
 from app.meetings.minutes.services.freezing import unlock, unlock_immediate
-from app.meetings.minutes.services.outcomes import add_clause, remove_clause
+from app.meetings.minutes.services.outcomes import add_clause, remove_clause, write_case_decision

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import delete
@@ -13,9 +13,10 @@ from app.association.organisation import queries as association
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.core.hooks import Hook, PanelLink
+from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
 from app.meetings.agenda import queries as meetings
+from app.meetings.corrections import services as corrections
 from app.meetings.minutes import documents, queries
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.immediate import differences, named
@@ -23,6 +24,7 @@ from app.meetings.minutes.domain.terms import ParagraphNote, ParagraphPanel
 from app.meetings.minutes.models import Attendance, Minutes, MinutesVersion, Paragraph, Room
 from app.meetings.minutes.queries import whole
 from app.meetings.minutes.queries.frozen import has_immediate_version, immediate_facts
+from app.meetings.signing import queries as signing_queries
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -132,44 +134,21 @@ paragraph_panels: Hook[[Session, MinutesFacts, ParagraphFacts, Actor], Paragraph
 paragraph_leaving: Hook[[Session, int], None] = Hook("minutes.paragraph_leaving")
 """Called before a § (its id) is removed; whoever still needs it raises a DomainError."""
 
-frozen: Hook[[Session, Actor | None, MinutesVersion], None] = Hook("minutes.frozen")
-"""Called in the same transaction when a version waits for its signers, whole or one § alone."""
 
 unlocked: Hook[[Session, Actor | None, MinutesVersion], None] = Hook("minutes.unlocked")
 """Called in the same transaction when a version is voided, with its signatures (rule UNL)."""
 
-own_comments: Hook[[Session, MinutesVersion, Actor], Sequence[PanelLink]] = Hook(
-    "minutes.own_comments"
-)
-"""Answers with what somebody who is to sign a version has said about it, and what became of it."""
-
-signer_reads: Hook[[Session, MinutesVersion, Actor], PanelLink | None] = Hook(
-    "minutes.signer_reads"
-)
-"""Called when a signer is shown a version; answers with what has changed since an earlier one."""
-
-signed_files: Hook[[Session, int], FileVersion | None] = Hook("minutes.signed_files")
-"""Answers with the document of a frozen version (its id) that has the signatures in."""
-
 
 def file_to_read(session: Session, version: MinutesVersion) -> FileVersion:
     """Return the document with the signatures in, or the frozen one until everybody has signed."""
-    signed = signed_files(session, version.id)
-    return next((file for file in signed if file is not None), version.file_version)
-
-
-paragraph_notes: Hook[[Session, Sequence[int]], Iterable[ParagraphNote]] = Hook(
-    "minutes.paragraph_notes"
-)
-"""Answers with what has been noted about §§ (their ids) after they were attested (rule UNL)."""
+    return signing_queries.attested_document(session, version.id) or version.file_version
 
 
 def notes_of(session: Session, ids: Sequence[int]) -> dict[int, tuple[ParagraphNote, ...]]:
-    """Return those notes by the § that they are about."""
+    """Return the corrections made after attestation, by the id of their § (rule UNL)."""
     found: dict[int, tuple[ParagraphNote, ...]] = {}
-    for notes in paragraph_notes(session, ids) if ids else ():
-        for note in notes:
-            found[note.paragraph_id] = (*found.get(note.paragraph_id, ()), note)
+    for note in corrections.list_paragraph_notes(session, ids) if ids else ():
+        found[note.paragraph_id] = (*found.get(note.paragraph_id, ()), note)
     return found
 
 

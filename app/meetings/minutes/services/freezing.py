@@ -42,6 +42,7 @@ from app.meetings.minutes.models import MinutesVersion, Paragraph, Signer
 from app.meetings.minutes.queries import writing
 from app.meetings.minutes.queries.frozen import items_left_out, unnumbered, versions
 from app.meetings.minutes.services import access, attestation, outcomes
+from app.meetings.review import notifications as review_notifications
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -131,7 +132,7 @@ def freeze(
         event=MeetingEvent.FREEZE,
         sentence=f"låste protokollet {facts.span}",
     )
-    access.frozen(session, actor, made)
+    review_notifications.queue_to_signers(session, made)
     return made
 
 
@@ -334,7 +335,7 @@ def freeze_immediate(
     sentence = f"låste {one.label} för omedelbar justering, version {made.number}"
     access.note(session, actor, paragraph, "frozen_at_once", sentence, sha256=made.sha256)
     _register(session, actor, facts.case_id, made, f"Omedelbart justerad {one.label}, låst")
-    access.frozen(session, actor, made)
+    review_notifications.queue_to_signers(session, made)
     return made
 
 

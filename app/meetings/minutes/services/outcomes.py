@@ -239,7 +239,7 @@ def _wait(
     )
 
 
-def word_decision(
+def write_case_decision(
     session: Session, actor: Actor, case_id: int, clauses: Sequence[str], earlier: Sequence[str]
 ) -> int:
     """Write a decision's att-satser into the open minutes' § about a case; return how many §§.

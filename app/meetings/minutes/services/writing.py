@@ -272,7 +272,9 @@ def remove_paragraph(
         meetings.case_left(session, actor=actor, case_id=case_id, but_for=meeting.id)
 
 
-def put_back(session: Session, actor: Actor, meeting: Meeting, entry: audit_log.AuditEntry) -> None:
+def put_back_paragraph(
+    session: Session, actor: Actor, meeting: Meeting, entry: audit_log.AuditEntry
+) -> None:
     """Make a § anew from what the log says of the one that was removed.
 
     Raises:

@@ -38,6 +38,7 @@ from app.meetings.minutes.policies import (
     READ_IMMEDIATE,
     READ_MINUTES,
 )
+from app.meetings.review import routes as review_routes
 from app.meetings.signing import domain, queries, services
 from app.meetings.signing.forms import ApproveForm, PaperForm, ReplaceForm, SignedForm, UnlockForm
 from app.meetings.signing.services import ways
@@ -193,12 +194,12 @@ def _own(version: MinutesVersion, refused: Form | None) -> dict[str, Any]:
         return {"sign": None}
     form = ApproveForm.submitted_or_blank(refused)
     form.sha256.data = version.sha256  # the bytes that this page shows
-    said = [row for rows in minutes_services.own_comments(session, version, actor) for row in rows]
+    review_routes.record_signer_reading(session, version, actor)
     return {
         "sign": form,
         "has": accounts.second_factors(session, actor.user_id),
-        "said": said,
-        "since": list(filter(None, minutes_services.signer_reads(session, version, actor))),
+        "said": review_routes.list_own_comments(session, version, actor),
+        "since": review_routes.link_to_changes(session, version, actor),
         "d": signed_context(version),
     }
 

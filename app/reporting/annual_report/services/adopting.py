@@ -23,6 +23,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import services as meeting_services
 from app.meetings.agenda.services.annexes import add_stored, edit_annex
 from app.reporting.annual_report import documents, domain, notifications, queries
 from app.reporting.annual_report.domain import DocumentEvent, DocumentState, Meaning, PaperKind
@@ -128,8 +129,8 @@ def place(session: Session, *, actor: Actor, document_id: int, meeting_id: int) 
     if meetings.item_about(session, meeting_id=meeting_id, case_id=matter.case_id):
         _renew_annex(session, actor, found)
     else:
-        register.matter_taken_off(session, actor, matter.case_id)
-        register.matter_placed(session, actor, meeting_id, matter)
+        meeting_services.take_case_off_agenda(session, actor, matter.case_id)
+        meeting_services.put_case_on_agenda(session, actor, meeting_id, matter)
     _stands_on(found, meeting.held_on)
     sentence = f"satte upp ärendet på dagordningen den {format_day(meeting.held_on)}"
     note(session, actor, found, "placed", sentence)

@@ -6,7 +6,7 @@ from datetime import date, timedelta
 
 import pytest
 
-from app.association.register import services as register
+from app.decisions.notice_board import services as notice_board
 from app.funding.agreements import services
 from app.funding.applications.domain import DecisionKind, WriterPart
 from app.funding.casework.routes.tasks import applicant_tasks
@@ -93,7 +93,7 @@ class TestTheDecision:
         assert 'class="tag tag-rejected"' in shown.text
         assert "Ingen utlysning är öppen just nu." in shown.words
         assert "Läs hur man överklagar" in shown.words
-        (last_day,) = register.appeal_ends(
+        last_day = notice_board.find_last_day_to_appeal(
             db_session, queries.effect(db_session, refused.id)[1].record_id
         )
         assert f"Sista dagen är den {long_date(last_day)}." in shown.words

@@ -10,6 +10,7 @@ from app.association.reminders.services import send_due
 from app.funding.payments import queries
 from app.funding.payments.services import adjusting
 from app.funding.reports import queries as reports
+from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from tests.factories.economy import KR, RENT, STAFF
@@ -44,7 +45,7 @@ def test_rule_move_small_moves_add_up_to_the_limit(desk):
     desk.approved(staff=0, rent=25_000)
     assert "är struken" in strike(desk, "andring")
     assert "bygger på den" in strike(desk, "andring")
-    assert queries.committed(desk.session, desk.found) == {RENT: 25_000 * KR}
+    assert queries.committed_by_line(desk.session, desk.found) == {RENT: 25_000 * KR}
 
 
 def test_rule_back_unused_money_is_claimed_and_the_frame_gets_its_room(desk, outbox):
@@ -110,7 +111,7 @@ def test_rule_move_an_unused_advance_follows_to_the_cost_that_needed_it(desk):
     moved = desk.enter("omfordela", amount="6 000", source=RENT.field, target=STAFF.field)
     assert "Återkravet är på 8 000 kr, men enligt slutrapporten ska 2 000 kr" in moved
     assert [one.paid // KR for one in desk.money.lines] == [86_000, 14_000]
-    assert queries.moved(desk.session, desk.found) == {STAFF: 6_000 * KR, RENT: -6_000 * KR}
+    assert queries.moved_by_line(desk.session, desk.found) == {STAFF: 6_000 * KR, RENT: -6_000 * KR}
     strike(desk, "andring")
     assert [one.paid // KR for one in desk.money.lines] == [80_000, 20_000]
 
@@ -204,7 +205,7 @@ def test_rule_pay_an_approval_tells_who_has_helped_with_the_login(desk, password
 def test_a_report_leaves_out_what_has_gone_back_to_the_frame(desk):
     desk.enter("aterfor", staff="1 000")
 
-    sheet = reports.sheet(desk.session, reports.schedule(desk.session, desk.found), 1)
+    sheet = build_sheet(desk.session, reports.schedule(desk.session, desk.found), 1)
 
     lines = {one.text: one.ore for one in sheet.granted}
     assert lines == {"Personal": 79_000 * KR, "Lokal": 20_000 * KR}

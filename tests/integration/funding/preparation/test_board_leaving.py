@@ -13,7 +13,7 @@ from app.funding.rulings.services import proposals
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as meeting_queries
 from app.meetings.agenda.queries.agenda import removed
-from app.meetings.agenda.services import agenda, planning, summoning, waiting
+from app.meetings.agenda.services import agenda, planning, restoring, summoning
 from app.meetings.minutes.services import writing
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting
@@ -114,7 +114,7 @@ def test_a_case_that_is_put_back_is_on_the_agenda_again(db_session, world, appli
     db_session.flush()
     (entry,) = removed(db_session, meeting.id)
 
-    waiting.put_back(db_session, actor=cycle.office(world), meeting=meeting, entry_id=entry.id)
+    restoring.put_back(db_session, actor=cycle.office(world), meeting=meeting, entry_id=entry.id)
 
     assert application.state is ApplicationState.ON_AGENDA
     assert queries.proposal(db_session, application.id).meeting_on == meeting.held_on

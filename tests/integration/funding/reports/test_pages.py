@@ -17,6 +17,7 @@ from app.funding.applications.domain import WriterPart
 from app.funding.applications.models import Collaborator
 from app.funding.figures.models import FigureBatch
 from app.funding.reports import queries
+from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Role
 from tests.factories.people import create_login, create_person, create_seat
 from tests.factories.reports import create_initiative, send_report
@@ -71,7 +72,7 @@ def test_a_report_is_written_returned_accepted_and_corrected(
 ):
     write, send, correct = (f"{first}/{page}" for page in ("skriv", "skicka", "ratta"))
     public, clerk = f"/beviljade-insatser/{found.id}", as_(Role.ADMINISTRATOR)
-    sheet = queries.sheet(db_session, queries.schedule(db_session, found), 1)
+    sheet = build_sheet(db_session, queries.schedule(db_session, found), 1)
     answers = {
         name: value if isinstance(value, str) else sheet.questions[name].show(value)
         for name, value in invented(sheet).items()

@@ -15,6 +15,7 @@ from app.funding.applications.domain.tailoring import Rhythm
 from app.funding.figures.domain.goals import summary
 from app.funding.reports import queries, services
 from app.funding.reports.queries import situation
+from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.errors import DomainError, format_error
 from tests.factories.reports import create_initiative
 
@@ -93,7 +94,7 @@ def enter(db_session, office, clock):
     def send(name, year, answers, goals=(0, 0)):
         found = create_initiative(db_session, office, name, year=year, rhythm=Rhythm.YEAR)
         found.goals = [{"goal": f"Provmål {at}"} for at in range(goals[1])]
-        sheet = queries.sheet(db_session, queries.schedule(db_session, found), 1)
+        sheet = build_sheet(db_session, queries.schedule(db_session, found), 1)
         rest = dict.fromkeys([*sheet.lines, "forecast"], 0) | {"happened": "Provtext"}
         rest |= {
             f"{key}-{part}": "Provtext" for key, part in product(sheet.goals, ("result", "comment"))

@@ -10,8 +10,8 @@ from app.kernel.core.days import MeetingDate
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries
 from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.queries import list_meetings_ahead
 from app.meetings.agenda.services import agenda, planning
-from app.meetings.agenda.services.waiting import ahead
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY, NEW
 
@@ -115,7 +115,7 @@ def test_another_body_has_addresses_of_its_own(db_session, world, meeting):
 
 
 def test_a_case_leads_to_the_meeting_that_takes_it_up(db_session, meeting, second):
-    found = ahead(db_session, date(2017, 2, 1))
+    found = list_meetings_ahead(db_session, date(2017, 2, 1))
 
     assert [one.held_on.slug for one in found] == ["2017-02-24", "2017-02-24-2"]
 

@@ -13,7 +13,8 @@ from app.meetings.agenda import queries, services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.queries.agenda import items, removed
 from app.meetings.agenda.services import agenda, summoning
-from app.meetings.agenda.services.waiting import put_back, take_up
+from app.meetings.agenda.services.restoring import put_back
+from app.meetings.agenda.services.waiting import take_up
 
 DAY = date(2017, 2, 24)
 

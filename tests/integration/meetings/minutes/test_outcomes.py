@@ -8,7 +8,6 @@ import pytest
 from sqlalchemy import select
 from sqlalchemy.exc import IntegrityError
 
-from app.association.register import services as register
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log
@@ -193,20 +192,20 @@ def test_the_proposal_is_not_written_over_its_rejection_through_the_register(hel
     about = (held.session, held.actor, one.case_id)
 
     with pytest.raises(DomainError, match=r"minutes\.proposal_fell"):
-        register.decision_worded(*about, one.proposal, ())
-    assert register.decision_worded(*about, ("avslå ansökan",), ()) == [1]
+        outcomes.write_case_decision(*about, one.proposal, ())
+    assert outcomes.write_case_decision(*about, ("avslå ansökan",), ()) == 1
     at = {"actor": about[1], "meeting": held.meeting, "paragraph_id": one.id}
     for clause in ("ange skälen", "informera LSG"):
         outcomes.add_clause(about[0], clause=clause, **at)
-    register.decision_worded(*about, ("avslå ansökan",), ("avslå ansökan", "ange skälen"))
+    outcomes.write_case_decision(*about, ("avslå ansökan",), ("avslå ansökan", "ange skälen"))
     assert held.facts.by_id(one.id).clauses == ("avslå ansökan", "informera LSG")
 
 
-def test_words_that_come_through_the_register_set_the_outcome_too(held):
+def test_words_that_come_from_an_application_set_the_outcome_too(held):
     case_id = held.about("Förlängning").case_id
 
     def say(*clauses):
-        assert register.decision_worded(held.session, held.actor, case_id, clauses, ()) == [1]
+        assert outcomes.write_case_decision(held.session, held.actor, case_id, clauses, ()) == 1
         return held.about("Förlängning")
 
     one = say("bordlägga ärendet till sammanträdet den 24 februari 2017")

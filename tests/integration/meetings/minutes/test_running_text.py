@@ -16,7 +16,7 @@ from app.documents.word.prose import parse_table
 from app.meetings.agenda import services as meeting_services
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.queries import agenda as agenda_queries
-from app.meetings.agenda.services import agenda, waiting
+from app.meetings.agenda.services import agenda, restoring, waiting
 from app.meetings.minutes import exchange, queries
 from app.meetings.minutes.documents import minutes_context
 from app.meetings.minutes.domain.terms import Outcome
@@ -126,7 +126,7 @@ def test_what_is_tabled_is_read_alike_at_the_next_meeting(held, before):
     copy = waiting.copy_item(held.session, actor=held.actor, meeting=coming, item_id=item.id)
     agenda.remove_item(held.session, actor=held.actor, meeting=coming, item_id=item.id)
     [entry] = agenda_queries.removed(held.session, coming.id)
-    waiting.put_back(held.session, actor=held.actor, meeting=coming, entry_id=entry.id)
+    restoring.put_back(held.session, actor=held.actor, meeting=coming, entry_id=entry.id)
 
     rows = [row for row in agenda_queries.agenda(held.session, coming.id) if row.background == OLD]
     assert copy.id in {row.id for row in rows}

@@ -232,7 +232,7 @@ def test_a_paragraph_that_was_never_on_the_agenda_is_put_back_without_an_item(
     writing.remove_paragraph(session, paragraph_id=made.id, **about)
     [removed] = audit_log.list_entries(session, opened.meeting, limit=1)
 
-    writing.put_back(session, opened.actor, opened.meeting, removed)
+    writing.put_back_paragraph(session, opened.actor, opened.meeting, removed)
 
     last = opened.facts.paragraphs[-1]
     assert (last.heading, last.agenda_item_id) == ("Lokalen", None)

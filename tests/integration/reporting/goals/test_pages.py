@@ -20,6 +20,7 @@ from app.finance.budget.services import adopting
 from app.funding.applications.domain.tailoring import Rhythm
 from app.funding.reports import queries as reports
 from app.funding.reports import services as reporting
+from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Role
 from app.kernel.database.audit_log import AuditEntry
 from app.reporting.goals import queries
@@ -203,7 +204,7 @@ def test_goals_areas_and_measures_are_changed_moved_and_removed(client, send, db
 def report(session, office):
     found = create_initiative(session, office, "Växthuset", year=2016, rhythm=Rhythm.YEAR)
     found.goals = []
-    sheet = reports.sheet(session, reports.schedule(session, found), 1)
+    sheet = build_sheet(session, reports.schedule(session, found), 1)
     answers = dict.fromkeys([*sheet.lines, "forecast"], 0) | {"happened": "Provtext"}
     answers |= {"new-women": 30, "new-men": 25, "from-af": 55, "ended-women": 15, "ended-men": 15}
     answers |= {"why-work-women": 5, "why-work-men": 9, "why-health-women": 10, "why-health-men": 6}

@@ -12,6 +12,7 @@ from app.association.register.domain import Confidentiality
 from app.devtools.demo.reporting import invented
 from app.funding.reports import queries as reports
 from app.funding.reports import services as reporting
+from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
@@ -165,7 +166,7 @@ def test_a_public_initiative_tells_what_accepted_reports_say(db_session, new_cli
     assert "Bedömning" in shown
 
     few = create_initiative(db_session, office, "Liten")
-    sheet = reports.sheet(db_session, reports.schedule(db_session, few), 1)
+    sheet = build_sheet(db_session, reports.schedule(db_session, few), 1)
     answers = {key: one for key, one in invented(sheet).items() if not key.startswith("why-")}
     answers |= {"ended-women": 3, "ended-men": 0, "why-work-women": 3}
     which = {"actor": office, "initiative": few, "number": 1}

@@ -1,6 +1,5 @@
 """Questions about reports: which an initiative owes, and what those that are sent come to."""
 
-from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
@@ -10,9 +9,8 @@ from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.register.models import Record, RecordFile
-from app.funding.agreements.domain import GrantedLine
+from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.models import AgreementReport
-from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as applications
 from app.funding.applications.domain import InitiativeDirection, WriterPart
 from app.funding.applications.models import Collaborator
@@ -25,7 +23,7 @@ from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.reports import domain
 from app.funding.reports.domain import Period, ReportState
 from app.funding.reports.domain.results import ParticipantResults, results
-from app.funding.reports.domain.sheet import Sheet, used
+from app.funding.reports.domain.sheet import used
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.kernel.core.errors import NotFound
 from app.kernel.text.swedish import format_day, pluralize
@@ -136,7 +134,7 @@ def overdue(session: Session, found: Initiative, today: date) -> list[Period]:
     return [one for one in schedule(session, found).periods if one.late(today)]
 
 
-def begun(session: Session, found: Initiative) -> bool:
+def has_begun_reporting(session: Session, found: Initiative) -> bool:
     """Say whether there is any report but those that were made elsewhere."""
     rows = schedule(session, found).rows.values()
     return any(row.state is not ReportState.BEFORE for row in rows)
@@ -154,44 +152,6 @@ def used_by_final_report(session: Session, found: Initiative) -> dict[tuple[str,
     row = own.rows.get(len(own.periods))
     batches = [one.batch_id for one in row.versions if one.accepted_at] if row and row.final else []
     return used(figures.counts(session, batches)[batches[-1]]) if batches else None
-
-
-def _lines(session: Session, found: Initiative) -> list[GrantedLine]:
-    """Return what the owner may use on each line."""
-    ore = Counter(
-        {(one.text, one.year): one.ore for one in initiatives.granted_lines(session, found)}
-    )
-    for answer in initiatives.moved(session, found):
-        ore.update(answer)
-    for answer in initiatives.released(session, found):
-        ore.subtract(answer)
-    return [GrantedLine(text, year, amount) for (text, year), amount in ore.items()]
-
-
-def sheet(session: Session, own: Schedule, number: int) -> Sheet:
-    """Return a report as it is being written."""
-    sent = own.sent
-    counts = figures.counts(session, [one.batch_id for one in sent.values()])
-    found = Sheet(
-        period=own.period(number),
-        individual=own.individual,
-        choices=figures.choices(session),
-        agreed_goals=own.initiative.goals,
-        granted=_lines(session, own.initiative),
-        earlier=[counts[one.batch_id] for at, one in sent.items() if at < number],
-        later=[counts[one.batch_id] for at, one in sent.items() if at > number],
-        since=own.period(min(sent)).starts_on
-        if sent and own.period(1).state is ReportState.BEFORE
-        else None,
-        sent=counts[sent[number].batch_id] if number in sent else (),
-        answers=own.rows[number].answers if number in own.rows else {},
-    )
-    if number in own.rows:
-        return found
-    if not sent:
-        return replace(found, answers=found.suggestions)
-    last = max(sent)
-    return replace(found, answers=found.carried_over(sent[last].answers, own.rows[last].ends_on))
 
 
 def _writers(session: Session, found: Initiative) -> Sequence[Collaborator]:
@@ -314,7 +274,9 @@ def situation(
         until = [
             c for one in own.sent.values() for c in counts[one.batch_id] if c.ends_on.year <= year
         ]
-        changes = in_force.under_way(session, initiatives.application_ids(own.initiative))
+        changes = agreement_queries.list_changes_under_way(
+            session, initiatives.application_ids(own.initiative)
+        )
         return InitiativeYear(
             initiative=own.initiative,
             latest=sent[-1] if sent else None,
