@@ -125,7 +125,7 @@ def _strict(env: Mapping[str, str]) -> bool:
     """Say whether production is spelled as release 1 wanted it.
 
     Otherwise it was taken for development. Such an installation still starts with what it has;
-    ``kernel.starting`` refuses new ones.
+    ``kernel.ops.startup`` refuses new ones.
     """
     return env.get("KLUBBA_ENV") == "production"
 
@@ -135,7 +135,7 @@ def _base_url(env: Mapping[str, str]) -> str:
     try:
         return environment.address(value)
     except ValueError:
-        return value  # told by ``kernel.starting``
+        return value  # told by ``kernel.ops.startup``
 
 
 def data_home(env: Mapping[str, str] = os.environ) -> Path:

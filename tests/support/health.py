@@ -12,7 +12,7 @@ from app.kernel.health import conditions
 
 def ask_only(monkeypatch: pytest.MonkeyPatch, *parts: Callable[..., object]) -> None:
     """Let nothing but these be asked until the test ends."""
-    hook = Hook("health.conditions")
+    hook = Hook()
     for one in parts:
         hook.subscribe(one)
     monkeypatch.setattr(conditions, "health_checks", hook)

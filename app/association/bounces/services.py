@@ -8,7 +8,7 @@ from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
 from app.kernel.mail import outbox
 
-addressed_at: Hook[[Session, outbox.OutboxMessage], str | None] = Hook("letters.addressed_at")
+addressed_at: Hook[[Session, outbox.OutboxMessage], str | None] = Hook()
 """Answers with the page where a letter's address is chosen, when that is not the register."""
 
 _note = audit_log.Recorder("letters")

@@ -136,7 +136,7 @@ def add_notice_board(
     _note(session, actor, board, "add_notice_board", f"lade till anslagstavlan {name}")
 
 
-board_used: Hook[[Session, int], bool] = Hook("association.board_used")
+board_used: Hook[[Session, int], bool] = Hook()
 """Answers whether anything has been posted on a notice board."""
 
 
@@ -159,7 +159,7 @@ def edit_notice_board(
     _note(session, actor, board, "edit_notice_board", f"ändrade anslagstavlan {name}")
 
 
-seat_used: Hook[[Session, models.Seat], bool] = Hook("association.seat_used")
+seat_used: Hook[[Session, models.Seat], bool] = Hook()
 """Answers whether somebody has been called to a meeting, or been at it, by a seat."""
 
 
@@ -295,7 +295,7 @@ def _role_exists(role: Role, allowed: tuple[Role, ...], body: str) -> None:
 
 FIRST_YEAR, LAST_YEAR = 1990, 2200
 
-numbers_given: Hook[[Session], Sequence[Series]] = Hook("association.numbers_given")
+numbers_given: Hook[[Session], Sequence[Series]] = Hook()
 """Answers with the (body id, year) in which §§ have got numbers; those are never changed."""
 
 
@@ -384,7 +384,7 @@ def _numbering_words(row: models.ParagraphPattern) -> str:
     return f"mönstret {domain.filled(row.pattern, '1', row.from_year)} från {row.from_year}"
 
 
-number_series: Hook[[Session, int], Sequence[NumberSeries]] = Hook("association.number_series")
+number_series: Hook[[Session, int], Sequence[NumberSeries]] = Hook()
 """Answers with the series that a package takes numbers from in a year."""
 
 

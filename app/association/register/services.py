@@ -32,74 +32,68 @@ if TYPE_CHECKING:
     from app.documents.kinds import DocumentKind
     from app.documents.word import Properties, Value
 
-decision_recorded: Hook[[Session, Actor | None, domain.DecisionRecorded], None] = Hook(
-    "registry.decision_recorded"
-)
+decision_recorded: Hook[[Session, Actor | None, domain.DecisionRecorded], None] = Hook()
 """Called when a board's decision has come back to its case, in the same transaction."""
 
-case_panels: Hook[[Session, Case, Actor], domain.CasePanel] = Hook("registry.case_panels")
+case_panels: Hook[[Session, Case, Actor], domain.CasePanel] = Hook()
 """Answers with what other packages show a person on the case's page."""
 
 # Ask for the ids of the cases that keep a meeting's own records, and of those in which something
 # has come in that the office has yet to register.
-meeting_cases: Hook[[], Select[int]] = Hook("registry.meeting_cases")
-unregistered_cases: Hook[[], Select[int | None]] = Hook("registry.unregistered_cases")
+meeting_cases: Hook[[], Select[int]] = Hook()
+unregistered_cases: Hook[[], Select[int | None]] = Hook()
 
-case_deadlines: Hook[[Session], dict[int, domain.CaseDeadline]] = Hook("registry.case_deadlines")
+case_deadlines: Hook[[Session], dict[int, domain.CaseDeadline]] = Hook()
 """Answers with what open cases wait for, by their ids."""
 
-matter_panels: Hook[[Session, int, Actor], domain.CasePanel] = Hook("registry.matter_panels")
+matter_panels: Hook[[Session, int, Actor], domain.CasePanel] = Hook()
 """Answers with what stands beside a case on an agenda and in the minutes, by the case's id."""
 
 
 decisions_published: Hook[
     [Session, Collection[domain.DecisionCited]], dict[domain.DecisionCited, str]
-] = Hook("registry.decisions_published")
+] = Hook()
 """Answers with where everybody reads the decisions that are published, of those asked for."""
 
 decisions_read: Hook[
     [Session, Actor, Collection[domain.DecisionCited]], dict[domain.DecisionCited, str]
-] = Hook("registry.decisions_read")
+] = Hook()
 """Answers with where somebody reads decisions in the minutes, of those that she may read there."""
 
 
-matters_waiting: Hook[[Session], tuple[domain.AgendaMatter, ...]] = Hook("registry.matters_waiting")
+matters_waiting: Hook[[Session], tuple[domain.AgendaMatter, ...]] = Hook()
 """Answers with the cases that are ready for the board and stand on no agenda, the oldest first."""
 
-matter_called: Hook[[Session, Actor, int, int], bool] = Hook("registry.matter_called")
+matter_called: Hook[[Session, Actor, int, int], bool] = Hook()
 """Puts a waiting case (its id) on the agenda of a meeting (its id) as whoever has it would do.
 
 Answers whether the case was waiting there.
 """
 
 
-matter_lost: Hook[[Session, Actor | None, int], None] = Hook("registry.matter_lost")
+matter_lost: Hook[[Session, Actor | None, int], None] = Hook()
 """Called when a case (its id) is no longer on the agenda that it was put on."""
 
-matter_moved: Hook[[Session, int, date], None] = Hook("registry.matter_moved")
+matter_moved: Hook[[Session, int, date], None] = Hook()
 """Called when the meeting that has a case (its id) on its agenda is moved to another day."""
 
-matter_regained: Hook[[Session, Actor | None, int, date], bool] = Hook("registry.matter_regained")
+matter_regained: Hook[[Session, Actor | None, int, date], bool] = Hook()
 """Called when a cancelled meeting, which had a case (its id) on its agenda, is held after all.
 
 Answers whether the case still comes up there; it does not when it has gone another way since.
 """
 
 
-decision_unstated: Hook[[Session, int, Actor, Sequence[str]], PanelLink | None] = Hook(
-    "registry.decision_unstated"
-)
+decision_unstated: Hook[[Session, int, Actor, Sequence[str]], PanelLink | None] = Hook()
 """Answers with what is left to enter before a § about a case, with its att-satser, has effect."""
 
-returns_itself: Hook[[Session, int], bool] = Hook("registry.returns_itself")
+returns_itself: Hook[[Session, int], bool] = Hook()
 """Answers whether a case (its id) comes back to a meeting by a way of its own once put off."""
 
-signed_copies: Hook[[Session, Sequence[int]], Mapping[int, FileVersion]] = Hook(
-    "registry.signed_copies"
-)
+signed_copies: Hook[[Session, Sequence[int]], Mapping[int, FileVersion]] = Hook()
 """Answers with the documents that have the signatures in, by the registered file (its id)."""
 
-recusal_hints: Hook[[Session, int], tuple[domain.RecusalHint, ...]] = Hook("registry.recusal_hints")
+recusal_hints: Hook[[Session, int], tuple[domain.RecusalHint, ...]] = Hook()
 """Answers with who may be recused in a case (its id) and why (rules K12, K13)."""
 
 
@@ -334,7 +328,7 @@ def register_document(
     dated: date | None = None,
     counterpart: str = "",
 ) -> FileVersion:
-    """Make a document, as :func:`documents.make` does, and register it as ``content`` in a case."""
+    """Render and store a document, and register it as ``content`` in a case."""
     made = documents.render_and_store(
         session, kind, context, properties, actor=actor, filename=filename, after=after
     )

@@ -62,10 +62,10 @@ class CaseRow(NamedTuple):
     last_error: str | None
 
 
-applicant_letters: Hook[[Session, Sequence[int]], list[LetterRow]] = Hook("applicant_letters")
+applicant_letters: Hook[[Session, Sequence[int]], list[LetterRow]] = Hook()
 """The decision letters about some cases. Their applicants need no extract."""
 
-applicant_contacts: Hook[[Session], list[Known]] = Hook("applicant_contacts")
+applicant_contacts: Hook[[Session], list[Known]] = Hook()
 """The people behind each application, to suggest as recipients."""
 
 

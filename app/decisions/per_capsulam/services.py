@@ -232,7 +232,7 @@ def answer(
 ) -> None:
     """Keep a regular's answer; one no to the form stops the question, the last one decides it.
 
-    ``strong`` is what a StrongForm asks for; a passkey's answer is bound to the SHA-256 of the
+    ``strong`` is what a ReauthForm asks for; a passkey's answer is bound to the SHA-256 of the
     frozen question.
 
     Raises:

@@ -240,9 +240,7 @@ def _write(
     _note(session, actor, treatment.version, made.verdict, sentence, **details)
 
 
-decided_in: Hook[[Session, queries.NewestRow], tuple[DecisionLine, ...]] = Hook(
-    "disclosure.decided_in"
-)
+decided_in: Hook[[Session, queries.NewestRow], tuple[DecisionLine, ...]] = Hook()
 """Asked with published minutes: the decisions in them, a line each."""
 
 REPLACED = "Ersatt av version {number}, som maskar mer."

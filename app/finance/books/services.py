@@ -37,7 +37,7 @@ TYPED_WORDS = {
 }
 
 # Asked with a book's last day: the title of a locked document that is made of it, or nothing.
-book_users: Hook[[Session, date], str] = Hook("book_users")
+book_users: Hook[[Session, date], str] = Hook()
 _note = audit_log.Recorder("book")
 
 

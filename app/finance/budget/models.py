@@ -54,7 +54,7 @@ class Budget(Base):
     number: Mapped[int]
     state: Mapped[BudgetState] = mapped_column(default=BudgetState.DRAFT)
     comment: Mapped[str] = mapped_column(default="")
-    reserved: Mapped[list[Any]] = mapped_column(default=list)  # as ``Plan`` has it
+    reserved: Mapped[list[Any]] = mapped_column(default=list)  # as ``BudgetPlan`` has it
     clause: Mapped[str] = mapped_column(default="")  # that it was put before the board with
     held: Mapped[bool] = mapped_column(default=False)  # by a frozen verksamhetsplan
     reference: Mapped[str] = mapped_column(default="")  # "§ 45"

@@ -36,9 +36,9 @@ from app.kernel.database import db
 from app.kernel.text.swedish import format_day
 
 # The tables of a year's signed årsredovisning (rule LAST).
-signed_tables: Hook[[Session, int], Sequence[Table]] = Hook("signed_tables")
+signed_tables: Hook[[Session, int], Sequence[Table]] = Hook()
 # Those of a frozen document that should agree with today's.
-frozen_tables: Hook[[Session, domain.PaperKind, int], domain.Frozen | None] = Hook("frozen_tables")
+frozen_tables: Hook[[Session, domain.PaperKind, int], domain.Frozen | None] = Hook()
 
 
 def statements(

@@ -146,9 +146,7 @@ def terms_of(row: Agreement) -> Terms:
     )
 
 
-agreement_signed: Hook[[Session, Actor, domain.SignedAgreement], None] = Hook(
-    "applications.agreement_signed"
-)
+agreement_signed: Hook[[Session, Actor, domain.SignedAgreement], None] = Hook()
 """Called in the same transaction when an agreement has been signed; initiatives begin here."""
 
 SCANS = frozenset({PDF, JPEG, PNG})

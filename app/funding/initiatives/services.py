@@ -33,9 +33,7 @@ from app.kernel.database import audit_log
 if TYPE_CHECKING:
     from app.funding.applications.models import Application
 
-initiative_panels: Hook[[Session, Initiative, Actor], InitiativePanel | None] = Hook(
-    "followup.initiative_panels"
-)
+initiative_panels: Hook[[Session, Initiative, Actor], InitiativePanel | None] = Hook()
 """Answers with a part of an initiative's page, which its owner reads too, for this reader."""
 
 

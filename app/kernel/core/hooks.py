@@ -17,10 +17,9 @@ R = TypeVar("R")
 
 
 class Hook(Generic[P, R]):
-    """A named list of subscribers. Subscribing is idempotent, so the app can be created again."""
+    """A list of subscribers. Subscribing is idempotent, so the app can be created again."""
 
-    def __init__(self, name: str) -> None:
-        self.name = name
+    def __init__(self) -> None:
         self._subscribers: list[Callable[P, R]] = []
 
     def subscribe(self, function: Callable[P, R]) -> Callable[P, R]:
@@ -69,7 +68,7 @@ class Task:
         return self.due is not None and self.due < today
 
 
-tasks: Hook[[Session, Actor, date], list[Task]] = Hook("tasks")
+tasks: Hook[[Session, Actor, date], list[Task]] = Hook()
 """Subscribers return the tasks that a user can act on, on a given day. Used by ``dashboard``."""
 
 

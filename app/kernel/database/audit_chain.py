@@ -48,7 +48,7 @@ class Verification:
     findings: tuple[Finding, ...] = ()
 
 
-verifications: Hook[[Session], Iterable[Verification]] = Hook("audit.verifications")
+verifications: Hook[[Session], Iterable[Verification]] = Hook()
 """Called by ``klubba audit verify``; subscribers must not write."""
 
 

@@ -38,7 +38,7 @@ class CheckResult:
 
 HealthCheck = Callable[[], Iterable[CheckResult]]
 
-health_checks: Hook[[], Iterable[CheckResult]] = Hook("health.conditions")
+health_checks: Hook[[], Iterable[CheckResult]] = Hook()
 """The health checks, run by ``klubba check`` and its page. A check inspects the real thing, changes
 nothing, returns within seconds and never raises: being unable to check is a result too. Each runs
 in its own thread and application context. :func:`component` names it, in case it does not answer.

@@ -24,7 +24,7 @@ _DATE = re.compile(
 )
 
 
-association_of_page: Hook[[], Any] = Hook("ui.association")
+association_of_page: Hook[[], Any] = Hook()
 """Returns the association shown in the page header; ``organisation`` subscribes."""
 
 

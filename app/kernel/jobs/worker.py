@@ -27,10 +27,10 @@ log = logging.getLogger(__name__)
 OUTAGE_LOG_INTERVAL = 600.0  # seconds between log lines about the same outage
 SHUTDOWN_GRACE = 5.0  # seconds that running work gets to finish when the worker stops
 
-periodic_tasks: Hook[[Session], None] = Hook("worker.now_and_then")
+periodic_tasks: Hook[[Session], None] = Hook()
 """Called every round. The worker runs each subscriber in a separate transaction."""
 
-long_jobs: Hook[[], None] = Hook("worker.long_work")
+long_jobs: Hook[[], None] = Hook()
 """Called every round outside any transaction, for slow work that commits as it goes.
 
 Each subscriber has its own thread and runs at most one job per call. It must claim the job in a

@@ -19,7 +19,7 @@ COLUMNS = {Gender.ALL: "Alla", Gender.WOMEN: "Kvinnor", Gender.MEN: "Män"}
 class PasteForm(Form):
     """A table from a spreadsheet; ``read`` is the fingerprint of the one that has been shown."""
 
-    # Not a LongText, which would take away the tabs that the first row begins with.
+    # Not a LongTextField, which would take away the tabs that the first row begins with.
     text = TextAreaField(
         "Tabellen",
         [

@@ -20,7 +20,7 @@ class IndicatorYear(Base):
 
 
 class IndicatorFigure(Base):
-    """An ``Entry``: riket's per cent, or own counts that no survey in Klubba has given."""
+    """An ``FigureEntry``: riket's per cent, or own counts that no survey in Klubba has given."""
 
     __tablename__ = "indicator_figure"
     __table_args__ = (

@@ -24,7 +24,7 @@ __all__ = ["choose_public", "comment", "enter", "offers", "public_offers", "repo
 
 _note = audit_log.Recorder("indicators")
 
-public_offers: Hook[[Session, int], Sequence[Offer]] = Hook("indicators.public_offers")
+public_offers: Hook[[Session, int], Sequence[Offer]] = Hook()
 """Answers with what of a year may be put on the public page; the office chooses among it."""
 
 

@@ -91,7 +91,7 @@ def _confirmed(
 def remove_totp(session: Session, /, *, actor: Actor, **shown: str) -> None:
     """Remove one's authenticator app; recovery codes go with the last factor.
 
-    ``shown`` is what ``StrongForm.strong`` has: the password, and a code or a passkey's answer.
+    ``shown`` is ``ReauthForm.credentials``: the password, and a code or a passkey's answer.
 
     Raises:
         DomainError: the password, the code or the passkey's answer is wrong.

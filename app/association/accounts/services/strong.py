@@ -3,9 +3,9 @@
 How a signature is confirmed, for any package that asks for one:
 
 1. The page shows ``strong_fields`` of ``templates/components/strong.html`` in its form, which is a
-   ``kernel.forms.ReauthForm``; ``bound_to`` is the SHA-256 in hex of the bytes that are signed.
+   ``ReauthForm``; ``bound_to`` is the SHA-256 in hex of the bytes that are signed.
 2. Its view calls :func:`confirm_strongly` in the same transaction as what is signed, with
-   ``form.strong`` and the same ``bound_to``; what it returns is the assurance that is kept.
+   ``form.credentials`` and the same ``bound_to``; what it returns is the assurance that is kept.
 """
 
 import base64

@@ -78,7 +78,7 @@ class Awaited:
         return self.subject.__tablename__, self.subject.id
 
 
-awaited: Hook[[Session, date], Sequence[Awaited]] = Hook("reminders.awaited")
+awaited: Hook[[Session, date], Sequence[Awaited]] = Hook()
 """Answers with everything that somebody is awaited with today."""
 
 

@@ -408,10 +408,10 @@ def finish_when_all_are_down(session: Session, actor: Actor | None, meeting_id: 
         step(session, actor=actor, meeting=meeting, event=MeetingEvent.FINISH, sentence=sentence)
 
 
-read_at: Hook[[Session, Collection[int]], Mapping[int, PanelLink]] = Hook("publication.read_at")
+read_at: Hook[[Session, Collection[int]], Mapping[int, PanelLink]] = Hook()
 """Asked with ids of postings: where everybody reads what they are about, of what is published."""
 
-decided_at: Hook[[Session, int], tuple[domain.DecisionLine, ...]] = Hook("publication.decided_at")
+decided_at: Hook[[Session, int], tuple[domain.DecisionLine, ...]] = Hook()
 """Asked with the id of a posting: the published decisions that it is about, a line each."""
 
 

@@ -32,13 +32,13 @@ if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
 
-may_read_pdf: Hook[[Session, Actor | None, PdfExport], bool] = Hook("sealing.may_read_pdf")
+may_read_pdf: Hook[[Session, Actor | None, PdfExport], bool] = Hook()
 """Returns True if the actor may read the PDF's source document.
 
 The package that requested the PDF subscribes. If no subscriber returns True, access is denied.
 """
 
-certificate_name: Hook[[Session], str] = Hook("sealing.sealing_name")
+certificate_name: Hook[[Session], str] = Hook()
 """Returns the association's name, for a self-issued certificate."""
 
 

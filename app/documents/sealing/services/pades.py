@@ -145,7 +145,7 @@ def seal(content: bytes, *, key: SealKey, moment: datetime, timestamp_url: str =
     """Apply an invisible certifying seal to the whole PDF; no later changes are permitted.
 
     Raises:
-        Passing: ``sealing.no_timestamp`` if the timestamp authority does not respond.
+        ServiceUnavailableError: ``sealing.no_timestamp`` if the timestamp authority is silent.
         DomainError: ``sealing.not_sealed`` if the file is not tagged or is already sealed.
     """
     sealer = _Sealer(

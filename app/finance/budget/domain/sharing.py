@@ -115,7 +115,7 @@ def _weights(group: Sequence[Member], basis: Basis, keys: Mapping[int, int]) -> 
 
 
 def read_key(text: str, basis: Basis) -> int:
-    """Read "74 402" as inhabitants, or "16,75 %" as millionths; raises UnreadableError."""
+    """Read "74 402" as inhabitants, or "16,75 %" as millionths; raises ParseError."""
     if basis is Basis.INHABITANTS:
         return parsing.parse_integer(text.casefold().removesuffix("invånare"))
     found = _PER_CENT.fullmatch(" ".join(text.casefold().split()))

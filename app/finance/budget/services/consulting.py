@@ -27,7 +27,7 @@ from app.kernel.text.swedish import join_words
 from app.meetings.calendar import services as calendar
 from app.meetings.calendar.domain import DutyKind
 
-plan_papers: Hook[[Session, int], WholeDocument | None] = Hook("budget.plan_papers")
+plan_papers: Hook[[Session, int], WholeDocument | None] = Hook()
 """Answers with a year's whole verksamhetsplan och budget, when it is fit to leave the office."""
 
 _note = audit_log.Recorder("consultation")

@@ -1,6 +1,7 @@
 """Reading answers: their usual form, what is kept, and what is wrong with the rest. Pure.
 
-Nothing is required here: partial answers may be saved. ``checking`` asks for what is missing.
+Nothing is required here: partial answers may be saved.
+``applying.domain.checks`` asks for what is missing.
 
 Each function takes what somebody wrote, with or without spaces and hyphens, and returns the number
 as it is usually written.

@@ -1,7 +1,7 @@
 """What an application still lacks before it can be sent, and whether it came in time. Pure.
 
-The format of an answer is checked when it is saved (``answering``); here is what must be there and
-what must agree across the pages.
+The format of an answer is checked when it is saved (``applications.domain.answers``); here is
+what must be there and what must agree across the pages.
 """
 
 import hashlib

@@ -188,7 +188,7 @@ def save_section(
     """Save the answers of one page; partial answers are kept, badly formed ones are refused whole.
 
     ``version`` is the page's version that the writer began from, 0 before the first save.
-    ``seen`` holds the ``differences.fingerprints`` of the answers that the writer began
+    ``seen`` holds the ``merging.fingerprints`` of the answers that the writer began
     from: with them a field that only somebody else has changed keeps what that person wrote.
     ``no_personal_numbers`` only look like one, says the writer, who is not asked again;
     ``what_number`` tells the log what they are.
@@ -225,7 +225,7 @@ def save_section(
     elif saves:
         row.content, row.saved_at, row.saved_by = kept, now, actor.name
         session.flush()
-    # What is completed counts in lists and sums when it has been sent (services.completing).
+    # What is completed counts in lists and sums when it has been sent (services.completions).
     if application.state is domain.ApplicationState.DRAFT:
         write_head(session, application, key, row.content)
     return row

@@ -280,7 +280,7 @@ _READERS: Mapping[Sort, Callable[[str], Any]] = {
 
 
 def _read(question: Field, text: str) -> Any:
-    """Return an answer as it is kept; raises UnreadableError with the cause."""
+    """Return an answer as it is kept; raises ParseError with the cause."""
     if question is _AMOUNT:
         return parsing.parse_ore(text)
     if question.choices:

@@ -35,7 +35,7 @@ def change_form(
 ) -> Call:
     """Change what a call asks in a part, or which parts it has; begun applications stay as is.
 
-    ``content`` answers the page of ``domain.asking``, ``seen`` is as for an application's answers.
+    ``content`` answers the page of ``domain.questions``, ``seen`` is as for an application.
 
     Raises:
         AnswersRefused: with a sentence for every place that is wrong.

@@ -19,7 +19,7 @@ from app.funding.rulings.models import ApplicationDecision, FundFrame, GrantLine
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
 
-budgeted: Hook[[Session, int], str] = Hook("applications.budgeted")
+budgeted: Hook[[Session, int], str] = Hook()
 """Answers with the decision on the budget that gives a year its frame, or nothing (rule FRAME)."""
 
 

@@ -18,5 +18,5 @@ from app.meetings.agenda.services.waiting import (
     wait,
 )
 
-workspace_panels: Hook[[Session, Meeting, Actor], Panel] = Hook("meetings.workspace_panels")
+workspace_panels: Hook[[Session, Meeting, Actor], Panel] = Hook()
 """Answers with what minutes and publication show on the meeting's page."""

@@ -25,9 +25,7 @@ from app.meetings.agenda.domain.agenda import StandingItem
 from app.meetings.agenda.queries import agenda as agenda_queries
 from app.meetings.agenda.queries.meetings import meetings_of_body
 
-previous_changed: Hook[[Session, int, Callable[[str], str]], None] = Hook(
-    "meetings.previous_changed"
-)
+previous_changed: Hook[[Session, int, Callable[[str], str]], None] = Hook()
 
 
 _WRITTEN = frozenset({domain.MeetingState.IN_SESSION, domain.MeetingState.MINUTES_DRAFTING})

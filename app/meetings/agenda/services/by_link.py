@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 PATH = "/handlingar/{meeting_id}/{token}"
 
-packet_wanted: Hook[[Session, Actor | None, Meeting], None] = Hook("meetings.packet_wanted")
+packet_wanted: Hook[[Session, Actor | None, Meeting], None] = Hook()
 """Called when letters wait for the meeting's packet, which is then given to :func:`attach`."""
 
 _note = audit_log.Recorder("meeting")

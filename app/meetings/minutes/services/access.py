@@ -126,16 +126,14 @@ def leave(session: Session, paragraph_id: int) -> None:
     session.execute(delete(Room).where(Room.paragraph_id == paragraph_id))
 
 
-paragraph_panels: Hook[[Session, MinutesFacts, ParagraphFacts, Actor], ParagraphPanel] = Hook(
-    "minutes.paragraph_panels"
-)
+paragraph_panels: Hook[[Session, MinutesFacts, ParagraphFacts, Actor], ParagraphPanel] = Hook()
 """Answers with what stands at a § on the page where a person writes it."""
 
-paragraph_leaving: Hook[[Session, int], None] = Hook("minutes.paragraph_leaving")
+paragraph_leaving: Hook[[Session, int], None] = Hook()
 """Called before a § (its id) is removed; whoever still needs it raises a DomainError."""
 
 
-unlocked: Hook[[Session, Actor | None, MinutesVersion], None] = Hook("minutes.unlocked")
+unlocked: Hook[[Session, Actor | None, MinutesVersion], None] = Hook()
 """Called in the same transaction when a version is voided, with its signatures (rule UNL)."""
 
 

@@ -43,12 +43,10 @@ from app.meetings.minutes.services.access import locked_meeting, note, notes_of
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
-attested: Hook[[Session, Actor | None, AttestedMinutes], None] = Hook("minutes.attested")
+attested: Hook[[Session, Actor | None, AttestedMinutes], None] = Hook()
 """Called in the same transaction when the last one has signed the whole minutes."""
 
-attested_immediately: Hook[[Session, Actor | None, AttestedMinutes], None] = Hook(
-    "minutes.attested_immediately"
-)
+attested_immediately: Hook[[Session, Actor | None, AttestedMinutes], None] = Hook()
 """Called in the same transaction when the last one has signed one § at once (rule IMM)."""
 
 
@@ -277,7 +275,7 @@ def _release_undecided(
         meeting_services.case_left(session, actor=actor, case_id=case_id)
 
 
-notice_sentence: Hook[[Session, int], str] = Hook("minutes.notice_sentence")
+notice_sentence: Hook[[Session, int], str] = Hook()
 """Answers, for a minutes version's id, with a sentence on when it was announced, or nothing."""
 
 

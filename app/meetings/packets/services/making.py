@@ -58,8 +58,8 @@ def part_of(paper: Paper, held_on: date, folder: Path) -> binding.PaperPdf:
     """Return one annex as PDF in the folder; what cannot become one gets a page that says so.
 
     Raises:
-        PdfLater: only when LibreOffice is missing or does not work, since then no packet is worth
-            anything.
+        ConverterUnavailableError: only when LibreOffice is missing or does not work, since then no
+            packet is worth anything.
     """
     path = folder / f"{paper.number}.pdf"
     try:

@@ -55,7 +55,7 @@ class Understood:
 
 
 def understand(text: str, source: Source, year: int) -> Understood:
-    """Read a pasted table; raises UnreadableError when it is none."""
+    """Read a pasted table; raises ParseError when it is none."""
     rows = _rows(text)
     reader = _Reader(source, year, values.are_fractions(cell for row in rows for cell in row))
     reader.whose_at = _riket_at(rows)

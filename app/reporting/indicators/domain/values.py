@@ -51,7 +51,7 @@ class Written:
     dropped: list[str] = field(default_factory=list)  # why some cells are not in the entry
 
     def entry(self, source: Source) -> FigureEntry | None:
-        """Return what the cells say, None when they are empty; raises UnreadableError."""
+        """Return what the cells say, None when they are empty; raises ParseError."""
         read = self._national if source is Source.NATIONAL else self._own
         given = {gender: plain(text) for gender, text in self.parts.items() if plain(text)}
         if not given:

@@ -1,6 +1,6 @@
 """Days, periods and hours where they stand in running text. Pure.
 
-The patterns are for text that has been through :func:`flat`; ``kernel.reading`` reads their finds.
+The patterns are for text that has been through :func:`flat`; ``parsing`` reads their matches.
 """
 
 import re

@@ -96,7 +96,7 @@ def readable(actor: Actor | None, bodies: tuple[int, ...], today: date) -> dict[
 def _agendas(actor: Actor, agenda: ColumnElement[bool], read: Ids) -> dict[Kind, Ids]:
     """Return the items as they are written, and agendas as they were sent: one reads either.
 
-    It is as ``meetings.queries.papers`` gives them. What has become a § that one reads is found
+    It is as ``agenda.queries.sent.papers`` gives them. What has become a § that one reads is found
     there.
     """
     unsent = and_(Meeting.state.in_(UNSENT), Meeting.calendar_sequence == 0)

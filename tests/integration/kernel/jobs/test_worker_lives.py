@@ -15,10 +15,10 @@ from app.kernel.mail.transport import create_mailer
 @pytest.fixture
 def work(app, db_session, monkeypatch):
     """Let the worker do one round of nothing but living."""
-    rounds = Hook("worker.now_and_then")
+    rounds = Hook()
     rounds.subscribe(heartbeat.record_worker_alive)
     monkeypatch.setattr(worker, "periodic_tasks", rounds)
-    monkeypatch.setattr(worker, "long_jobs", Hook("worker.long_work"))
+    monkeypatch.setattr(worker, "long_jobs", Hook())
 
     def do():
         db_session.commit()

@@ -299,7 +299,7 @@ def test_in_production_mail_waits_until_there_is_a_server(app, db_session, tmp_p
 
 
 def test_what_fails_now_and_then_stops_nothing_else(app, db_session, monkeypatch):
-    hook = Hook("worker.now_and_then")
+    hook = Hook()
     hook.subscribe(lambda session: session.execute(text("SELECT nothing FROM nowhere")))
     hook.subscribe(make_person)
     monkeypatch.setattr(worker, "periodic_tasks", hook)
@@ -315,7 +315,7 @@ def test_neither_a_silent_server_nor_a_hung_long_job_stops_other_work(app, db_se
     queue(db_session)
     db_session.commit()
     watched, made, let_go, stop = (threading.Event() for _ in range(4))
-    often, long = Hook("worker.now_and_then"), Hook("worker.long_work")
+    often, long = Hook(), Hook()
     often.subscribe(lambda _session: watched.set())
     long.subscribe(let_go.wait)
     long.subscribe(made.set)

@@ -239,7 +239,7 @@ def test_thousands_of_late_things_are_taken_in_and_the_rest_is_paged(
         Task(f"Redovisa uppdraget: sak {n:04}", f"/uppdrag?nummer={n}", date(2017, 1, 1))
         for n in range(4000)
     ]
-    hook: Hook[[Session, Actor, date], list[Task]] = Hook("tasks")
+    hook: Hook[[Session, Actor, date], list[Task]] = Hook()
     hook.subscribe(lambda *_: late)
     monkeypatch.setattr(routes, "tasks", hook)
     sign_in(client, world.director)

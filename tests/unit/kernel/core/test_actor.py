@@ -56,7 +56,7 @@ def test_an_actor_may_what_the_permission_allows():
 
 
 def test_a_hook_calls_every_subscriber_once_in_order():
-    hook: Hook[[int], int] = Hook("test")
+    hook: Hook[[int], int] = Hook()
 
     @hook.subscribe
     def double(number: int) -> int:
