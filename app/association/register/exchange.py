@@ -348,7 +348,7 @@ class Files(ListedRows):
         if found != version["sha256"]:
             yield JsonProblem(f"{path}.sha256", self.other_bytes.format(found))
         try:
-            media_type = documents.check_upload(version["filename"], content)
+            media_type = documents.validate_upload(version["filename"], content)
         except DomainError as refusal:
             yield JsonProblem(f"{path}.content", format_error(refusal))
             return

@@ -212,7 +212,7 @@ def new_record(case_id: int) -> ViewResponse:
 def _register(
     session: Session, case_id: int, form: RecordForm, uploads: Sequence[tuple[str, bytes]]
 ) -> Record:
-    checked = [(name, data, documents.received_type(name, data)) for name, data in uploads]
+    checked = [(name, data, documents.detect_incoming_type(name, data)) for name, data in uploads]
     stored = [
         documents.store(
             session,

@@ -114,7 +114,7 @@ def add_paper(
 ) -> models.PerCapsulamPaper:
     """Add a paper to a draft; raises DomainError when the file is refused or the draft is sent."""
     found = _draft(session, decision_id)
-    media_type = documents.check_upload(filename, content)
+    media_type = documents.validate_upload(filename, content)
     title = title.strip() or filename.rpartition(".")[0] or filename
     stored = documents.store(
         session,

@@ -420,7 +420,7 @@ def _release_old_owner(session: Session, application: Application) -> None:
 def _scan_type(filename: str, content: bytes) -> str:
     if not content:
         raise DomainError("agreement.no_scan", field="file")
-    media_type = documents.check_upload(filename, content)
+    media_type = documents.validate_upload(filename, content)
     if media_type not in SCANS:
         raise DomainError("agreement.scan_kind", field="file")
     return media_type

@@ -76,16 +76,16 @@ def _send(session: Session, settings: Settings, mailer: Mailer, message: OutboxM
         return _record_failure(session, message, str(error))
     except (OSError, ValueError) as error:
         return _record_failure(session, message, f"Brevet gick inte att sätta ihop: {error}")
-    _record_sent(session, message, kept=mailer.saves_to_file)
+    _record_sent(session, message, saved_as_file=mailer.saves_to_file)
     return True
 
 
-def _record_sent(session: Session, message: OutboxMessage, *, kept: bool) -> None:
+def _record_sent(session: Session, message: OutboxMessage, *, saved_as_file: bool) -> None:
     """Record the delivery, retrying while the database is busy; otherwise it is sent again."""
     for delay in (*_COMMIT_RETRY_DELAYS, None):
         try:
             with db.committing(session):
-                outbox.mark_sent(message, saved_as_file=kept)
+                outbox.mark_sent(message, saved_as_file=saved_as_file)
         except DBAPIError:
             if delay is None:
                 raise

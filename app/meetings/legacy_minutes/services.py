@@ -102,7 +102,7 @@ def _register(
         kind="handling",
         title=title,
         filename=filename,
-        media_type=documents.received_type(filename, content),
+        media_type=documents.detect_incoming_type(filename, content),
         content=content,
     )
     record = register_services.register_record(

@@ -232,7 +232,9 @@ def _verify_signature(
         status = _validate_signature(signature, roots, sealed_at)
     except (SignatureValidationError, ValueError):
         return verdict("Sigillet är skadat.")
-    return verdict(_describe_fault(status, whole=covers_file, own=holder in {"", signer}))
+    return verdict(
+        _describe_fault(status, covers_file=covers_file, is_own_seal=holder in {"", signer})
+    )
 
 
 def _signing_time(signature: EmbeddedPdfSignature) -> datetime | None:
@@ -264,15 +266,15 @@ def _run_in_thread(function: Callable[[], R]) -> R:
         return pool.submit(function).result()
 
 
-def _describe_fault(status: PdfSignatureStatus, *, whole: bool, own: bool) -> str:
+def _describe_fault(status: PdfSignatureStatus, *, covers_file: bool, is_own_seal: bool) -> str:
     """Return the most serious problem as a Swedish message, or ""."""
     if not status.intact:
         return "Filen har ändrats efter att den förseglades."
     if not status.valid:
         return "Sigillet är inte äkta."
-    if not whole:
+    if not covers_file:
         return "Något har lagts till i filen efter att den förseglades."
-    if not status.trusted or not own:
+    if not status.trusted or not is_own_seal:
         return "Sigillet är gjort av någon annan än förbundet, eller gällde inte då."
     if not status.bottom_line:
         return "Sigillets tidsstämpel kommer från någon som inte är känd här."

@@ -315,7 +315,7 @@ def _can_be_kept(form: AttachmentForm) -> bool:
     """Look at every file before one is kept, so that all that are refused are named at once."""
     for one in form.file.data:
         with form.catch_domain_errors():
-            documents.check_upload(one.filename or "", one.read())
+            documents.validate_upload(one.filename or "", one.read())
         one.seek(0)
     return not form.summary_errors
 

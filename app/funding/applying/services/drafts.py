@@ -338,7 +338,7 @@ def add_file(
     """
     application = application_queries.application_for_update(session, application_id)
     refuse_unwritable(session, application, FILES)
-    media_type = documents.check_upload(filename, content)
+    media_type = documents.validate_upload(filename, content)
     if len(application_queries.attached_files(session, application_id)) >= MAX_FILES:
         raise DomainError("application.too_many_files", field="file", limit=MAX_FILES)
     code, names = "application.file_personal_number", f"{title}\n\n\n{filename}"

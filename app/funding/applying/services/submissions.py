@@ -324,7 +324,7 @@ def _keep_scan(
     session: Session, actor: Actor, application: Application, scan: Scan
 ) -> "FileVersion":
     try:
-        media_type = documents.check_upload(scan.filename, scan.content)
+        media_type = documents.validate_upload(scan.filename, scan.content)
     except DomainError as error:
         raise DomainError(error.code, field="scan", **error.details) from None
     title = f"Ansökan {application.name}, så som den kom in"

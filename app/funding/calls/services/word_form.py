@@ -76,7 +76,7 @@ def bring_in(
     Raises:
         DomainError: on ``file`` when it is no filled-in form; ``application.not_writable``.
     """
-    if documents.check_upload(filename, content) != domain.DOCX:
+    if documents.validate_upload(filename, content) != domain.DOCX:
         raise DomainError("paper.not_word", field="file")
     filled = read_blocks(content)
     application = application_queries.application_for_update(session, application_id)

@@ -100,7 +100,7 @@ def save(
 
 
 def _attach(session: Session, actor: Actor, row: PaymentRequest, name: str, content: bytes) -> None:
-    media_type = files.check_upload(name, content)
+    media_type = files.validate_upload(name, content)
     domain.refuse_personal_numbers(file=name)
     if hashlib.sha256(content).hexdigest() not in {one.file_version.sha256 for one in row.files}:
         kept = files.store(

@@ -36,7 +36,7 @@ def add_annex(
     open_agenda(session, actor, meeting)
     if item_id is not None:
         agenda.item(session, meeting_id=meeting.id, item_id=item_id)
-    media_type = documents.check_upload(filename, content)
+    media_type = documents.validate_upload(filename, content)
     named = choose_annex_title(title, filename)
     version = documents.store(
         session,

@@ -46,7 +46,7 @@ def receive_signed(
     made = sealing.find_export(session, version.file_version_id, sealed=False)
     if made is None or made.file_version is None:
         raise DomainError("signing.no_pdf")
-    if documents.check_upload(filename, content) != PDF:
+    if documents.validate_upload(filename, content) != PDF:
         raise DomainError("signing.returned_kind", field="file")
     compared = _compared(documents.read_content(made.file_version), content)
     people = {one.person_id: one.name for one in version.waiting}

@@ -37,7 +37,7 @@ SCANS = frozenset({PDF, JPEG, PNG})
 
 def check_scan(filename: str, content: bytes) -> str:
     """Return the media type of a scan; raises DomainError on ``file`` for other files."""
-    media_type = documents.check_upload(filename, content)
+    media_type = documents.validate_upload(filename, content)
     if media_type not in SCANS:
         raise DomainError("attest.scan_kind", field="file")
     return media_type

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
-from app.documents.files.services import check_upload, store
+from app.documents.files.services import store, validate_upload
 from app.finance.budget import queries as budget
 from app.finance.statements.domain import MissingInput, Statements, checks
 from app.finance.statements.queries import statements
@@ -95,7 +95,7 @@ def take_in(
         kind="bilaga",
         title=what,
         filename=file.filename,
-        media_type=check_upload(file.filename, file.content),
+        media_type=validate_upload(file.filename, file.content),
         content=file.content,
     )
     register.register_record(

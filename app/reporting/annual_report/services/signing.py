@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.services.strong import confirm_strongly
 from app.association.register import services as register
 from app.association.reminders.services.arriving import arrived
-from app.documents.files.services import check_upload, describe_file_damage
+from app.documents.files.services import describe_file_damage, validate_upload
 from app.documents.sealing import services as sealing
 from app.funding.figures.services import keep_as_word
 from app.kernel.core import clock
@@ -99,7 +99,7 @@ def sign_on_paper(
     """
     found, chosen = _awaited(session, document_id, person_ids)
     check_day(day, db.or_404(found.adopted_on))
-    if check_upload(file.filename, file.content) not in _SCANS:
+    if validate_upload(file.filename, file.content) not in _SCANS:
         raise DomainError("year_document.not_scan", field="file")
     names = join_words(one.name for one in chosen)
     what = f"Underskrifter på papper, {found.title.lower()}"

@@ -8,6 +8,7 @@ from datetime import UTC, date, datetime
 import pytest
 
 from app.documents.files import services
+from app.documents.files.services import rendering, templates
 from app.documents.kinds import ANSLAGSBEVIS, KALLELSE, KINDS, PROTOKOLL
 from app.documents.word import Properties
 from app.kernel.core.errors import DomainError, NotFound
@@ -20,7 +21,7 @@ PROPERTIES = Properties("Bevis", "", "", "Förbundet", MADE)
 @pytest.fixture
 def run(app, db_session, monkeypatch):
     """Run a command, with renderers of the test's own."""
-    monkeypatch.setattr(services, "_renderers", {})
+    monkeypatch.setattr(rendering, "_renderers", {})
     return lambda *words: app.test_cli_runner().invoke(args=["documents", *words])
 
 
@@ -89,7 +90,7 @@ def test_the_templates_are_in_order(run):
 
 def test_what_is_wrong_with_a_template_is_listed(run, tmp_path, monkeypatch):
     shutil.copytree(services.TEMPLATES, tmp_path / "mallar")
-    monkeypatch.setattr(services, "TEMPLATES", tmp_path / "mallar")
+    monkeypatch.setattr(templates, "TEMPLATES", tmp_path / "mallar")
     (tmp_path / "mallar" / ANSLAGSBEVIS.template).write_bytes(b"ingen mall")
 
     done = run("check")
@@ -105,7 +106,7 @@ def test_the_server_refuses_to_start_with_a_faulty_template(tmp_path, monkeypatc
         (services.TEMPLATES / PROTOKOLL.template).read_bytes()
     )
     services.exit_on_invalid_templates()  # the delivered ones are in order
-    monkeypatch.setattr(services, "TEMPLATES", tmp_path / "mallar")
+    monkeypatch.setattr(templates, "TEMPLATES", tmp_path / "mallar")
     with pytest.raises(SystemExit, match=r"meetings/kallelse\.docx: "):
         services.exit_on_invalid_templates()
 

@@ -11,6 +11,7 @@ from sqlalchemy.exc import DBAPIError
 
 from app.documents.files import queries, services
 from app.documents.files.models import FileVersion
+from app.documents.files.services import rendering
 from app.kernel.core.errors import NotFound
 from app.kernel.core.settings import settings
 from app.kernel.database import audit_log
@@ -116,7 +117,7 @@ def test_a_file_is_handed_out_under_its_own_name(app, name: str, header: str):
 
 
 def test_a_renderer_gets_the_day_and_the_paragraph(db_session, monkeypatch):
-    monkeypatch.setattr(services, "_renderers", {})
+    monkeypatch.setattr(rendering, "_renderers", {})
     seen = []
     services.register_renderer("prov", lambda *args: seen.append(args[1:]))
 

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from app.documents.files import domain
 from app.documents.files.domain import MAX_UPLOAD_SIZE
-from app.documents.files.services import check_upload, received_type
+from app.documents.files.services import detect_incoming_type, validate_upload
 from app.kernel.core import errors
 from app.kernel.core.errors import DomainError
 from tests.unit.documents.files import files
@@ -37,7 +37,7 @@ GOOD = {
 def test_a_file_that_is_what_its_name_says_gets_its_media_type(name: str):
     content, media_type = GOOD[name]
 
-    assert check_upload(name, content) == media_type
+    assert validate_upload(name, content) == media_type
 
 
 # Name, content, the code, and what the sentence has to say.
@@ -78,7 +78,7 @@ BAD = [
 @pytest.mark.parametrize(("name", "content", "code", "words"), BAD)
 def test_a_bad_file_is_refused_with_what_to_do(name: str, content: bytes, code: str, words: str):
     with pytest.raises(DomainError) as refused:
-        check_upload(name, content)
+        validate_upload(name, content)
 
     assert refused.value.code == f"documents.{code}"
     assert refused.value.field == "file"
@@ -89,7 +89,7 @@ def test_a_zip_that_unpacks_to_more_than_a_document_is_refused(monkeypatch):
     monkeypatch.setattr(domain, "MAX_UNPACKED", 100)
 
     with pytest.raises(DomainError) as refused:
-        check_upload("bomb.docx", files.office("docx", {"a": bytes(200)}))
+        validate_upload("bomb.docx", files.office("docx", {"a": bytes(200)}))
 
     assert refused.value.code == "documents.unreadable"
 
@@ -98,7 +98,7 @@ def test_entities_in_the_list_of_parts_are_not_expanded():
     bomb = '<!DOCTYPE a [<!ENTITY b "c">]><Types>&b;</Types>'
 
     with pytest.raises(DomainError) as refused:
-        check_upload("bomb.docx", files.archive({"[Content_Types].xml": bomb}))
+        validate_upload("bomb.docx", files.archive({"[Content_Types].xml": bomb}))
 
     assert refused.value.code == "documents.unreadable"
 
@@ -106,7 +106,7 @@ def test_entities_in_the_list_of_parts_are_not_expanded():
 def _answer(name: str, content: bytes) -> str:
     """Return the media type, or the sentence of the refusal."""
     try:
-        return check_upload(name, content)
+        return validate_upload(name, content)
     except DomainError as refusal:
         return errors.format_error(refusal)
 
@@ -145,10 +145,10 @@ def test_a_damaged_word_file_never_breaks_the_check(junk: bytes, place: int):
     ],
 )
 def test_what_was_received_is_kept_as_it_came(name, content, kept_as):
-    assert received_type(name, content) == kept_as
+    assert detect_incoming_type(name, content) == kept_as
 
 
 def test_nothing_and_too_much_is_not_received():
     for content in (b"", b"x" * (MAX_UPLOAD_SIZE + 1)):
         with pytest.raises(DomainError):
-            received_type("Svar.msg", content)
+            detect_incoming_type("Svar.msg", content)

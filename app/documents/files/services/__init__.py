@@ -1,0 +1,40 @@
+"""Stored files, Word templates and rendering, as other packages use them."""
+
+from app.documents.files.domain import detect_incoming_type, validate_upload
+from app.documents.files.services.branding import (
+    Upload,
+    read_active_template,
+    read_custom_template,
+    remove_branding,
+    reset_template,
+    upload_branding,
+    upload_template,
+)
+from app.documents.files.services.rendering import (
+    RenderedFile,
+    list_omitted_texts,
+    register_renderer,
+    render_and_store,
+    render_document,
+    render_example,
+    render_for_meeting,
+)
+from app.documents.files.services.templates import (
+    TEMPLATES,
+    add_folder_template,
+    copy_template_to_folder,
+    exit_on_invalid_templates,
+    find_folder_template,
+    list_template_errors,
+    list_template_warnings,
+    load_sample,
+    read_changed_template,
+    read_disk_template,
+)
+from app.documents.files.services.versions import (
+    describe_file_damage,
+    open_content,
+    read_content,
+    store,
+    verify_files,
+)

@@ -1,0 +1,183 @@
+"""What the office has uploaded: logotype, letterhead and templates."""
+
+import hashlib
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import asdict
+from typing import Any
+
+from sqlalchemy.orm import Session
+
+from app.documents import letterhead
+from app.documents.files import domain, queries
+from app.documents.files.models import Stationery
+from app.documents.files.services.templates import (
+    find_folder_template,
+    list_template_errors,
+    read_delivered_template,
+    read_disk_template,
+)
+from app.documents.files.services.versions import read_content, store
+from app.documents.kinds import ANSOKAN, PROTOKOLL, DocumentKind
+from app.documents.letterhead import cleaning, images, uploads
+from app.documents.word import (
+    Value,
+)
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
+
+AssetRows = Mapping[str, Stationery]
+"""The current logotype, letterhead and template rows, by name."""
+
+Upload = tuple[str, bytes]
+"""A file name and the file's content."""
+
+_audit = audit_log.Recorder("documents")
+
+_ASSET_LABELS = {domain.LOGOTYPE: "logotypen", domain.LETTERHEAD: "brevmallen"}
+
+
+def _read_upload(rows: AssetRows, name: str) -> bytes | None:
+    version = rows[name].file_version if name in rows else None
+    return read_content(version) if version else None
+
+
+def read_custom_template(rows: AssetRows, kind: DocumentKind) -> bytes | None:
+    """Return the uploaded template, or else the folder's unless the office has reset it."""
+    uploaded = _read_upload(rows, kind.name)
+    if uploaded or not find_folder_template(kind):
+        return uploaded
+    docx, row = read_disk_template(kind), rows.get(kind.name)
+    return None if row and row.passed_over == hashlib.sha256(docx).hexdigest() else docx
+
+
+def read_active_template(rows: AssetRows, kind: DocumentKind) -> bytes:
+    """Return the template that documents are rendered from, before the letterhead is applied."""
+    return read_custom_template(rows, kind) or read_delivered_template(kind)
+
+
+def read_branded_template(
+    rows: AssetRows, kind: DocumentKind, context: Mapping[str, Value]
+) -> bytes:
+    association = context.get("forbund")
+    name = str(association.get("namn") or "") if isinstance(association, Mapping) else ""
+    return letterhead.apply_branding(
+        read_active_template(rows, kind), read_delivered_template(kind), _load_branding(rows, name)
+    )
+
+
+def _load_branding(rows: AssetRows, association_name: str) -> letterhead.Branding:
+    return letterhead.Branding(
+        association_name, *(_read_upload(rows, asset) for asset in _ASSET_LABELS)
+    )
+
+
+def upload_branding(session: Session, *, actor: Actor, files: Mapping[str, Upload]) -> None:
+    """Use a logotype, a letterhead or both in the documents rendered from now on.
+
+    Raises:
+        DomainError: on ``logotype`` or ``letterhead``, with why the file cannot be used.
+    """
+    for asset, (filename, uploaded) in files.items():
+        with _upload_errors(asset, filename, uploaded):
+            if asset == domain.LOGOTYPE:
+                cleaned, media_type, metadata = images.clean_logotype(uploaded), domain.PNG, None
+            else:
+                cleaned, layout = cleaning.clean_letterhead(uploaded)
+                media_type, metadata = domain.DOCX, asdict(layout)
+                # These two share only the header's fields, the ones that every document has.
+                for kind in (PROTOKOLL, ANSOKAN):
+                    _validate_with_branding(
+                        kind,
+                        read_delivered_template(kind),
+                        letterhead.Branding("", letterhead=cleaned),
+                    )
+        _store_upload(
+            session, actor, asset, _ASSET_LABELS[asset], (filename, cleaned), media_type, metadata
+        )
+
+
+def upload_template(session: Session, *, actor: Actor, kind: DocumentKind, file: Upload) -> None:
+    """Validate an uploaded template and use it for documents of its kind.
+
+    Raises:
+        DomainError: on ``template``, with every error.
+    """
+    filename, uploaded = file
+    with _upload_errors("template", filename, uploaded):
+        cleaned = uploads.clean_template(uploaded)
+        _validate_with_branding(kind, cleaned, letterhead.Branding(""))
+        letterhead.apply_branding(
+            cleaned,
+            read_delivered_template(kind),
+            _load_branding(queries.get_current_stationery(session), ""),
+        )
+    _store_upload(
+        session, actor, kind.name, _template_label(kind), (filename, cleaned), domain.DOCX
+    )
+
+
+def remove_branding(session: Session, *, actor: Actor, what: str) -> None:
+    """Stop using the logotype or the letterhead."""
+    session.add(row := Stationery(name=what))
+    _audit(session, actor, row, "stationery_removed", f"tog bort {_ASSET_LABELS[what]}")
+
+
+def reset_template(session: Session, *, actor: Actor, kind: DocumentKind) -> None:
+    """Go back to the delivered template; one in the folder is ignored until it changes."""
+    ignored_sha256 = (
+        hashlib.sha256(read_disk_template(kind)).hexdigest() if find_folder_template(kind) else ""
+    )
+    session.add(row := Stationery(name=kind.name, passed_over=ignored_sha256))
+    _audit(session, actor, row, "stationery_removed", f"tog bort {_template_label(kind)}")
+
+
+def _template_label(kind: DocumentKind) -> str:
+    return f"den egna mallen för {kind.title.lower()}"
+
+
+def _validate_with_branding(kind: DocumentKind, docx: bytes, branding: letterhead.Branding) -> None:
+    if faults := list_template_errors(
+        kind, letterhead.apply_branding(docx, read_delivered_template(kind), branding)
+    ):
+        raise uploads.UnusableFileError(*faults)
+
+
+@contextmanager
+def _upload_errors(field: str, filename: str, uploaded: bytes) -> Iterator[None]:
+    """Check the upload's size, and turn its faults into a ``DomainError`` on ``field``."""
+    name = domain.clean_filename(filename)
+    try:
+        domain.check_size(name, uploaded)
+        with uploads.reject_if_corrupt():
+            yield
+    except DomainError as error:
+        error.field = field
+        raise
+    except uploads.UnusableFileError as error:
+        reasons = domain.format_faults(name, error.args)
+        raise DomainError("documents.unusable", field=field, reasons=reasons) from error
+
+
+def _store_upload(
+    session: Session,
+    actor: Actor,
+    name: str,
+    title: str,
+    file: Upload,
+    media_type: str,
+    metadata: Mapping[str, Any] | None = None,
+) -> None:
+    version = store(
+        session,
+        actor=actor,
+        kind="brevpapper",
+        title=title,
+        filename=file[0],
+        media_type=media_type,
+        content=file[1],
+        data=metadata,
+    )
+    session.add(row := Stationery(name=name, file_version=version))
+    _audit(session, actor, row, "stationery", f"laddade upp {title}, {version.filename}")

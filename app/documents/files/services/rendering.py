@@ -1,0 +1,133 @@
+"""Render Word documents from the active templates."""
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from datetime import UTC, date, datetime
+
+from sqlalchemy.orm import Session
+
+from app.documents.files import domain, queries
+from app.documents.files.models import FileVersion
+from app.documents.files.services.branding import read_branded_template, read_custom_template
+from app.documents.files.services.templates import (
+    load_sample,
+    read_delivered_template,
+)
+from app.documents.files.services.versions import store
+from app.documents.kinds import DocumentKind
+from app.documents.word import (
+    Properties,
+    Rendered,
+    Value,
+    find_missing_texts,
+    iter_texts,
+    render,
+)
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+
+_EXAMPLE_CREATED_AT = datetime(2017, 1, 1, tzinfo=UTC)  # fixed, so that previews can be cached
+
+
+def render_example(session: Session, kind: DocumentKind, association: Mapping[str, str]) -> bytes:
+    """Render the kind's sample data with the association's own name and current look."""
+    context = load_sample(kind) | {"forbund": dict(association)}
+    properties = Properties(
+        f"Exempel: {kind.title}", "", "", association["namn"], _EXAMPLE_CREATED_AT
+    )
+    return render_document(session, kind, context, properties).content
+
+
+def render_document(
+    session: Session,
+    kind: DocumentKind,
+    context: Mapping[str, Value],
+    properties: Properties | None = None,
+) -> Rendered:
+    """Render the kind's template; the same data and look give the same bytes.
+
+    A missing value becomes a visible gap in the document and a path in ``gaps``. ``properties``
+    defaults to the kind's own, dated now.
+    """
+    properties = properties or kind.properties(context, clock.now())
+    docx = read_branded_template(queries.get_current_stationery(session), kind, context)
+    return render(docx, context, properties=properties, vocabulary=kind.vocabulary)
+
+
+def render_and_store(
+    session: Session,
+    kind: DocumentKind,
+    context: Mapping[str, Value],
+    properties: Properties | None = None,
+    *,
+    actor: Actor | None,
+    filename: str,
+    title: str = "",
+    after: FileVersion | None = None,
+) -> FileVersion:
+    """Render the kind's template and store the file together with its context.
+
+    ``title`` defaults to the title in the document's properties.
+    """
+    properties = properties or kind.properties(context, clock.now())
+    return store(
+        session,
+        actor=actor,
+        kind=kind.name,
+        title=title or properties.title,
+        filename=filename,
+        media_type=domain.DOCX,
+        content=render_document(session, kind, context, properties).content,
+        data=context,
+        after=after,
+    )
+
+
+def list_omitted_texts(
+    session: Session, kind: DocumentKind, context: Mapping[str, Value], *, among: Value
+) -> list[str]:
+    """Return the texts in ``among`` that the delivered template prints and the office's omits."""
+    if read_custom_template(queries.get_current_stationery(session), kind) is None:
+        return []
+    properties = kind.properties(context, clock.now())
+    standard = render(
+        read_delivered_template(kind), context, properties=properties, vocabulary=kind.vocabulary
+    )
+    custom = render_document(session, kind, context, properties)
+    return find_missing_texts(
+        iter_texts(among), document=custom.content, reference=standard.content
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class RenderedFile:
+    filename: str
+    rendered: Rendered
+
+
+Renderer = Callable[[Session, date, int | None], RenderedFile]
+"""Renders a document for the meeting on a day, or for one § when a number is given."""
+
+_renderers: dict[str, Renderer] = {}
+
+
+def register_renderer(kind_name: str, renderer: Renderer) -> None:
+    """Make a kind of document available to ``documents render``; the last registration wins."""
+    _renderers[kind_name] = renderer
+
+
+def render_for_meeting(
+    session: Session, kind_name: str, *, day: date, paragraph: int | None = None
+) -> RenderedFile:
+    """Render a document for the meeting on a day, without storing it.
+
+    Raises:
+        DomainError: no package has registered a renderer for the kind.
+        NotFound: there is no meeting that day.
+    """
+    renderer = _renderers.get(kind_name)
+    if renderer is None:
+        known = ", ".join(sorted(_renderers))
+        raise DomainError("documents.no_renderer", kind=kind_name, known=known)
+    return renderer(session, day, paragraph)

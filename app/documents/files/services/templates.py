@@ -1,0 +1,122 @@
+"""The Word templates on disk: those delivered, and those in the office's folder."""
+
+import errno
+import json
+import os
+import shutil
+from pathlib import Path
+
+from app.config import ROOT, data_home
+from app.documents.kinds import KINDS, DocumentKind
+from app.documents.letterhead import checksums
+from app.documents.word import (
+    Value,
+    validate_template,
+)
+from app.documents.word.validation import list_omitted_fields
+from app.kernel.database.storage import fsync_directory, make_directory, write_file
+
+TEMPLATES = ROOT / "docs_templates"
+"""The delivered Word templates; the office's own override them, file by file."""
+
+
+def _folder_template_path(kind: DocumentKind) -> Path:
+    return data_home() / "docs_templates" / kind.template
+
+
+def find_folder_template(kind: DocumentKind) -> Path | None:
+    """Return the path of the office's template in ``KLUBBA_HOME``, if there is one."""
+    path = _folder_template_path(kind)
+    return path if path.is_file() else None
+
+
+def copy_template_to_folder(kind: DocumentKind) -> Path:
+    """Copy the delivered template to the office's folder, unless it has one already."""
+    path = _folder_template_path(kind)
+    if not find_folder_template(kind):
+        path.parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(TEMPLATES / kind.template, path)
+    return path
+
+
+def read_changed_template(checkout: Path, kind: DocumentKind) -> bytes | None:
+    """Return a checkout's template if the office has changed it.
+
+    One that is as some version delivered it gives None, since it would shadow today's.
+    """
+    path = checkout / "docs_templates" / kind.template
+    if not path.exists():
+        return None
+    candidate = path.read_bytes()
+    return None if checksums.is_delivered(candidate, TEMPLATES) else candidate
+
+
+def add_folder_template(kind: DocumentKind, docx: bytes) -> Path:
+    """Put a template in the office's folder; adding the same bytes again changes nothing.
+
+    Raises:
+        FileExistsError: the folder has another template of this kind.
+    """
+    path = _folder_template_path(kind)
+    if not path.exists():
+        make_directory(path.parent)
+        write_file(path, docx)
+        fsync_directory(path.parent)
+    elif path.read_bytes() != docx:
+        raise FileExistsError(errno.EEXIST, os.strerror(errno.EEXIST), str(path))
+    return path
+
+
+def read_disk_template(kind: DocumentKind) -> bytes:
+    """Read the template in the office's folder, or else the delivered one; ignores uploads."""
+    return (find_folder_template(kind) or TEMPLATES / kind.template).read_bytes()
+
+
+def read_delivered_template(kind: DocumentKind) -> bytes:
+    return (TEMPLATES / kind.template).read_bytes()
+
+
+def load_sample(kind: DocumentKind) -> dict[str, Value]:
+    context: dict[str, Value] = json.loads((TEMPLATES / kind.sample).read_text("utf-8"))
+    return context
+
+
+def list_template_errors(kind: DocumentKind, docx: bytes | None = None) -> list[str]:
+    """Validate and test-render ``docx``, or the template on disk; the errors are in Swedish."""
+    return validate_template(
+        read_disk_template(kind) if docx is None else docx,
+        kind.vocabulary,
+        required=kind.required,
+        styles=kind.styles,
+        signed_footer=kind.signed_footer,
+        sample=load_sample(kind),
+    )
+
+
+def list_template_warnings(kind: DocumentKind) -> list[str]:
+    """Return in Swedish what the delivered template prints and the folder's does not.
+
+    These are not errors: a template of an earlier release must go on working.
+    """
+    if not find_folder_template(kind):
+        return []
+    return [
+        f"fältet ”{path}” finns i standardmallen men saknas här och skrivs inte ut. "
+        f"{kind.vocabulary.paths[path].help}"
+        for path in list_omitted_fields(read_disk_template(kind), read_delivered_template(kind))
+    ]
+
+
+def exit_on_invalid_templates() -> None:
+    """Exit when a template on disk is invalid; the server calls this before it starts.
+
+    Raises:
+        SystemExit: with every error in Swedish, one per line.
+    """
+    faults = [
+        f"{find_folder_template(kind) or kind.template}: {fault}"
+        for kind in KINDS.values()
+        for fault in list_template_errors(kind)
+    ]
+    if faults:
+        raise SystemExit("\n".join(["Word-mallarna behöver rättas:", *faults]))

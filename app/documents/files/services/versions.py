@@ -1,0 +1,108 @@
+"""Store, read and verify file versions."""
+
+from collections.abc import Iterator, Mapping
+from io import SEEK_END, BytesIO
+from typing import Any, BinaryIO, Protocol
+
+from sqlalchemy.orm import Session
+
+from app.documents.files import domain, queries
+from app.documents.files.models import Document, FileVersion
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.database import audit_log
+from app.kernel.database.audit_chain import Finding, Verification
+from app.kernel.database.storage import get_storage
+
+_audit = audit_log.Recorder("documents")
+
+
+def store(
+    session: Session,
+    *,
+    actor: Actor | None,
+    kind: str,
+    title: str,
+    filename: str,
+    media_type: str,
+    content: bytes | BinaryIO,
+    data: Mapping[str, Any] | None = None,
+    after: FileVersion | None = None,
+) -> FileVersion:
+    """Store the bytes as the next version of ``after``'s document, or as a new document.
+
+    An open file is streamed. ``data`` is the context that a generated document was rendered from.
+    The bytes reach the disk before the row can be committed, so no row ever refers to a missing
+    file.
+    """
+    file = BytesIO(content) if isinstance(content, bytes) else content
+    if after is None:
+        document = Document(kind=kind, title=title)
+        session.add(document)
+        session.flush()
+    else:
+        document = queries.get_document_for_update(session, after.document_id)
+    version = FileVersion(
+        document_id=document.id,
+        number=queries.get_last_version_number(session, document.id) + 1,
+        sha256=get_storage().put_file(file),
+        size=file.seek(0, SEEK_END),
+        media_type=media_type,
+        filename=domain.clean_filename(filename),
+        data=None if data is None else dict(data),
+        edited_by_hand=False,
+        created_at=clock.now(),
+        created_by=actor.name if actor else audit_log.SYSTEM_NAME,
+    )
+    version.document = document
+    session.add(version)
+    description = f"sparade filen {version.filename}"
+    _audit(session, actor, version, "stored", description, kind=kind, sha256=version.sha256)
+    return version
+
+
+class StoredFile(Protocol):
+    """Anything that refers to stored bytes, usually a file version."""
+
+    @property
+    def sha256(self) -> str:
+        """The SHA-256 of the bytes."""
+
+
+def read_content(file_version: StoredFile) -> bytes:
+    """Read a version's bytes; raises ValueError when they do not match their checksum."""
+    return get_storage().get(file_version.sha256)
+
+
+def open_content(file_version: StoredFile) -> BinaryIO:
+    """Open a version's bytes, verified as by ``read_content``; the caller closes the file."""
+    return get_storage().open(file_version.sha256)
+
+
+def verify_files(session: Session) -> list[Verification]:
+    """Check that every stored file is intact and is the one that the audit log names."""
+    rows = queries.list_checksums(session)
+    faults = {
+        sha256: describe_file_damage(sha256) for sha256 in sorted({row.sha256 for row in rows})
+    }
+    findings = tuple(finding for row in rows for finding in _file_findings(row, faults[row.sha256]))
+    return [Verification(f"{len(rows)} filversioner i {len(faults)} filer", findings)]
+
+
+def describe_file_damage(sha256: str) -> str:
+    """Say in Swedish what is wrong with a stored file, or return ""."""
+    try:
+        get_storage().open(sha256).close()
+    except FileNotFoundError:
+        return "finns inte på disken"
+    except ValueError:
+        return "har ändrats på disken"
+    return ""
+
+
+def _file_findings(row: queries.ChecksumRow, fault: str) -> Iterator[Finding]:
+    place = f"file_version {row.id}"
+    if fault:
+        yield Finding(place, f"Filen {row.filename} ({row.sha256}) {fault}.")
+    if row.logged not in {None, row.sha256}:
+        yield Finding(place, f"Raden om {row.filename} anger en annan fil än den som loggen anger.")
