@@ -247,7 +247,7 @@ def _verify_copy(session: Session, seal: str) -> None:
 
 
 _STATE_LABELS = {
-    HealthState.RIGHT: "rätt",
+    HealthState.OK: "rätt",
     HealthState.WARNING: "VARNING",
     HealthState.STOPPED: "STOPP",
 }

@@ -279,7 +279,7 @@ def check_libreoffice() -> Iterator[CheckResult]:
         yield CheckResult(PROGRAM, state, message, advice)
     else:
         message = "LibreOffice kan läsa filer från Word, Excel och PowerPoint."
-        yield CheckResult(PROGRAM, HealthState.RIGHT, message)
+        yield CheckResult(PROGRAM, HealthState.OK, message)
 
 
 @conditions.component(FONTS)
@@ -296,7 +296,7 @@ def check_fonts() -> Iterator[CheckResult]:
     }
     if not missing:
         message = "De vanliga teckensnitten i Word och mallarna finns, eller andra lika breda."
-        yield CheckResult(FONTS, HealthState.RIGHT, message)
+        yield CheckResult(FONTS, HealthState.OK, message)
         return
     substitutions = ", ".join(f"{name} blir {family}" for name, family in missing.items())
     packages = {_METRIC_COMPATIBLE.get(name, (f"teckensnittet {name}",))[0] for name in missing}

@@ -48,7 +48,7 @@ def check_database() -> Iterator[CheckResult]:
         return
     version = ".".join(str(n) for n in dialect.server_version_info or ())
     name = {"postgresql": "PostgreSQL", "sqlite": "SQLite"}[dialect.name]
-    yield CheckResult(DATABASE, HealthState.RIGHT, f"{name} {version} svarar.")
+    yield CheckResult(DATABASE, HealthState.OK, f"{name} {version} svarar.")
 
 
 @contextmanager
@@ -96,7 +96,7 @@ def check_files() -> Iterator[CheckResult]:
         message = (
             f"Alla {len(filenames)} filer finns i {folder}." if filenames else "Inga filer ännu."
         )
-        yield CheckResult(FILES, HealthState.RIGHT, message)
+        yield CheckResult(FILES, HealthState.OK, message)
 
 
 def _find_unreadable_folder(folder: Path) -> Path | None:
@@ -128,7 +128,7 @@ def check_disk() -> Iterator[CheckResult]:
     free, folder = min((shutil.disk_usage(path).free, path) for path in folders)
     message = f"{_format_size(free)} är ledigt i {folder}."
     if free >= _LOW_FREE_SPACE:
-        yield CheckResult(DISK, HealthState.RIGHT, message)
+        yield CheckResult(DISK, HealthState.OK, message)
     else:
         state = HealthState.STOPPED if free < _CRITICAL_FREE_SPACE else HealthState.WARNING
         yield CheckResult(DISK, state, message, storage.DiskProblem.FULL.advice)
@@ -228,7 +228,7 @@ def check_public_url() -> Iterator[CheckResult]:
     if base_url == f"http://127.0.0.1:{os.environ.get('PORT', '8000')}":  # the default
         if not settings().production:  # in production, ``startup`` reports the missing URL
             message = "Ingen publik adress är inställd: Klubba används på den här datorn."
-            yield CheckResult(ADDRESS, HealthState.RIGHT, message)
+            yield CheckResult(ADDRESS, HealthState.OK, message)
         return
     opener = build_opener(ProxyHandler({}), _NoRedirectHandler)
     try:
@@ -255,7 +255,7 @@ def check_public_url() -> Iterator[CheckResult]:
             ADDRESS, HealthState.STOPPED, message, "Rätta KLUBBA_URL, DNS eller proxyn."
         )
         return
-    yield CheckResult(ADDRESS, HealthState.RIGHT, f"{base_url} svarar.")
+    yield CheckResult(ADDRESS, HealthState.OK, f"{base_url} svarar.")
     if self_link := _SELF_LINK.match(headers["Link"] or ""):
         yield _check_proxy(base_url, self_link[1])
     if headers["Date"]:
@@ -265,7 +265,7 @@ def check_public_url() -> Iterator[CheckResult]:
 def _check_proxy(base_url: str, seen_url: str) -> CheckResult:
     """Check that the URL the application saw has the same origin as the one the visitor used."""
     if environment.origin(seen_url) == environment.origin(base_url):
-        return CheckResult("Proxy", HealthState.RIGHT, "Programmet ser samma adress som besökaren.")
+        return CheckResult("Proxy", HealthState.OK, "Programmet ser samma adress som besökaren.")
     message = f"Programmet ser {seen_url.removesuffix('/halsa')}: ingen kan logga in på {base_url}."
     advice = (
         "Låt proxyn skicka vidare Host och sätta X-Forwarded-For och X-Forwarded-Proto, och ange "
@@ -299,7 +299,7 @@ def check_clock() -> Iterator[CheckResult]:
         return
     now = clock.local_now()
     yield CheckResult(
-        CLOCK, HealthState.RIGHT, f"Klockan är {now:%H.%M} den {now:%Y-%m-%d} i Sverige."
+        CLOCK, HealthState.OK, f"Klockan är {now:%H.%M} den {now:%Y-%m-%d} i Sverige."
     )
 
 

@@ -21,7 +21,7 @@ CHECK_TIMEOUT = 10.0  # seconds for all checks together; they run concurrently
 class HealthState(StrEnum):
     """Whether an administrator has to act."""
 
-    RIGHT = "rätt"
+    OK = "rätt"
     WARNING = "varning"  # works, but not as it should
     STOPPED = "stopp"  # something is down until an administrator acts
 
@@ -84,7 +84,7 @@ def _start_check(app: Flask, check: HealthCheck) -> Future[list[CheckResult]]:
             future.set_exception(error)
 
     threading.Thread(
-        target=run, name=f"look {_component_names.get(check, '')}", daemon=True
+        target=run, name=f"check {_component_names.get(check, '')}", daemon=True
     ).start()
     return future
 

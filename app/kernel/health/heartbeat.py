@@ -78,7 +78,7 @@ def worker_health(session: Session, beat: Heartbeat | None) -> CheckResult:
     since = beat.at if beat else session.scalar(select(func.min(AuditEntry.at)))
     if since is None or abs(clock.now() - since) < _WORKER_TIMEOUT:
         message = "Brev, PDF:er och bevakning sköts." if beat else "Inget har behövt göras ännu."
-        return CheckResult(WORKER_COMPONENT, HealthState.RIGHT, message)
+        return CheckResult(WORKER_COMPONENT, HealthState.OK, message)
     silence = (
         f"har inte hörts av sedan {format_datetime(since)}" if beat else "har aldrig varit igång"
     )
@@ -105,7 +105,7 @@ class HealthReport:
         return [
             (row.part, f"{row.sentence} {row.advice}".strip())
             for row in self.conditions
-            if row.state is HealthState.RIGHT
+            if row.state is HealthState.OK
         ]
 
 

@@ -14,7 +14,7 @@ from app.kernel.http.authz import current_actor
 class MenuItem:
     """A page in a menu section, shown to those who have its permission."""
 
-    door: str
+    section: str
     order: int
     label: str
     endpoint: str
@@ -40,9 +40,9 @@ class MenuLink(NamedTuple):
 class Menu(NamedTuple):
     """One user's menu: the sections, the current section's submenu and the user menu."""
 
-    doors: tuple[MenuLink, ...]
-    places: tuple[MenuLink, ...]  # empty except on an item's own list pages
-    own: tuple[MenuLink, ...]
+    sections: tuple[MenuLink, ...]
+    submenu: tuple[MenuLink, ...]  # empty except on an item's own list pages
+    user_links: tuple[MenuLink, ...]
 
 
 SECTIONS = ("Översikt", "Möten", "Insatser", "Ekonomi", "Året", "Diarium")
@@ -91,7 +91,7 @@ def init_app(app: Flask) -> None:
             section: tuple(
                 MenuLink(entry.label, href(entry.endpoint), entry is current)
                 for entry in visible
-                if entry.door == section
+                if entry.section == section
             )
             for section in (*SECTIONS, USER_MENU)
         }
@@ -101,7 +101,7 @@ def init_app(app: Flask) -> None:
             for section, links in by_section.items()
             if links
         )
-        links = by_section.get(current.door, ()) if current and endpoint in current.lists else ()
+        links = by_section.get(current.section, ()) if current and endpoint in current.lists else ()
         return Menu(sections, links if len(links) > 1 else (), user_links)
 
     def menu() -> Menu:
@@ -109,7 +109,9 @@ def init_app(app: Flask) -> None:
 
     @lru_cache(maxsize=1024)
     def build_public_menu(endpoint: str) -> Menu:
-        entries = [entry for entry in app.extensions.get("menu", []) if entry.door == PUBLIC_PAGES]
+        entries = [
+            entry for entry in app.extensions.get("menu", []) if entry.section == PUBLIC_PAGES
+        ]
         links = (
             MenuLink(entry.label, href(entry.endpoint), entry.match_length(endpoint) > 0)
             for entry in entries

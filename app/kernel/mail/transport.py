@@ -101,7 +101,7 @@ def _outbox_condition(summary: str) -> CheckResult:
     ):  # the database has its own check
         outage = outbox.get_outage(session)
     if outage is None:
-        return CheckResult(COMPONENT, HealthState.RIGHT, f"{summary}.")
+        return CheckResult(COMPONENT, HealthState.OK, f"{summary}.")
     reason, retry_at = outage
     advice = (
         f"Nästa försök är kl. {retry_at.astimezone(clock.STOCKHOLM):%H.%M}. Har inställningarna "

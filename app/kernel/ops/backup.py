@@ -424,7 +424,7 @@ def check_last_backup() -> Iterator[CheckResult]:
         summary = json.loads((settings().storage_dir / LAST_BACKUP_FILE).read_text("utf-8"))
         taken_at = datetime.fromisoformat(summary["taken_at"])
     except FileNotFoundError:
-        state = HealthState.WARNING if settings().production else HealthState.RIGHT
+        state = HealthState.WARNING if settings().production else HealthState.OK
         yield CheckResult(CHECK_NAME, state, f"Ingen har tagits med {COMMAND} backup.", _ADVICE)
         return
     except OSError as error:
@@ -446,4 +446,4 @@ def check_last_backup() -> Iterator[CheckResult]:
         advice = "Hämta dem ur en äldre säkerhetskopia: de ska ligga bland installationens filer."
         yield CheckResult(CHECK_NAME, HealthState.WARNING, sentence, advice)
     else:
-        yield CheckResult(CHECK_NAME, HealthState.RIGHT, sentence)
+        yield CheckResult(CHECK_NAME, HealthState.OK, sentence)

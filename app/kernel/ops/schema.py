@@ -128,7 +128,7 @@ def check_health() -> Iterator[CheckResult]:
         yield CheckResult(PART, HealthState.STOPPED, problem.sentence, problem.advice)
     else:
         yield CheckResult(
-            PART, HealthState.RIGHT, f"Databasen har programmets schema ({head_revision()})."
+            PART, HealthState.OK, f"Databasen har programmets schema ({head_revision()})."
         )
 
 

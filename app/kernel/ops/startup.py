@@ -283,7 +283,7 @@ def check_health() -> Iterator[CheckResult]:
     for problem in problems:
         yield CheckResult(PART, HealthState.WARNING, problem.sentence, problem.advice)
     if not problems:
-        yield CheckResult(PART, HealthState.RIGHT, "Inget saknas bland inställningarna.")
+        yield CheckResult(PART, HealthState.OK, "Inget saknas bland inställningarna.")
 
 
 def init_app(app: Flask, *, from_environment: bool) -> None:

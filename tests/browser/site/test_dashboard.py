@@ -20,7 +20,7 @@ from tests.factories import cycle
 from tests.factories.people import create_world
 
 FOUND = [
-    CheckResult("Databas", HealthState.RIGHT, "PostgreSQL 16.4 svarar och har rätt schema (002)."),
+    CheckResult("Databas", HealthState.OK, "PostgreSQL 16.4 svarar och har rätt schema (002)."),
     CheckResult(
         "LibreOffice",
         HealthState.STOPPED,

@@ -328,9 +328,7 @@ def authenticator_apps() -> Iterator[conditions.CheckResult]:
         secrets = session.scalars(select(Totp.secret).where(Totp.confirmed_at.is_not(None))).all()
     lost = sum(not _readable(secret) for secret in secrets)
     if not lost:
-        yield conditions.CheckResult(
-            PART, conditions.HealthState.RIGHT, "Koderna kan kontrolleras."
-        )
+        yield conditions.CheckResult(PART, conditions.HealthState.OK, "Koderna kan kontrolleras.")
         return
     # Somebody who has added the app anew has seen that the old key is gone.
     state = (

@@ -124,7 +124,7 @@ def check_health() -> Iterator[CheckResult]:
         message = "Ingen nyckel är inställd: det som ska förseglas blir ingen PDF."
         yield CheckResult(HEALTH_COMPONENT, HealthState.STOPPED, message, "Ange KLUBBA_SEAL_KEY.")
     else:
-        yield CheckResult(HEALTH_COMPONENT, HealthState.RIGHT, "Förbundets egen nyckel används.")
+        yield CheckResult(HEALTH_COMPONENT, HealthState.OK, "Förbundets egen nyckel används.")
     if config.timestamp_url:
         yield from _check_timestamp_authority(config.timestamp_url)
 
@@ -150,7 +150,7 @@ def _check_key_file(file: Path) -> CheckResult:
             message,
             "Skaffa ett nytt certifikat före den dagen.",
         )
-    return CheckResult(HEALTH_COMPONENT, HealthState.RIGHT, message)
+    return CheckResult(HEALTH_COMPONENT, HealthState.OK, message)
 
 
 def _check_timestamp_authority(url: str) -> Iterator[CheckResult]:

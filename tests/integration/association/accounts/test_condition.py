@@ -19,7 +19,7 @@ def test_apps_that_cannot_be_checked_are_told_before_somebody_is_to_sign(
     totp = enrol(db_session, asa)
     db_session.commit()
     (right,) = authenticator_apps()
-    assert right.state is HealthState.RIGHT
+    assert right.state is HealthState.OK
 
     totp.secret = get_fernet("en annan hemlighet", strong._ABOUT).encrypt(SECRET.encode()).decode()
     db_session.commit()

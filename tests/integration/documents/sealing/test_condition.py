@@ -23,13 +23,13 @@ def test_production_without_a_key_stands_still(configured):
     configured(production=True, self_made=True)
     (made,) = check_health()
 
-    assert (none.state, made.state) == (HealthState.STOPPED, HealthState.RIGHT)
+    assert (none.state, made.state) == (HealthState.STOPPED, HealthState.OK)
     assert "KLUBBA_SEAL_KEY" in none.advice
 
 
 @pytest.mark.parametrize(
     ("before", "state"),
-    [(61 * DAY, HealthState.RIGHT), (59 * DAY, HealthState.WARNING), (-DAY, HealthState.STOPPED)],
+    [(61 * DAY, HealthState.OK), (59 * DAY, HealthState.WARNING), (-DAY, HealthState.STOPPED)],
 )
 def test_the_last_day_of_the_certificate_is_told_two_months_before(
     configured, own, tmp_path, clock, before, state
@@ -43,7 +43,7 @@ def test_the_last_day_of_the_certificate_is_told_two_months_before(
 
     assert found.state is state
     assert str(own.expires_at.date()) in found.sentence
-    assert ("nytt certifikat" in found.advice) is (state is not HealthState.RIGHT)
+    assert ("nytt certifikat" in found.advice) is (state is not HealthState.OK)
 
 
 def test_a_key_file_that_cannot_be_read_stands_still(configured, tmp_path):
@@ -64,6 +64,6 @@ def test_a_timestamp_service_is_right_when_it_answers_anything(configured):
         configured(timestamp_url=f"http://127.0.0.1:{silent.getsockname()[1]}/tid")
         *_, gone = check_health()
 
-    assert answering == [HealthState.RIGHT]
+    assert answering == [HealthState.OK]
     assert gone.state is HealthState.STOPPED
     assert "tidsstämplar" in gone.sentence

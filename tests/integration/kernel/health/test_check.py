@@ -64,14 +64,14 @@ def test_a_part_that_hangs_or_breaks_hides_no_other(db_session, only):
     def breaks():
         raise RuntimeError("trasig")
 
-    only(hangs, breaks, lambda: [CheckResult("Disk", HealthState.RIGHT, "Plats finns.")])
+    only(hangs, breaks, lambda: [CheckResult("Disk", HealthState.OK, "Plats finns.")])
     found = conditions.run_checks(timeout=0.5)
     never.set()
 
     assert [(one.part, one.state) for one in found] == [
         ("Nät", HealthState.STOPPED),
         ("Pryl", HealthState.WARNING),
-        ("Disk", HealthState.RIGHT),
+        ("Disk", HealthState.OK),
     ]
     assert "trasig" in found[1].sentence
 

@@ -76,8 +76,8 @@ def silent_port():
 @pytest.mark.parametrize(
     ("answer", "state", "words"),
     [
-        ((200, b"ok\n", {}), HealthState.RIGHT, "svarar."),
-        ((200, b"ok\nmer", {}), HealthState.RIGHT, "svarar."),
+        ((200, b"ok\n", {}), HealthState.OK, "svarar."),
+        ((200, b"ok\nmer", {}), HealthState.OK, "svarar."),
         ((200, b"<h1>Parkerad</h1>", {}), HealthState.STOPPED, "Något annat än Klubba"),
         ((404, b"", {}), HealthState.STOPPED, "Något annat än Klubba"),
         ((503, b"", {}), HealthState.STOPPED, "webben är stängd"),
@@ -99,7 +99,7 @@ def test_the_public_address_is_asked_as_a_visitor_would(ask, answer, state, word
 def test_an_address_that_nobody_has_set_is_not_asked(ask):
     (here,) = ask(checks.check_public_url)
 
-    assert here.state is HealthState.RIGHT
+    assert here.state is HealthState.OK
     assert ask(checks.check_public_url, production=True) == []  # told among the settings
 
 
@@ -152,7 +152,7 @@ def test_a_clock_that_goes_wrong_is_seen_by_the_answer(ask):
         ),
         (("calc",), HealthState.STOPPED, "libreoffice-writer-nogui libreoffice-impress-nogui."),
         (("writer",), HealthState.WARNING, "libreoffice-calc-nogui libreoffice-impress-nogui."),
-        (("writer", "calc", "impress"), HealthState.RIGHT, ""),
+        (("writer", "calc", "impress"), HealthState.OK, ""),
     ],
 )
 def test_the_packages_of_libreoffice_that_are_missing_are_named(

@@ -42,7 +42,7 @@ def test_a_worker_that_falls_silent_is_told_by_the_health_page(client, work, clo
 
 
 def test_a_worker_that_nobody_started_is_told_once_there_is_work(db_session, clock):
-    assert heartbeat.worker_health(db_session, None).state is HealthState.RIGHT
+    assert heartbeat.worker_health(db_session, None).state is HealthState.OK
 
     about = {"subject_type": "x", "subject_id": 1, "details": {}, "user_id": None}
     done = {"actor_name": "Maj", "action": "x.done", "sentence": "gjorde något"}

@@ -33,7 +33,7 @@ def test_a_server_that_lets_us_in_and_takes_our_address_is_right(app, look, tmp_
         settings = settings_to(app, box, smtp_username="klubba", smtp_password="hemligt")
         found = look(replace(settings, mail_from="Förbundet <klubba@förbund.example>"))
 
-    assert (found.state, box.received) == (HealthState.RIGHT, [])
+    assert (found.state, box.received) == (HealthState.OK, [])
     assert len(box.logins) == 1
 
 

@@ -255,10 +255,10 @@ def test_the_installation_knows_how_old_its_newest_backup_is(kept, tmp_path, clo
             (condition,) = check_last_backup()
         return condition.state, condition.sentence
 
-    assert told() == (HealthState.RIGHT, "Ingen har tagits med .venv/bin/klubba backup.")
+    assert told() == (HealthState.OK, "Ingen har tagits med .venv/bin/klubba backup.")
     run(kept, "backup", tmp_path / "kopia")
     assert told() == (
-        HealthState.RIGHT,
+        HealthState.OK,
         f"Den senaste togs 2017-02-15 kl. 12.00 och ligger i {tmp_path / 'kopia'}.",
     )
     clock.move(days=3)

@@ -115,7 +115,7 @@ def test_the_health_page_tells_of_a_database_that_is_behind_or_ahead(make_app):
     app = make_app()
     client = app.test_client()
     assert client.get("/halsa").status_code == 200
-    assert [state for state, _ in said(app)] == [HealthState.RIGHT]
+    assert [state for state, _ in said(app)] == [HealthState.OK]
 
     change(app.extensions["settings"].database_url, *numbered("900"))
 

@@ -14,7 +14,7 @@ from tests.support.health import ask_only
 from tests.support.html_client import HtmlClient
 
 STOPPED = CheckResult("LibreOffice", HealthState.STOPPED, "LibreOffice saknas.", "Installera det.")
-RIGHT = CheckResult("Disk", HealthState.RIGHT, "20 GB är ledigt.")
+RIGHT = CheckResult("Disk", HealthState.OK, "20 GB är ledigt.")
 
 
 @pytest.fixture
