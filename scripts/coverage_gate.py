@@ -15,6 +15,8 @@ REST = 90.0
 
 def shortfalls(report: dict[str, Any]) -> list[str]:
     """List the files under 100 % (domain, policies, services) and the rest under 90 % together."""
+    if not any(map(WHOLE.match, report["files"])):
+        return ["The report has no domain, policies or services."]
     found, covered, wanted = [], 0.0, 0.0
     for name, file in sorted(report["files"].items()):
         summary = file["summary"]

@@ -28,6 +28,15 @@ APPLICATION_PARTS = {
     f"funding/{name}"
     for name in ("calls", "applying", "preparation", "rulings", "agreements", "casework")
 }
+# What each of the lower layers may import, also from another package.
+_READING = {"queries", "policies", "models", "domain"}
+MAY_IMPORT = {
+    "queries": _READING,
+    "policies": _READING,
+    "models": {"models", "domain"},
+    "domain": {"domain"},
+}
+CODED_ERRORS = ("DomainError", "ConversionError", "RetryableError", "ServiceUnavailableError")
 MANY_LINES = 600
 MANY_LINES_OF_SCRIPT = 150
 _LEFT_BEHIND = re.compile(r"(#|//|/\*|<!--).*\b(TODO|FIXME|XXX|HACK)\b")
@@ -153,6 +162,16 @@ def other_committers(root: Path = ROOT) -> list[str]:
     ]
 
 
+def committing_services(root: Path = ROOT) -> list[str]:
+    """The request's transaction is opened by a route or a form, never by a service."""
+    return [
+        f"{path.relative_to(root)}:{call.lineno}"
+        for path in sorted((root / "app").glob("*/*/**/*.py"))
+        if path.relative_to(root).with_suffix("").parts[3] == "services"
+        for call in _calls(path, "transaction")
+    ]
+
+
 def trespassers(root: Path = ROOT) -> list[str]:
     """Models, forms and routes are private to their package, with the exceptions of ``_may_see``.
 
@@ -180,6 +199,19 @@ def _may_see(importer: tuple[str, ...], owner: str, layer: str) -> bool:
         or (layer == "models" and own_layer in MAY_SEE_MODELS)
         or (layer == own_layer == "routes" and owner.startswith(f"{importer[0]}/"))
     )
+
+
+def upward_layers(root: Path = ROOT) -> list[str]:
+    """A query calls no service, and a model no query, whichever package that belongs to."""
+    owners = packages(root)
+    return [
+        f"{path.relative_to(root)}:{line} imports {module}"
+        for path in sorted((root / "app").glob("*/*/**/*.py"))
+        if (allowed := MAY_IMPORT.get(path.relative_to(root).with_suffix("").parts[3]))
+        for line, module in _imports(path)
+        if "/".join((parts := module.split("."))[1:3]) in owners
+        and set(parts[3:4]) & (MODULES - allowed)
+    ]
 
 
 def import_cycles(root: Path = ROOT) -> list[str]:
@@ -292,8 +324,8 @@ def codes_in(root: Path = ROOT) -> dict[str, str]:
     """Return every error code that is raised, with the place of one."""
     found: dict[str, str] = {}
     for path in sorted((root / "app").rglob("*.py")):
-        for call in _calls(path, "DomainError"):
-            if code := _literal(call):
+        for call in _calls(path, *CODED_ERRORS):
+            for code in _literals(call.args[0] if call.args else None):
                 found.setdefault(code, f"{path.relative_to(root)}:{call.lineno}")
     return found
 
@@ -334,15 +366,16 @@ def _tree(path: Path, *sought: str) -> ast.Module:
     return ast.parse(text if not sought or any(word in text for word in sought) else "")
 
 
-def _calls(path: Path, name: str) -> Iterator[ast.Call]:
-    for node in ast.walk(_tree(path, name)):
-        if isinstance(node, ast.Call) and getattr(node.func, "id", "") == name:
+def _calls(path: Path, *names: str) -> Iterator[ast.Call]:
+    for node in ast.walk(_tree(path, *names)):
+        if isinstance(node, ast.Call) and ast.unparse(node.func).rpartition(".")[2] in names:
             yield node
 
 
-def _literal(call: ast.Call) -> str:
-    first = call.args[0] if call.args else None
-    return first.value if isinstance(first, ast.Constant) and isinstance(first.value, str) else ""
+def _literals(node: ast.expr | None) -> list[str]:
+    if isinstance(node, ast.IfExp):
+        return _literals(node.body) + _literals(node.orelse)
+    return [node.value] if isinstance(node, ast.Constant) and isinstance(node.value, str) else []
 
 
 def _imports(path: Path, *sought: str) -> Iterator[tuple[int, str]]:
@@ -371,7 +404,9 @@ RULES: tuple[Callable[[Path], list[str]], ...] = (
     strange_modules,
     foreign_templates,
     other_committers,
+    committing_services,
     trespassers,
+    upward_layers,
     import_cycles,
     users_of_devtools,
     read_by_place,

@@ -154,6 +154,8 @@ WRONG_IMPORTS = [
     ("funding.rulings.domain.frame", "sqlalchemy", "pure"),
     ("kernel.core.money", "wtforms", "pure"),
     ("association.register.services", "flask_login", "no-http-below-routes"),
+    ("meetings.review.notifications", "werkzeug", "no-http-below-routes"),
+    ("decisions.delegated.services", "app.kernel.http.web", "no-http-below-routes"),
     ("documents.word.renderer", "flask_wtf", "no-http-below-routes"),
 ]
 
@@ -237,6 +239,7 @@ def test_the_coverage_gate_wants_every_branch_of_the_rules():
         }
 
     assert gate.shortfalls(report(100.0, 90)) == []
+    assert gate.shortfalls({"files": {}}) == ["The report has no domain, policies or services."]
     assert "app/meetings/agenda/domain.py" in gate.shortfalls(report(99.9, 90))[0]
     assert "the rest: 89.0 %" in gate.shortfalls(report(100.0, 89))[0]
 

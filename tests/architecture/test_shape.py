@@ -17,6 +17,11 @@ VIOLATIONS = {
     "strange_template_folders": ("templates/meetings/page.html", "", "meetings/page.html"),
     "strange_test_folders": ("tests/unit/agenda/test_x.py", "", "unit/agenda/test_x.py"),
     "loose_modules": ("app/meetings/utils.py", "", "meetings/utils.py"),
+    "upward_layers": (
+        "app/meetings/agenda/queries/items.py",
+        "from app.meetings.minutes import services\n",
+        "app/meetings/agenda/queries/items.py:1 imports app.meetings.minutes.services",
+    ),
     "import_cycles": (
         "app/meetings/agenda/models.py",
         "from app.meetings.minutes import queries\n",
@@ -32,6 +37,11 @@ VIOLATIONS = {
         "app/meetings/agenda/services.py",
         "def do(session):\n    session.commit()\n",
         "app/meetings/agenda/services.py:2",
+    ),
+    "committing_services": (
+        "app/meetings/agenda/services.py",
+        "with db.transaction() as session:\n    pass\n",
+        "app/meetings/agenda/services.py:1",
     ),
     "trespassers": (
         "app/meetings/minutes/services.py",
@@ -155,6 +165,13 @@ def test_every_raised_error_code_is_found(fake: Path):
     )
 
     assert shape.codes_in(fake) == {"meeting.odd": "app/meetings/agenda/services.py:1"}
+
+
+def test_error_codes_are_found_in_subclasses_and_in_conditions(fake: Path):
+    code = "errors.DomainError('a' if x else 'b')\nServiceUnavailableError('c')\n"
+    plant(fake, "app/meetings/agenda/services.py", code)
+
+    assert set(shape.codes_in(fake)) == {"a", "b", "c"}
 
 
 def test_rule_ids_are_found_in_comments_and_in_names(fake: Path):
