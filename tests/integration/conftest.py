@@ -1,4 +1,7 @@
-"""The whole demonstration, for tests that try something on all of it."""
+"""An association and browsers of its people, and the whole demonstration.
+
+A folder or a file that needs another ``world`` or ``office`` has its own of the same name.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +14,40 @@ from flask import Flask
 
 from app import create_app
 from tests.conftest import Clock, prepare, settings_for
+from tests.factories import meetings
+from tests.factories.people import create_world
 from tests.support import demonstration
+
+
+@pytest.fixture
+def world(db_session, clock):
+    """An association with office, board, group and auditor, on 2017-02-15."""
+    return create_world(db_session)
+
+
+@pytest.fixture
+def director(world):
+    """The director as the one who acts."""
+    return meetings.director(world)
+
+
+@pytest.fixture
+def office(client, sign_in, world):
+    """The director's browser."""
+    sign_in(client, world.director)
+    return client
+
+
+@pytest.fixture
+def as_user(new_client, sign_in):
+    """``as_user(world.chair)`` returns a browser of that person."""
+
+    def open_browser(user):
+        browser = new_client()
+        sign_in(browser, user)
+        return browser
+
+    return open_browser
 
 
 @pytest.fixture(scope="session")

@@ -43,12 +43,6 @@ def world(db_session):
     return create_world(db_session)
 
 
-@pytest.fixture
-def office(client, sign_in, world):
-    sign_in(client, world.director)
-    return client
-
-
 def test_the_address_is_corrected_in_the_register_and_the_letter_follows(
     office, db_session, refused
 ):

@@ -13,14 +13,11 @@ from app.association.organisation.models import Seat
 from app.kernel.core.actor import Role
 from tests.factories import cycle
 from tests.factories import people as factory
+from tests.integration.after_the_meeting import world
+
+__all__ = ["world"]
 
 REGISTER = "/forbundet/personer"
-
-
-@pytest.fixture
-def world(db_session, clock):
-    clock.stop(cycle.AFTERNOON)
-    return factory.create_world(db_session)
 
 
 @pytest.fixture

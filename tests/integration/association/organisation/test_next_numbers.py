@@ -12,15 +12,11 @@ from app.association.register import services as register
 from app.kernel.core.errors import DomainError
 from app.kernel.database import counters, db
 from tests.factories import cycle
-from tests.factories.people import create_world
+from tests.integration.after_the_meeting import world
+
+__all__ = ["world"]
 
 PAGE = "/forbundet/nummer"
-
-
-@pytest.fixture
-def world(db_session, clock):
-    clock.stop(cycle.AFTERNOON)
-    return create_world(db_session)
 
 
 def save(client, page=None, **typed):

@@ -11,15 +11,11 @@ from app.association.organisation.models import ParagraphPattern
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes import services as minutes_services
 from tests.factories import cycle
-from tests.factories.people import create_world
+from tests.integration.after_the_meeting import world
+
+__all__ = ["world"]
 
 PAGE = "/forbundet/installningar/paragrafnummer"
-
-
-@pytest.fixture
-def world(db_session, clock):
-    clock.stop(cycle.AFTERNOON)
-    return create_world(db_session)
 
 
 def add(session, world, from_year, pattern="§ {number}/{year}", body=None):

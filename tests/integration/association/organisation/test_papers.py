@@ -16,8 +16,10 @@ from app.documents.pdf import to_archival_pdf
 from app.meetings.agenda.services.summoning import render_summons
 from app.meetings.minutes.services.freezing import render_minutes
 from tests.factories import cycle
-from tests.factories.people import create_world
+from tests.integration.after_the_meeting import world
 from tests.support import letterheads as made
+
+__all__ = ["world"]
 
 PAGE = "/forbundet/brevpapper"
 MINUTES = f"{PAGE}/protokoll"
@@ -26,12 +28,6 @@ LETTERHEAD = ("Brevmall.dotx", made.as_dotx(made.WITH_TABLE.read_bytes()))
 OWN = made.replaced(
     documents.read_disk_template(PROTOKOLL), "word/document.xml", b"Plats och", b"Rum och"
 )
-
-
-@pytest.fixture
-def world(db_session, clock):
-    clock.stop(cycle.AFTERNOON)
-    return create_world(db_session)
 
 
 @pytest.fixture

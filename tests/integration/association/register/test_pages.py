@@ -27,13 +27,6 @@ def case(db_session, world) -> Case:
 
 
 @pytest.fixture
-def office(client, sign_in, world):
-    """A browser of the director's."""
-    sign_in(client, world.director)
-    return client
-
-
-@pytest.fixture
 def auditor(client, sign_in, world):
     """A browser of the auditor's."""
     sign_in(client, world.auditor)

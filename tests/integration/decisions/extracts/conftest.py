@@ -1,4 +1,4 @@
-"""A meeting whose §§ go to somebody, and browsers of its people."""
+"""A meeting whose §§ go to somebody."""
 
 from __future__ import annotations
 
@@ -51,18 +51,6 @@ def decided(db_session, world):
     meeting, version = going(db_session, world, {5: GOES_TO, 6: "Vilma vuxenutbildning"})
     cycle.sign_all(db_session, world, meeting, version)
     return meeting
-
-
-@pytest.fixture
-def as_user(new_client, sign_in):
-    """``as_user(world.director)`` returns a browser of that person."""
-
-    def open_browser(user):
-        browser = new_client()
-        sign_in(browser, user)
-        return browser
-
-    return open_browser
 
 
 @pytest.fixture

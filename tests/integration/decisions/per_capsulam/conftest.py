@@ -12,7 +12,6 @@ from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.decisions.per_capsulam.services import QuestionFacts
 from app.kernel.core import clock as kernel_clock
-from tests.factories import meetings as make
 from tests.factories.people import PASSWORD, actor_for, create_world
 from tests.support.second_factor import code_for
 
@@ -32,12 +31,6 @@ def world(db_session, clock):
     db_session.add(Setting(name="per_capsulam", value=True, changed_at=kernel_clock.now()))
     db_session.flush()
     return made
-
-
-@pytest.fixture
-def director(world):
-    """The director as the one who acts."""
-    return make.director(world)
 
 
 @pytest.fixture
@@ -76,10 +69,3 @@ def say(db_session):
         return db_session.get_one(PerCapsulamDecision, found.id)
 
     return do
-
-
-@pytest.fixture
-def office(client, sign_in, world):
-    """The director's browser."""
-    sign_in(client, world.director)
-    return client

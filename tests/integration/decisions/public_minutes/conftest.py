@@ -9,16 +9,11 @@ import pytest
 from app.decisions.public_minutes import services
 from app.decisions.public_minutes.domain import Kind, Verdict
 from tests.factories import cycle
-from tests.factories.people import create_world
+from tests.integration.after_the_meeting import world
 from tests.integration.decisions.public_minutes.minutes import attested_with
 from tests.support.kept import kept
 
-
-@pytest.fixture
-def world(db_session, clock):
-    """A whole association on the Monday after the meeting of 2016-11-18."""
-    clock.stop(cycle.AFTERNOON)
-    return create_world(db_session)
+__all__ = ["world"]
 
 
 @pytest.fixture

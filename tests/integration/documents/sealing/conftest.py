@@ -19,7 +19,6 @@ from app.documents.kinds import ANSLAGSBEVIS, DocumentKind
 from app.documents.sealing.services import keys, pades
 from app.documents.sealing.services.keys import SealKey
 from app.documents.word import Properties, render
-from tests.factories.people import create_world
 
 NOW = datetime(2017, 2, 15, 11, 0, tzinfo=UTC)
 NAME = "Samordningsförbundet Älvdalen"
@@ -35,12 +34,6 @@ def word(kind: DocumentKind = ANSLAGSBEVIS, title: str = "Bevis om anslag") -> b
 def own_seal(folder: Path, name: str = NAME) -> SealKey:
     """Return a seal whose authority lies in a folder."""
     return keys.ensure_self_issued_key(folder, name, NOW, timedelta(days=60))
-
-
-@pytest.fixture
-def world(db_session, clock):
-    """An association with office, board, group and auditor, on 2017-02-15."""
-    return create_world(db_session)
 
 
 @pytest.fixture

@@ -34,13 +34,6 @@ def export(db_session, store):
 
 
 @pytest.fixture
-def office(client, sign_in, world):
-    """The director's browser."""
-    sign_in(client, world.director)
-    return client
-
-
-@pytest.fixture
 def member(new_client, sign_in, world):
     """The browser of somebody on the board."""
     browser = new_client()

@@ -16,6 +16,19 @@ from tests.factories.people import create_login, create_person, create_seat
 from tests.integration.funding.applications.handling import DUE, POINTS
 from tests.support.kept import kept
 
+__all__ = [
+    "answer",
+    "applicant",
+    "applicant_actor",
+    "ask",
+    "attach",
+    "change",
+    "fatima",
+    "make",
+    "office",
+    "office_actor",
+]
+
 _made = kept(create_application)
 
 
@@ -117,24 +130,12 @@ def attach(db_session, applicant_actor):
 
 
 @pytest.fixture
-def browser_for(new_client, sign_in):
-    """``browser_for(user)`` signs one more person in."""
-
-    def make_one(user):
-        browser = new_client()
-        sign_in(browser, user)
-        return browser
-
-    return make_one
-
-
-@pytest.fixture
-def office(browser_for, world):
+def office(as_user, world):
     """The administrator's browser."""
-    return browser_for(world.administrator)
+    return as_user(world.administrator)
 
 
 @pytest.fixture
-def applicant(browser_for, fatima):
+def applicant(as_user, fatima):
     """The applicant's browser."""
-    return browser_for(fatima)
+    return as_user(fatima)

@@ -24,14 +24,9 @@ from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import audit_log
 from tests.factories.applications import create_application, full_answers
 from tests.factories.meetings import create_meeting
-from tests.factories.people import create_person, create_world
+from tests.factories.people import create_person
 
 PDF = b"%PDF-1.4\n% en liten skanning\n%%EOF\n"
-
-
-@pytest.fixture
-def world(db_session, clock):
-    return create_world(db_session, logins=False)
 
 
 @pytest.fixture

@@ -18,13 +18,8 @@ from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as meetings
 from tests.factories import board
 from tests.factories.applications import create_application
-from tests.factories.people import create_login, create_person, create_seat, create_world
+from tests.factories.people import create_login, create_person, create_seat
 from tests.integration.funding.applying.applicant_acts import ask_for_completion
-
-
-@pytest.fixture
-def world(db_session, clock):
-    return create_world(db_session, logins=False)
 
 
 @pytest.fixture

@@ -14,7 +14,7 @@ from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.database import audit_log
 from tests.factories.applications import create_application
-from tests.factories.people import create_person, create_world
+from tests.factories.people import create_person
 
 ALL = "/ansokningar/utlysningar"
 WRITTEN = {
@@ -26,11 +26,6 @@ WRITTEN = {
     "open_to_all": "y",
 }
 INVITED = {"given_name": "Asta", "family_name": "Forssman", "email": "asta@kommunen.example"}
-
-
-@pytest.fixture
-def world(db_session, clock):
-    return create_world(db_session, logins=False)
 
 
 @pytest.fixture

@@ -1,5 +1,14 @@
-"""The people that all tests about applications share."""
+"""An application that is being prepared."""
 
-from tests.integration.funding.applications.fixtures import applicant, fatima, office, world
+from __future__ import annotations
 
-__all__ = ["applicant", "fatima", "office", "world"]
+from datetime import date
+
+import pytest
+
+from tests.integration.funding.preparation.preparing_acts import in_preparation
+
+
+@pytest.fixture
+def application(db_session, world):
+    return in_preparation(db_session, world, due_on=date(2017, 2, 20), meets_on=date(2017, 2, 24))

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from datetime import date
-
 import pytest
 
 from app.association.organisation.domain import BodyKind
@@ -17,7 +15,6 @@ from tests.factories.people import create_body, create_seat, create_world
 from tests.integration.funding.applying.applicant_acts import open_call
 from tests.integration.funding.preparation.preparing_acts import (
     answer,
-    in_preparation,
     office,
     opinion_of,
     standing,
@@ -30,11 +27,6 @@ SECRET = "Regionen säger blankt nej."
 @pytest.fixture
 def world(db_session):
     return create_world(db_session, logins=False)
-
-
-@pytest.fixture
-def application(db_session, world):
-    return in_preparation(db_session, world, due_on=date(2017, 2, 20), meets_on=date(2017, 2, 24))
 
 
 def page_of(application, rest=""):

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from datetime import date
-
 import pytest
 from sqlalchemy import text
 from sqlalchemy.exc import DatabaseError, IntegrityError
@@ -19,7 +17,6 @@ from app.kernel.database import audit_log
 from tests.factories.people import actor_for, create_seat, create_world
 from tests.integration.funding.preparation.preparing_acts import (
     answer,
-    in_preparation,
     member,
     office,
     opinion_of,
@@ -32,11 +29,6 @@ pytestmark = pytest.mark.usefixtures("clock")
 @pytest.fixture
 def world(db_session):
     return create_world(db_session, logins=False)
-
-
-@pytest.fixture
-def application(db_session, world):
-    return in_preparation(db_session, world, due_on=date(2017, 2, 20), meets_on=date(2017, 2, 24))
 
 
 def refused(code, act, *args, **values):

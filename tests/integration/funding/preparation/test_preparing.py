@@ -24,7 +24,6 @@ from tests.factories.applications import create_application, full_answers
 from tests.factories.people import create_body, create_seat, create_world
 from tests.integration.funding.preparation.preparing_acts import (
     answer,
-    in_preparation,
     member,
     office,
     opinion_of,
@@ -37,11 +36,6 @@ pytestmark = pytest.mark.usefixtures("clock")
 @pytest.fixture
 def world(db_session):
     return create_world(db_session, logins=False)
-
-
-@pytest.fixture
-def application(db_session, world):
-    return in_preparation(db_session, world, due_on=date(2017, 2, 20), meets_on=date(2017, 2, 24))
 
 
 def refused(code, act, *args, **values):

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from datetime import date
-
 import pytest
 
 from app.funding.applications import queries as all_queries
@@ -16,7 +14,6 @@ from tests.factories.applications import create_application
 from tests.factories.people import actor_for, create_world
 from tests.integration.funding.preparation.preparing_acts import (
     answer,
-    in_preparation,
     member,
     office,
     standing,
@@ -29,11 +26,6 @@ SECRET = "Regionen säger blankt nej."
 @pytest.fixture
 def world(db_session):
     return create_world(db_session, logins=False)
-
-
-@pytest.fixture
-def application(db_session, world):
-    return in_preparation(db_session, world, due_on=date(2017, 2, 20), meets_on=date(2017, 2, 24))
 
 
 def page_of(application, rest=""):

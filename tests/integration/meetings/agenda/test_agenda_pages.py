@@ -160,10 +160,10 @@ class TestAgenda:
         assert [row.background for row in items if row.heading == "Ny lokal"] == ["Därför"]
 
     def test_two_editors_of_one_item_see_both_texts_and_mine_can_be_saved(
-        self, office, browser_for, world, db_session, seed
+        self, office, as_user, world, db_session, seed
     ):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
-        other = browser_for(world.administrator)
+        other = as_user(world.administrator)
         mine, theirs = office.get(path).form(), other.get(path).form()
         mine["planned_minutes"], theirs["planned_minutes"] = "10", "25"
         other.post(path, data=theirs | {"background": "Kollegans text", "clauses-0": "avslå"})
@@ -183,10 +183,10 @@ class TestAgenda:
         assert "Kollegans text" in events
 
     def test_of_autosaved_texts_those_that_took_anothers_place_are_among_the_events(
-        self, office, browser_for, world, db_session, seed
+        self, office, as_user, world, db_session, seed
     ):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
-        other, json = browser_for(world.administrator), {"Accept": "application/json"}
+        other, json = as_user(world.administrator), {"Accept": "application/json"}
         for browser, texts in ((office, ["Ett", "Två"]), (other, ["Tre"]), (office, ["Fyra"])):
             for text in texts:
                 form = browser.get(path).form()

@@ -163,14 +163,14 @@ def test_the_reminder_has_the_link_which_leads_to_the_answer_and_tells_of_a_move
 
 
 def test_whoever_is_called_before_the_seat_begins_answers_and_reads_when_logged_in(
-    db_session, world, director, meeting, add, browser_for
+    db_session, world, director, meeting, add, as_user
 ):
     add("budgeten")
     turn(db_session, director, on=True)
     seat = db_session.scalar(select(Seat).filter_by(person_id=world.vice_chair.person_id))
     seat.valid_from = date(2017, 2, 20)
     make.send_summons(db_session, world, meeting)
-    elected = browser_for(world.vice_chair)
+    elected = as_user(world.vice_chair)
 
     begins = "Ditt uppdrag som vice ordförande i styrelsen börjar den 20 februari 2017."
     assert begins in elected.get("/oversikt").words

@@ -13,7 +13,7 @@ from tests.integration.meetings.agenda.samples import DAY
 
 
 def test_the_link_in_a_summons_is_no_closed_door_when_the_seat_has_ended(
-    browser_for, db_session, world, director, seed
+    as_user, db_session, world, director, seed
 ):
     make.send_summons(db_session, world, seed)
     user = world.board_users[2]
@@ -22,7 +22,7 @@ def test_the_link_in_a_summons_is_no_closed_door_when_the_seat_has_ended(
     again = {"person_id": seat.person_id, "role": seat.role, "body_id": seat.body_id}
     db_session.add(Seat(valid_from=date(2017, 4, 1), **again))
     db_session.flush()
-    former = browser_for(user)
+    former = as_user(user)
 
     page = former.get(DAY)
 
@@ -47,7 +47,7 @@ def test_the_link_in_a_summons_is_no_closed_door_when_the_seat_has_ended(
 
 
 def test_whoever_was_not_called_and_has_no_seat_still_meets_a_closed_door(
-    browser_for, db_session, world, seed
+    as_user, db_session, world, seed
 ):
     make.send_summons(db_session, world, seed)
-    assert browser_for(world.group_users[0]).get(DAY).status_code == 403
+    assert as_user(world.group_users[0]).get(DAY).status_code == 403

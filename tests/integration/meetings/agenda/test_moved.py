@@ -34,8 +34,8 @@ def moved(db_session, world, director, seed):
 
 @pytest.mark.parametrize("day", [DAY, "/sammantraden/2017-03-03"])
 @pytest.mark.parametrize("path", ["", "/kallelse", "/las-handlingar", "/bilaga/1?kallelse=1"])
-def test_every_link_in_a_letter_leads_to_the_meeting(browser_for, world, moved, day, path):
-    member = browser_for(world.board_users[2])
+def test_every_link_in_a_letter_leads_to_the_meeting(as_user, world, moved, day, path):
+    member = as_user(world.board_users[2])
 
     answer = member.get(f"{day}{path}")
 
@@ -43,22 +43,22 @@ def test_every_link_in_a_letter_leads_to_the_meeting(browser_for, world, moved, 
     assert member.get(answer.location).status_code == 200
 
 
-def test_a_day_that_never_had_a_meeting_is_still_no_page(browser_for, world, moved):
-    assert browser_for(world.board_users[2]).get("/sammantraden/2017-03-04").status_code == 404
+def test_a_day_that_never_had_a_meeting_is_still_no_page(as_user, world, moved):
+    assert as_user(world.board_users[2]).get("/sammantraden/2017-03-04").status_code == 404
 
 
 def test_another_meeting_on_the_old_day_has_an_address_of_its_own(
-    browser_for, db_session, world, moved
+    as_user, db_session, world, moved
 ):
     make.create_meeting(db_session, world)
-    member = browser_for(world.board_users[2])
+    member = as_user(world.board_users[2])
 
     assert member.get(DAY).location == NOW
     assert member.get(f"{DAY}-2").status_code == 200
 
 
-def test_whoever_may_not_read_the_meeting_does_not_learn_its_new_day(browser_for, world, moved):
-    answer = browser_for(world.group_users[0]).get(DAY)
+def test_whoever_may_not_read_the_meeting_does_not_learn_its_new_day(as_user, world, moved):
+    answer = as_user(world.group_users[0]).get(DAY)
 
     assert answer.status_code in {403, 404}
     assert "2017-04-07" not in answer.text
@@ -74,9 +74,7 @@ def test_a_cancellation_names_the_day_that_people_were_called_to(
     assert "sammanträde fredag den 24 februari 2017 är inställt." in letter.body
 
 
-def test_the_new_day_is_never_shown_with_the_old_hours(
-    browser_for, db_session, world, director, moved
-):
+def test_the_new_day_is_never_shown_with_the_old_hours(as_user, db_session, world, director, moved):
     planning.edit_meeting(
         db_session,
         actor=director,
@@ -87,14 +85,14 @@ def test_the_new_day_is_never_shown_with_the_old_hours(
         ends_at=time(15, 30),
         place="Stadshuset",
     )
-    member = browser_for(world.board_users[2])
+    member = as_user(world.board_users[2])
 
     for page in (NOW, f"{NOW}/las-handlingar"):
         assert "kl. 13.00–15.30, Stadshuset" in member.get(page).words
 
 
-def test_nobody_is_asked_to_answer_before_the_new_summons(browser_for, db_session, world, moved):
-    member = browser_for(world.board_users[2])
+def test_nobody_is_asked_to_answer_before_the_new_summons(as_user, db_session, world, moved):
+    member = as_user(world.board_users[2])
     assert "Svara på kallelsen" not in member.get("/oversikt").words
 
     make.send_summons(db_session, world, moved)

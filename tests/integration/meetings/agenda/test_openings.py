@@ -22,9 +22,9 @@ from tests.integration.meetings.agenda.samples import DAY
 
 
 @pytest.fixture
-def member(browser_for, world):
+def member(as_user, world):
     """The browser of a regular who does not lead the board."""
-    return browser_for(world.board_users[4])
+    return as_user(world.board_users[4])
 
 
 def row_of(db_session, sent, user):
@@ -80,7 +80,7 @@ class TestOpening:
         assert member.get(f"{DAY}/kallelse").status_code == 200
 
     def test_rule_sum_each_reader_sees_what_is_new_since_they_read(
-        self, member, browser_for, db_session, world, director, seed, clock
+        self, member, as_user, db_session, world, director, seed, clock
     ):
         make.send_summons(db_session, world, seed)
         clock.stop("2017-02-15T13:30")
@@ -94,18 +94,18 @@ class TestOpening:
         assert "Andra tillägget, är nytt." in words
         assert words.count("Nytt sedan du läste") == 3
 
-        other = browser_for(world.board_users[5])
+        other = as_user(world.board_users[5])
         assert "sedan du läste" not in other.get(f"{DAY}/kallelse").words
         assert "sedan du läste" in member.get(f"{DAY}/kallelse").words
 
 
 class TestDelivery:
     def test_the_office_sees_how_each_mail_has_gone_and_who_has_opened(
-        self, office, member, browser_for, db_session, world, director, seed, outbox, clock
+        self, office, member, as_user, db_session, world, director, seed, outbox, clock
     ):
         world.board_users[9].person.email = ""
         make.send_summons(db_session, world, seed)
-        browser_for(world.board_users[6]).get(f"{DAY}/kallelse")
+        as_user(world.board_users[6]).get(f"{DAY}/kallelse")
         sent = revise(db_session, director, world, seed)
         mails = {m.recipient: m for m in outbox() if m.subject_id == sent.id}
         people = world.board_users

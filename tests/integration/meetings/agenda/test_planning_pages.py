@@ -46,8 +46,8 @@ class TestPlanning:
         assert answer.location.endswith("/sammantraden/2017-02-27")
         assert queries.meeting_on(db_session, date(2017, 2, 27)).id == meeting.id
 
-    def test_two_who_change_the_place_see_both(self, office, browser_for, world, meeting):
-        other = browser_for(world.administrator)
+    def test_two_who_change_the_place_see_both(self, office, as_user, world, meeting):
+        other = as_user(world.administrator)
         mine = office.get(f"{DAY}/andra").form()
         theirs = other.get(f"{DAY}/andra").form()
         other.post(f"{DAY}/andra", data=theirs | {"place": "Norsjö kommunalhus"})

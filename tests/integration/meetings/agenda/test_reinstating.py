@@ -127,11 +127,11 @@ def test_the_office_does_it_with_one_button(office, db_session, world, seed):
     assert "Sammanträdet hålls." in office.get(f"{DAY}/kallelse").words
 
 
-def test_the_members_go_on_reading_what_was_sent(office, browser_for, db_session, world, seed):
+def test_the_members_go_on_reading_what_was_sent(office, as_user, db_session, world, seed):
     make.send_summons(db_session, world, seed)
     office.post(f"{DAY}/stall-in", data={"reason": "Fel dag"})
     office.post(f"{DAY}/hall-anda")
-    member = browser_for(world.chair)
+    member = as_user(world.chair)
 
     page = member.get(f"{DAY}/kallelse")
 

@@ -8,15 +8,11 @@ from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.services import annexes, summoning
 from app.meetings.minutes.services import writing
 from tests.factories import cycle
-from tests.factories.people import create_world
+from tests.integration.after_the_meeting import world
+
+__all__ = ["world"]
 
 DAY = "/sammantraden/2016-11-18"
-
-
-@pytest.fixture
-def world(db_session, clock):
-    clock.stop(cycle.AFTERNOON)
-    return create_world(db_session)
 
 
 @pytest.fixture

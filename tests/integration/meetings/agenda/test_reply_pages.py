@@ -157,8 +157,8 @@ class TestByLink:
 
 
 class TestSignedIn:
-    def test_a_member_answers_on_the_meetings_page(self, browser_for, db_session, world, summoned):
-        member = browser_for(world.board_users[2])
+    def test_a_member_answers_on_the_meetings_page(self, as_user, db_session, world, summoned):
+        member = as_user(world.board_users[2])
         assert "Kommer du till sammanträdet?" in member.get(DAY).words
         member.post(f"{DAY}/svar", data={"answer": "distance", "comment": ""})
 
@@ -169,8 +169,8 @@ class TestSignedIn:
         assert "Skriv högst 500 tecken" in page.words
         assert page.value("comment") == "a" * 501
 
-    def test_an_asked_substitute_reads_it_there_too(self, browser_for, world, summoned, link):
-        regular, substitute = browser_for(world.board_users[2]), browser_for(world.board_users[7])
+    def test_an_asked_substitute_reads_it_there_too(self, as_user, world, summoned, link):
+        regular, substitute = as_user(world.board_users[2]), as_user(world.board_users[7])
         regular.post(f"{DAY}/svar", data={"answer": "absent"})
 
         assert "Kent Arvidsson kan inte komma" in substitute.get(DAY).words
@@ -178,43 +178,41 @@ class TestSignedIn:
         assert "Du tjänstgör för Kent Arvidsson." in substitute.get(DAY).words
         assert "Frågad" not in regular.get(DAY).words
 
-    def test_an_auditor_who_is_not_asked_sees_no_question(self, browser_for, world, summoned):
-        auditor = browser_for(world.auditor)
+    def test_an_auditor_who_is_not_asked_sees_no_question(self, as_user, world, summoned):
+        auditor = as_user(world.auditor)
 
         assert "Svar på kallelsen" not in auditor.get(DAY).words
         assert auditor.post(f"{DAY}/svar", data={"answer": "attends"}).status_code == 404
 
-    def test_while_the_meeting_is_moved_nobody_answers(
-        self, browser_for, db_session, world, summoned
-    ):
+    def test_while_the_meeting_is_moved_nobody_answers(self, as_user, db_session, world, summoned):
         summoned.held_on = summoned.day = date(2017, 3, 3)
         db_session.commit()
-        member = browser_for(world.chair)
+        member = as_user(world.chair)
 
         words = member.get("/sammantraden/2017-03-03").words
         assert "Sammanträdet flyttas. Du får en ny kallelse att svara på." in words
 
 
 class TestOffice:
-    def test_the_chair_sees_who_comes_and_a_member_does_not(self, browser_for, world, summoned):
+    def test_the_chair_sees_who_comes_and_a_member_does_not(self, as_user, world, summoned):
         user = world.board_users[3]
-        member = browser_for(user)
+        member = as_user(user)
         member.post(f"{DAY}/svar", data={"answer": "attends"})
 
         def line_of(reader):
             lines = ("".join(li.itertext()) for li in reader.get(DAY).tree.iter("li"))
             return next(line for line in lines if line.startswith(user.person.name))
 
-        assert "Kommer" in line_of(browser_for(world.chair))
+        assert "Kommer" in line_of(as_user(world.chair))
         assert "Kommer" not in line_of(member)
 
-    def test_the_forecast_is_shown_with_who_is_silent(self, office, browser_for, world, summoned):
+    def test_the_forecast_is_shown_with_who_is_silent(self, office, as_user, world, summoned):
         for user in world.board_users[:2]:
-            browser_for(user).post(f"{DAY}/svar", data={"answer": "attends"})
+            as_user(user).post(f"{DAY}/svar", data={"answer": "attends"})
         words = office.get(DAY).words
         assert "Inte beslutsför än: 2 av 5 har svarat att de kommer" in words
         assert "har inte svarat än" in words
-        browser_for(world.board_users[2]).post(f"{DAY}/svar", data={"answer": "distance"})
+        as_user(world.board_users[2]).post(f"{DAY}/svar", data={"answer": "distance"})
 
         page = office.get(f"{DAY}/svar")
         assert "3 av 5 har svarat att de kommer, beslutsför" in page.words
@@ -222,7 +220,7 @@ class TestOffice:
         assert "Inget svar än" in page.words
 
     def test_the_office_notes_an_answer_by_telephone(
-        self, office, browser_for, db_session, world, summoned
+        self, office, as_user, db_session, world, summoned
     ):
         regular, substitute = world.board_users[2], world.board_users[7]
         address = f"{DAY}/svar/{regular.person_id}"
@@ -240,8 +238,8 @@ class TestOffice:
         assert "Ingen ersättare kvar att fråga" in office.get(f"{DAY}/svar").words
         assert office.get(address).value("answer") is not None
 
-    def test_others_do_not_see_the_list_nor_answer_for_others(self, browser_for, world, summoned):
-        member = browser_for(world.board_users[2])
+    def test_others_do_not_see_the_list_nor_answer_for_others(self, as_user, world, summoned):
+        member = as_user(world.board_users[2])
 
         assert member.get(f"{DAY}/svar").status_code == 403
         assert member.get(f"{DAY}/svar/{world.chair.person_id}").status_code == 403
@@ -259,11 +257,11 @@ class TestOffice:
         assert office.get(f"{DAY}/svar/{world.chair.person_id}").status_code == 404
 
     def test_a_quorum_in_danger_is_something_to_see_to(
-        self, office, browser_for, world, summoned, clock
+        self, office, as_user, world, summoned, clock
     ):
         assert "Styrelsen är inte beslutsför" not in office.get(DAY).words
         clock.stop("2017-02-20T09:00")
-        later = browser_for(world.director)
+        later = as_user(world.director)
         assert "Styrelsen är inte beslutsför än: 0 av 5" in later.get(DAY).words
 
 

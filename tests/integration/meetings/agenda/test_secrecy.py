@@ -42,7 +42,7 @@ def mark_case(office, db_session, meeting):
 
 @pytest.mark.parametrize("mark", [mark_item, mark_annex, mark_case])
 def test_rule_o3_a_summons_with_something_secret_is_read_after_logging_in(
-    office, browser_for, db_session, world, seed, outbox, mark
+    office, as_user, db_session, world, seed, outbox, mark
 ):
     mark(office, db_session, seed)
     page = office.get(f"{DAY}/kallelse")
@@ -55,7 +55,7 @@ def test_rule_o3_a_summons_with_something_secret_is_read_after_logging_in(
     for letter in outbox():
         assert letter.attachments == []
         assert "Kallelsen läses efter inloggning" in letter.body
-    words = browser_for(world.board_users[2]).get(DAY).words
+    words = as_user(world.board_users[2]).get(DAY).words
     assert f"Sekretess: {OSL}" in words
 
 

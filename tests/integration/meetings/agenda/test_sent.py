@@ -63,10 +63,10 @@ def write_on(db_session, director, meeting, item):
     "reader", [0, 2, 9, "auditor"], ids=["chair", "member", "substitute", "auditor"]
 )
 def test_rule_sum_others_read_the_summons_as_it_was_sent_until_a_revised_one(
-    browser_for, db_session, world, director, seed, item, reader
+    as_user, db_session, world, director, seed, item, reader
 ):
     user = world.auditor if reader == "auditor" else world.board_users[reader]
-    browser = browser_for(user)
+    browser = as_user(user)
     write_on(db_session, director, seed, item)
 
     for path in READ:
@@ -113,9 +113,9 @@ def test_what_only_autosave_has_stored_asks_for_a_revised_summons(
 
 
 def test_every_link_to_an_annex_in_a_sent_summons_gives_the_file_that_was_sent(
-    browser_for, office, db_session, world, director, seed, sent, item
+    as_user, office, db_session, world, director, seed, sent, item
 ):
-    member, number = browser_for(world.board_users[2]), item.annexes[0].number
+    member, number = as_user(world.board_users[2]), item.annexes[0].number
     before = member.get(f"{DAY}/bilaga/{number}").data
     annexes.remove_annex(db_session, actor=director, meeting=seed, number=number)
 
@@ -134,10 +134,10 @@ def test_every_link_to_an_annex_in_a_sent_summons_gives_the_file_that_was_sent(
 
 
 def test_a_file_that_is_replaced_under_the_same_title_is_a_change_to_send(
-    browser_for, db_session, world, director, seed, item
+    as_user, db_session, world, director, seed, item
 ):
     annex = agenda_queries.annex(db_session, meeting_id=seed.id, number=item.annexes[0].number)
-    member, address = browser_for(world.board_users[2]), f"{DAY}/bilaga/{annex.number}"
+    member, address = as_user(world.board_users[2]), f"{DAY}/bilaga/{annex.number}"
     before = member.get(address).data
     new = annexes.add_annex(
         db_session,

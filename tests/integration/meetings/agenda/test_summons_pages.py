@@ -69,12 +69,12 @@ class TestSummons:
         assert "Skicka den reviderade kallelsen till 12 personer" in page.words
 
     def test_a_member_reads_what_was_sent_in_word_too(
-        self, browser_for, db_session, world, director, seed
+        self, as_user, db_session, world, director, seed
     ):
         sent = make.send_summons(db_session, world, seed)
         agenda.add_item(db_session, actor=director, meeting=seed, heading="Nytt ärende")
         second = make.send_summons(db_session, world, seed)
-        member = browser_for(world.board_users[4])
+        member = as_user(world.board_users[4])
 
         page = member.get(f"{DAY}/kallelse")
         assert page.heading == "Kallelse till styrelsens sammanträde fredag den 24 februari 2017"
@@ -147,8 +147,8 @@ class TestDrafts:
     PATHS = ("/dagordning", "/kallelse", "/bilaga/1", "/kallelse/1", "/kallelse/1.docx")
 
     @pytest.mark.parametrize("place", [1, 2, 5])
-    def test_rule_o5_board_members_find_no_draft(self, browser_for, world, db_session, seed, place):
-        member = browser_for(world.board_users[place])
+    def test_rule_o5_board_members_find_no_draft(self, as_user, world, db_session, seed, place):
+        member = as_user(world.board_users[place])
 
         for path in self.PATHS:
             assert member.get(DAY + path).status_code == 404, path
@@ -156,16 +156,16 @@ class TestDrafts:
         assert "Dagordningen är inte klar" in words
         assert "Vägen vidare" not in words
 
-    def test_rule_o5_the_auditor_finds_no_draft(self, browser_for, world, seed):
-        auditor = browser_for(world.auditor)
+    def test_rule_o5_the_auditor_finds_no_draft(self, as_user, world, seed):
+        auditor = as_user(world.auditor)
 
         assert auditor.get(f"{DAY}/bilaga/1").status_code == 404
         assert "Vägen vidare" not in auditor.get(DAY).words
 
     def test_the_chair_reads_the_draft_but_does_not_write_it(
-        self, browser_for, world, db_session, seed
+        self, as_user, world, db_session, seed
     ):
-        chair = browser_for(world.chair)
+        chair = as_user(world.chair)
 
         assert "Vägen vidare" in chair.get(DAY).words
         page = chair.get(f"{DAY}/dagordning")
@@ -177,12 +177,12 @@ class TestDrafts:
         assert chair.post(f"{DAY}/dagordning", data={"do": "up:1"}).status_code == 403
 
     def test_after_the_summons_everybody_on_the_board_reads_everything(
-        self, browser_for, world, db_session, seed
+        self, as_user, world, db_session, seed
     ):
         make.send_summons(db_session, world, seed)
 
         for user in (world.board_users[2], world.board_users[7], world.auditor):
-            reader = browser_for(user)
+            reader = as_user(user)
             words = reader.get(DAY).words
             assert "Vägen vidare" in words
             assert "Läs handlingarna" in words

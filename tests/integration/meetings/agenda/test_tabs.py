@@ -27,11 +27,11 @@ def tabs(page):
 
 
 @pytest.mark.parametrize("stage", ["summoned", "drafted", "frozen", "attested"])
-def test_every_tab_answers_all_through_the_meetings_life(browser_for, world, db_session, stage):
+def test_every_tab_answers_all_through_the_meetings_life(as_user, world, db_session, stage):
     getattr(cycle, stage)(db_session, world)
 
     for who in ("director", "chair", "auditor"):
-        reader = browser_for(getattr(world, who))
+        reader = as_user(getattr(world, who))
         for words, address, _ in tabs(reader.get(f"/sammantraden/{cycle.HELD}")):
             answer = reader.get(address, follow_redirects=True)
             assert answer.status_code == 200, (who, words, address)
@@ -50,8 +50,8 @@ def test_a_tab_says_where_one_is(office, db_session, world, seed):
         assert [tab for tab, _, here in tabs(office.get(address)) if here] == [words], address
 
 
-def test_a_draft_has_no_more_than_its_members_may_read(browser_for, world, seed):
-    member = browser_for(world.board_users[3])
+def test_a_draft_has_no_more_than_its_members_may_read(as_user, world, seed):
+    member = as_user(world.board_users[3])
 
     assert [words for words, _, _ in tabs(member.get(DAY))] == ["Dagordning", "Händelser"]
 
@@ -76,26 +76,24 @@ def test_what_has_happened_is_told_the_newest_first(office, db_session, world, s
 
 
 def test_opening_the_meeting_is_the_primary_button_only_on_its_day(
-    browser_for, db_session, world, seed, clock
+    as_user, db_session, world, seed, clock
 ):
     make.send_summons(db_session, world, seed)
 
     for day, kind in ((23, "button-secondary"), (24, "button-primary")):
         clock.stop(datetime(2017, 2, day, 0, 30, tzinfo=STOCKHOLM))
-        links = browser_for(world.director).get(DAY).tree.iter("a")
+        links = as_user(world.director).get(DAY).tree.iter("a")
         (button,) = [a for a in links if "Öppna sammanträdet" in "".join(a.itertext())]
         assert kind in button.get("class").split()
 
 
-def test_the_number_of_a_case_is_a_link_for_those_who_may_open_it(
-    browser_for, db_session, world, seed
-):
+def test_the_number_of_a_case_is_a_link_for_those_who_may_open_it(as_user, db_session, world, seed):
     case = register.open_case(db_session, actor=None, heading="Hyra av lokal")
     db_session.query(AgendaItem).filter_by(meeting_id=seed.id, position=5).one().case = case
     make.send_summons(db_session, world, seed)
 
     for user, opens in ((world.auditor, True), (world.board_users[3], False)):
-        reader = browser_for(user)
+        reader = as_user(user)
         for address in (DAY, f"{DAY}/dagordning", f"{DAY}/las-handlingar"):
             page = reader.get(address)
             assert case.number in page.words

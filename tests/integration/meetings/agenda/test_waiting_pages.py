@@ -129,10 +129,8 @@ class TestQueue:
 
 
 class TestWish:
-    def test_a_board_member_wishes_for_a_matter(
-        self, db_session, world, meeting, browser_for, office
-    ):
-        member = browser_for(world.board_users[0])
+    def test_a_board_member_wishes_for_a_matter(self, db_session, world, meeting, as_user, office):
+        member = as_user(world.board_users[0])
 
         assert member.post(f"{DAY}/dagordning/onska", data={"heading": ""}).status_code == 422
         answer = member.post(f"{DAY}/dagordning/onska", data={"heading": "Fler ungdomsinsatser"})
@@ -262,11 +260,11 @@ class TestCoAuthors:
         return path
 
     def test_a_co_author_writes_background_proposal_and_annexes_and_nothing_else(
-        self, office, db_session, world, meeting, browser_for
+        self, office, db_session, world, meeting, as_user
     ):
         user = world.group_users[0]
         path = self.named(office, db_session, meeting, user)
-        author = browser_for(user)
+        author = as_user(user)
 
         assert "Skriv underlaget till" in author.get("/oversikt").words
         form = author.get(f"{path}/skriv").form()
@@ -289,10 +287,10 @@ class TestCoAuthors:
         assert author.get(f"{DAY}/dagordning").status_code in {403, 404}
         assert author.get(path).status_code == 403
 
-    def test_two_at_once_never_lose_text(self, office, db_session, world, meeting, browser_for):
+    def test_two_at_once_never_lose_text(self, office, db_session, world, meeting, as_user):
         user = world.group_users[0]
         path = self.named(office, db_session, meeting, user)
-        author = browser_for(user)
+        author = as_user(user)
         mine, theirs = author.get(f"{path}/skriv").form(), office.get(path).form()
         office.post(path, data=theirs | {"background": "Kansliets text"})
 
@@ -303,11 +301,11 @@ class TestCoAuthors:
         assert "Min text" in page.words
 
     def test_autosave_answers_with_the_version_that_the_next_save_builds_on(
-        self, office, db_session, world, meeting, browser_for
+        self, office, db_session, world, meeting, as_user
     ):
         user = world.group_users[0]
         path = self.named(office, db_session, meeting, user)
-        author = browser_for(user)
+        author = as_user(user)
         form = author.get(f"{path}/skriv").form()
         as_script = {"Accept": "application/json"}
 
@@ -317,24 +315,22 @@ class TestCoAuthors:
         assert number_in(saved.json) > 1
         assert [one["name"] for one in wrong.json["wrong"]] == ["background"]
 
-    def test_others_do_not_find_the_item(self, office, db_session, world, meeting, browser_for):
+    def test_others_do_not_find_the_item(self, office, db_session, world, meeting, as_user):
         path = self.named(office, db_session, meeting, world.group_users[0])
 
-        other = browser_for(world.group_users[1])
+        other = as_user(world.group_users[1])
 
         assert other.get(f"{path}/skriv").status_code == 404
         assert other.post(f"{path}/skriv", data={"background": "Smyg"}).status_code == 404
         assert other.get(f"{path}/skriv/bilagor").status_code == 404
 
-    def test_an_annex_of_another_item_is_not_given(
-        self, office, db_session, world, seed, browser_for
-    ):
+    def test_an_annex_of_another_item_is_not_given(self, office, db_session, world, seed, as_user):
         user = world.group_users[0]
         number = item_id(db_session, seed, "1")
         path = f"{DAY}/dagordning/{number}"
         office.post(f"{path}/medforfattare", data={"people": str(user.person_id)})
 
-        assert browser_for(user).get(f"{path}/skriv/bilagor/1").status_code == 404
+        assert as_user(user).get(f"{path}/skriv/bilagor/1").status_code == 404
 
     def test_only_people_with_a_login_are_named(self, office, db_session, director, meeting):
         stranger = create_person(db_session, "Sven Utan")
@@ -380,7 +376,7 @@ def test_no_role_alone_writes_somebody_elses_item(client, sign_in, world, meetin
 
 
 def test_a_member_finds_the_way_to_wish_and_the_times_on_the_meetings_page(
-    db_session, world, seed, browser_for
+    db_session, world, seed, as_user
 ):
     agenda.add_item(
         db_session,
@@ -392,7 +388,7 @@ def test_a_member_finds_the_way_to_wish_and_the_times_on_the_meetings_page(
 
     make.send_summons(db_session, world, seed)
 
-    words = browser_for(world.board_users[0]).get(DAY).words
+    words = as_user(world.board_users[0]).get(DAY).words
 
     assert "Önska ett ärende" in words
     assert "Nytt lokalavtal Beslut, ca kl. 09.00" in words

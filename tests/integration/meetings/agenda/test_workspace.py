@@ -14,12 +14,10 @@ from tests.integration.meetings.agenda.samples import DAY, item_id
 
 class TestWorkspace:
     @pytest.mark.parametrize("state", [s for s in MeetingState if s is not MeetingState.PLANNED])
-    def test_the_page_answers_in_every_state(
-        self, office, browser_for, world, db_session, seed, state
-    ):
+    def test_the_page_answers_in_every_state(self, office, as_user, world, db_session, seed, state):
         make.send_summons(db_session, world, seed)
         seed.state = state
-        member = browser_for(world.board_users[3])
+        member = as_user(world.board_users[3])
 
         assert office.get(DAY).status_code == 200
         assert member.get(DAY).status_code == 200

@@ -1,4 +1,4 @@
-"""An association on 2017-02-15, with the meetings of the year before."""
+"""The meetings of the year before 2017."""
 
 from __future__ import annotations
 
@@ -8,18 +8,6 @@ import pytest
 
 from app.association.organisation import queries as association
 from app.meetings.agenda import services as meetings
-from tests.factories import meetings as make
-from tests.factories.people import create_world
-
-
-@pytest.fixture
-def world(db_session, clock):
-    return create_world(db_session)
-
-
-@pytest.fixture
-def director(world):
-    return make.director(world)
 
 
 @pytest.fixture
@@ -38,9 +26,3 @@ def earlier(db_session, world, director):
         )
         for day in (date(2016, 2, 26), date(2016, 11, 18))
     ]
-
-
-@pytest.fixture
-def office(client, sign_in, world):
-    sign_in(client, world.director)
-    return client

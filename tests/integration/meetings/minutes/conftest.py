@@ -1,27 +1,31 @@
-"""The association of these tests, and browsers of its people."""
+"""The association of these tests, and meetings whose minutes are being written."""
 
 from __future__ import annotations
 
 import pytest
 
 from tests.factories import cycle
-from tests.factories.people import create_world
+from tests.factories.minutes import seed_minutes_opened
+from tests.integration.after_the_meeting import world
+from tests.integration.meetings.minutes.outcome_help import Held
+
+__all__ = ["world"]
 
 
 @pytest.fixture
-def world(db_session, clock):
-    """A whole association on the Monday after the meeting of 2016-11-18."""
-    clock.stop(cycle.AFTERNOON)
-    return create_world(db_session)
+def held(db_session, world):
+    """A meeting of that association with its minutes drafted."""
+    return Held(db_session, world, cycle.drafted(db_session, world))
 
 
 @pytest.fixture
-def as_user(new_client, sign_in):
-    """``as_user(world.chair)`` returns a browser of that person."""
+def opened(db_session):
+    """The seed's meeting of 2016-11-18, opened; it brings an association of its own."""
+    return seed_minutes_opened(db_session)
 
-    def open_browser(user):
-        browser = new_client()
-        sign_in(browser, user)
-        return browser
 
-    return open_browser
+@pytest.fixture
+def office(client, sign_in, opened):
+    """The browser of that meeting's secretary."""
+    sign_in(client, opened.user("helena"))
+    return client

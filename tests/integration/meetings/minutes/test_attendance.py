@@ -20,14 +20,8 @@ from tests.factories.minutes import (
     SeedMeeting,
     add_change,
     mark_present,
-    seed_minutes_opened,
     seed_minutes_summoned,
 )
-
-
-@pytest.fixture
-def opened(db_session: Session) -> SeedMeeting:
-    return seed_minutes_opened(db_session)
 
 
 def test_opening_makes_the_roster_from_the_seats_of_the_day_f11(db_session: Session) -> None:

@@ -15,18 +15,12 @@ from tests.factories.minutes import (
     SeedMeeting,
     add_change,
     mark_present,
-    seed_minutes_opened,
     seed_minutes_summoned,
 )
 from tests.support.html_client import HtmlClient
 
 PAGE = "/sammantraden/2016-11-18/narvaro"
 STATEMENTS = 17
-
-
-@pytest.fixture
-def opened(db_session: Session) -> SeedMeeting:
-    return seed_minutes_opened(db_session)
 
 
 def test_the_office_opens_the_meeting_with_a_time(

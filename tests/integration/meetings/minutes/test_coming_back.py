@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from datetime import date, time
 
-import pytest
 from sqlalchemy import select
 
 from app.documents.files.models import FileVersion
@@ -16,15 +15,8 @@ from app.meetings.agenda.services.agenda import details_of
 from app.meetings.agenda.services.waiting import take_up
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services import outcomes, writing
-from tests.factories import cycle
-from tests.integration.meetings.minutes.outcome_help import Held
 
 NEXT = date(2017, 2, 24)
-
-
-@pytest.fixture
-def held(db_session, world):
-    return Held(db_session, world, cycle.drafted(db_session, world))
 
 
 def waiting(session):

@@ -16,7 +16,7 @@ from app.meetings.minutes.domain.facts import ActKind, MotionFacts, PropositionF
 from app.meetings.minutes.domain.terms import Capacity, MotionKind, StatementKind
 from app.meetings.minutes.models import Dissent, Paragraph
 from app.meetings.minutes.services import attendance, deliberating, freezing, writing
-from tests.factories.minutes import SeedMeeting, seed_minutes_closed, seed_minutes_opened
+from tests.factories.minutes import SeedMeeting, seed_minutes_closed
 from tests.integration.meetings.minutes.deliberating_help import (
     AT,
     call,
@@ -25,11 +25,6 @@ from tests.integration.meetings.minutes.deliberating_help import (
     motion,
     seen,
 )
-
-
-@pytest.fixture
-def opened(db_session: Session) -> SeedMeeting:
-    return seed_minutes_opened(db_session)
 
 
 def test_a_motion_is_written_changed_and_told_in_the_log(opened: SeedMeeting) -> None:

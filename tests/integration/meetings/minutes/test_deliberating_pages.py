@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import Any
 
-import pytest
 from sqlalchemy.orm import Session
 
 from app.meetings.minutes.domain.facts import Deliberation
@@ -14,24 +13,12 @@ from tests.factories.minutes import (
     SeedMeeting,
     add_change,
     seed_minutes_closed,
-    seed_minutes_opened,
 )
 from tests.support.html_client import HtmlClient, Page
 
 ONE = "/sammantraden/2016-11-18/protokoll/skriv/6"
 WHOLE = "Proposition på bifall respektive avslag: styrelsen bifaller förslaget."
 STATEMENTS = 24
-
-
-@pytest.fixture
-def opened(db_session: Session) -> SeedMeeting:
-    return seed_minutes_opened(db_session)
-
-
-@pytest.fixture
-def office(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> HtmlClient:
-    sign_in(client, opened.user("helena"))
-    return client
 
 
 def happened(made: SeedMeeting, place: int = 6) -> Deliberation:

@@ -5,25 +5,17 @@ from __future__ import annotations
 from datetime import timedelta
 from typing import Any
 
-import pytest
-from sqlalchemy.orm import Session
-
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.sentences import presence_sentences
 from app.meetings.minutes.domain.terms import Mode
 from app.meetings.minutes.models import Minutes
 from app.meetings.minutes.services import attendance
 from app.meetings.minutes.services.attendance import ModeMark
-from tests.factories.minutes import SeedMeeting, seed_minutes_opened
+from tests.factories.minutes import SeedMeeting
 from tests.support.html_client import HtmlClient
 
 DAY = "/sammantraden/2016-11-18"
 PAGE = f"{DAY}/narvaro/distans"
-
-
-@pytest.fixture
-def opened(db_session: Session) -> SeedMeeting:
-    return seed_minutes_opened(db_session)
 
 
 def prefix(form: dict[str, str], attendance_id: int) -> str:

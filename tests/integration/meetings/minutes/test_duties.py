@@ -79,11 +79,6 @@ def test_rule_att_the_frozen_minutes_have_the_signers_of_each_paragraph(
         assert sentence in text
 
 
-@pytest.fixture
-def opened(db_session: Session) -> SeedMeeting:
-    return seed_minutes_opened(db_session)
-
-
 def test_rule_att_somebody_else_leads_and_writes_a_paragraph(opened: SeedMeeting) -> None:
     add_change(opened, "karin", ChangeKind.CHAIRING, 64, last=64, partly=True)
     add_change(opened, "goran", ChangeKind.WRITING, 65)

@@ -4,30 +4,18 @@ from __future__ import annotations
 
 from typing import Any
 
-import pytest
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.kernel.database import audit_log
 from app.meetings.minutes.models import Paragraph, UnsavedText
 from app.meetings.minutes.services import freezing
-from tests.factories.minutes import SeedMeeting, seed_minutes_closed, seed_minutes_opened
+from tests.factories.minutes import SeedMeeting, seed_minutes_closed
 from tests.support.html_client import HtmlClient, Page, number_in
 
 WRITE = "/sammantraden/2016-11-18/protokoll/skriv"
 JSON = {"Accept": "application/json"}
 STATEMENTS = 18
-
-
-@pytest.fixture
-def opened(db_session: Session) -> SeedMeeting:
-    return seed_minutes_opened(db_session)
-
-
-@pytest.fixture
-def office(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> HtmlClient:
-    sign_in(client, opened.user("helena"))
-    return client
 
 
 def held(session: Session) -> list[UnsavedText]:

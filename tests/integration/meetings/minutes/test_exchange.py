@@ -27,12 +27,6 @@ HELD = cycle.HELD
 SCHEMA = ROOT / "docs" / "meeting.schema.json"
 
 
-@pytest.fixture
-def world(db_session, clock):
-    clock.stop(cycle.AFTERNOON)
-    return people.create_world(db_session)
-
-
 def round_trip(app, session, database, day: date = HELD) -> tuple[bytes, bytes]:
     """Return the file, and what becomes of it in another association."""
     session.commit()

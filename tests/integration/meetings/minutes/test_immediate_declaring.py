@@ -19,11 +19,6 @@ from tests.integration.meetings.minutes.outcome_help import Held
 
 
 @pytest.fixture
-def held(db_session, world):
-    return Held(db_session, world, cycle.drafted(db_session, world))
-
-
-@pytest.fixture
 def opened(db_session, world):
     meeting = cycle.summoned(db_session, world)
     session.open_meeting(db_session, actor=cycle.office(world), meeting=meeting)

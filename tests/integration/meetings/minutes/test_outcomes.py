@@ -27,11 +27,6 @@ from tests.integration.meetings.minutes.outcome_help import Held
 NEXT = date(2017, 2, 24)
 
 
-@pytest.fixture
-def held(db_session, world):
-    return Held(db_session, world, cycle.drafted(db_session, world))
-
-
 def waiting(session):
     return session.scalars(select(WaitingMatter).order_by(WaitingMatter.id)).all()
 

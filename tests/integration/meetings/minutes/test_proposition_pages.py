@@ -2,28 +2,12 @@
 
 from __future__ import annotations
 
-from typing import Any
-
-import pytest
-from sqlalchemy.orm import Session
-
 from app.meetings.minutes.domain.terms import MotionKind
-from tests.factories.minutes import SeedMeeting, seed_minutes_opened
+from tests.factories.minutes import SeedMeeting
 from tests.integration.meetings.minutes.test_deliberating_pages import ONE, WHOLE, happened, send
 from tests.support.html_client import HtmlClient
 
 TODAY = "Proposition på återremiss mot avgörande i dag: ärendet ska avgöras i dag."
-
-
-@pytest.fixture
-def opened(db_session: Session) -> SeedMeeting:
-    return seed_minutes_opened(db_session)
-
-
-@pytest.fixture
-def office(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> HtmlClient:
-    sign_in(client, opened.user("helena"))
-    return client
 
 
 def test_the_usual_questions_are_offered_and_one_choice_is_enough(

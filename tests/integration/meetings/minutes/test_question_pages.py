@@ -24,12 +24,6 @@ def opened(db_session: Session) -> SeedMeeting:
     return made
 
 
-@pytest.fixture
-def office(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> HtmlClient:
-    sign_in(client, opened.user("helena"))
-    return client
-
-
 def recused(made: SeedMeeting, **values: Any) -> dict[str, Any]:
     """Return what the form of recusal sends for Göran in one question of § 64."""
     return {

@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from sqlalchemy.orm import Session
 
 from app.association.register.domain import RecusalHint
 from app.kernel.core.actor import Role
@@ -14,17 +13,12 @@ from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.roster import recusal_sentences
 from app.meetings.minutes.domain.terms import ChangeKind, RecusalGround, Ruling
 from app.meetings.minutes.routes.outcomes import recusal_panel
-from tests.factories.minutes import SeedMeeting, add_change, mark_present, seed_minutes_opened
+from tests.factories.minutes import SeedMeeting, add_change, mark_present
 from tests.support.html_client import HtmlClient
 
 DAY = "/sammantraden/2016-11-18"
 PAGE = f"{DAY}/narvaro/jav"
 EDITOR = f"{DAY}/protokoll/skriv"
-
-
-@pytest.fixture
-def opened(db_session: Session) -> SeedMeeting:
-    return seed_minutes_opened(db_session)
 
 
 def filled(made: SeedMeeting, who: str, number: int, **values: Any) -> dict[str, Any]:

@@ -4,26 +4,12 @@ from __future__ import annotations
 
 from typing import Any
 
-import pytest
-from sqlalchemy.orm import Session
-
-from tests.factories.minutes import SeedMeeting, seed_minutes_opened
+from tests.factories.minutes import SeedMeeting
 from tests.support.html_client import HtmlClient, Page
 
 DAY = "/sammantraden/2016-11-18"
 ROOM = f"{DAY}/motet"
 ONE = f"{DAY}/protokoll/skriv/1"
-
-
-@pytest.fixture
-def opened(db_session: Session) -> SeedMeeting:
-    return seed_minutes_opened(db_session)
-
-
-@pytest.fixture
-def office(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> HtmlClient:
-    sign_in(client, opened.user("helena"))
-    return client
 
 
 def links(page: Page) -> list[str]:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import Any
 
-import pytest
 from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Role
@@ -13,18 +12,12 @@ from tests.factories.minutes import (
     SeedMeeting,
     add_change,
     mark_present,
-    seed_minutes_opened,
     seed_minutes_summoned,
 )
 from tests.support.html_client import HtmlClient
 
 PAGE = "/sammantraden/2016-11-18/narvaro/upprop"
 STATEMENTS = 16
-
-
-@pytest.fixture
-def opened(db_session: Session) -> SeedMeeting:
-    return seed_minutes_opened(db_session)
 
 
 def address(made: SeedMeeting, key: str) -> str:

@@ -25,7 +25,6 @@ from app.meetings.minutes.services import outcomes, writing
 from app.meetings.minutes.services.session import open_meeting
 from tests.factories import cycle
 from tests.integration.meetings.minutes.exchange_help import emptied
-from tests.integration.meetings.minutes.outcome_help import Held
 from tests.support import releases
 
 NEXT = date(2017, 2, 24)
@@ -39,11 +38,6 @@ OLD_READING = [
     {"stycke": "Hyra\t200"},
     {"stycke": "1. Ett"},
 ]
-
-
-@pytest.fixture
-def held(db_session, world):
-    return Held(db_session, world, cycle.drafted(db_session, world))
 
 
 def read(session, meeting) -> list[list[dict]]:

@@ -7,10 +7,8 @@ from typing import Any
 import pytest
 
 from tests.factories.minutes import SeedMeeting
-from tests.integration.meetings.minutes.test_editor import JSON, WRITE, form_of, office, opened
+from tests.integration.meetings.minutes.test_editor import JSON, WRITE, form_of
 from tests.support.html_client import HtmlClient, number_in
-
-__all__ = ["office", "opened"]
 
 PAGE = f"{WRITE}/6"
 

@@ -8,16 +8,9 @@ from app.kernel.core.errors import DomainError
 from app.meetings.minutes import queries
 from app.meetings.minutes.services import freezing, writing
 from tests.factories import cycle
-from tests.factories.people import create_world
 
 DAY = "/sammantraden/2016-11-18"
 TYPED = "Ordföranden berättar om mötet i Norsjö."
-
-
-@pytest.fixture
-def world(db_session, clock):
-    clock.stop(cycle.AFTERNOON)
-    return create_world(db_session)
 
 
 @pytest.fixture

@@ -25,7 +25,6 @@ from tests.factories.minutes import (
     SeedMeeting,
     add_change,
     seed_minutes_closed,
-    seed_minutes_opened,
 )
 from tests.integration.meetings.minutes.deliberating_help import (
     ABSTAINS,
@@ -41,11 +40,6 @@ from tests.integration.meetings.minutes.deliberating_help import (
     happened,
     seen,
 )
-
-
-@pytest.fixture
-def opened(db_session: Session) -> SeedMeeting:
-    return seed_minutes_opened(db_session)
 
 
 def test_a_ballot_is_removed_with_its_votes_and_stays_in_the_log(opened: SeedMeeting) -> None:

@@ -30,12 +30,6 @@ def opened(db_session: Session, clock: Any) -> SeedMeeting:
 
 
 @pytest.fixture
-def office(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> HtmlClient:
-    sign_in(client, opened.user("helena"))
-    return client
-
-
-@pytest.fixture
 def member(new_client: Any, sign_in: Any, opened: SeedMeeting) -> HtmlClient:
     browser: HtmlClient = new_client()
     sign_in(browser, opened.user("anneli"))

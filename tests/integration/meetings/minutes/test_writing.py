@@ -16,12 +16,7 @@ from app.meetings.minutes.domain.terms import ChangeKind
 from app.meetings.minutes.models import Minutes, Paragraph
 from app.meetings.minutes.services import changes, writing
 from app.meetings.minutes.services.session import close_meeting, open_meeting
-from tests.factories.minutes import SeedMeeting, seed_minutes_opened, seed_minutes_summoned
-
-
-@pytest.fixture
-def opened(db_session: Session) -> SeedMeeting:
-    return seed_minutes_opened(db_session)
+from tests.factories.minutes import SeedMeeting, seed_minutes_summoned
 
 
 def absent(made: SeedMeeting, first: int, last: int) -> None:

@@ -9,20 +9,7 @@ import pytest
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.services import annexes
 from tests.factories import meetings as make
-from tests.factories.people import create_world
 from tests.unit.meetings.packets.test_joining import drawn
-
-
-@pytest.fixture
-def world(db_session, clock):
-    """An association with office, board, group and auditor, on 2017-02-15."""
-    return create_world(db_session)
-
-
-@pytest.fixture
-def director(world):
-    """The director as the one who acts."""
-    return make.director(world)
 
 
 @pytest.fixture

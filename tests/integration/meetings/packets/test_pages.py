@@ -25,13 +25,6 @@ needs_libreoffice = [
 
 
 @pytest.fixture
-def office(client, sign_in, world):
-    """The director's browser."""
-    sign_in(client, world.director)
-    return client
-
-
-@pytest.fixture
 def member(new_client, sign_in, world):
     """The browser of somebody on the board who does not lead it."""
     browser = new_client()

@@ -5,12 +5,6 @@ from __future__ import annotations
 import pytest
 
 from tests.factories import meetings as make
-from tests.factories.people import create_world
-
-
-@pytest.fixture
-def world(db_session, clock):
-    return create_world(db_session)
 
 
 @pytest.fixture
@@ -22,18 +16,6 @@ def meeting(db_session, world):
 
 
 @pytest.fixture
-def browser_for(new_client, sign_in):
-    """``browser_for(user)`` signs one more person in."""
-
-    def make_one(user):
-        browser = new_client()
-        sign_in(browser, user)
-        return browser
-
-    return make_one
-
-
-@pytest.fixture
-def member(browser_for, world, meeting):
+def member(as_user, world, meeting):
     """A regular member's browser."""
-    return browser_for(world.board_users[2])
+    return as_user(world.board_users[2])

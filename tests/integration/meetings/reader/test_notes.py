@@ -60,14 +60,14 @@ def test_without_script_the_button_saves_and_leads_back(member, address, item):
     assert member.get(PAGE).form(address)["text"] == ""
 
 
-def test_nobody_else_sees_it_not_even_the_office(member, browser_for, world, address):
+def test_nobody_else_sees_it_not_even_the_office(member, as_user, world, address):
     save(member, address, "Hemlig tanke om jäv")
 
     for user in (world.chair, world.director, world.auditor, world.board_users[7]):
-        browser = browser_for(user)
+        browser = as_user(user)
         assert "Hemlig tanke" not in browser.get(PAGE).text
         assert "Hemlig tanke" not in browser.get(DAY).text
-    assert "Hemlig tanke" not in browser_for(world.director).get("/diarium?text=Hemlig").text
+    assert "Hemlig tanke" not in as_user(world.director).get("/diarium?text=Hemlig").text
 
 
 def test_it_is_in_no_log_and_no_exported_meeting(member, db_session, world, meeting, address):
@@ -82,8 +82,8 @@ def test_it_is_in_no_log_and_no_exported_meeting(member, db_session, world, meet
 
 
 @pytest.mark.both_databases
-def test_two_devices_never_lose_text(member, browser_for, world, address):
-    other = browser_for(world.board_users[2])
+def test_two_devices_never_lose_text(member, as_user, world, address):
+    other = as_user(world.board_users[2])
     version = save(member, address, "Från telefonen")[1]["version"]
     status, answer = save(other, address, "Från plattan", 0)
     assert (status, answer["version"]) == (409, version)

@@ -26,11 +26,6 @@ PNG = b"\x89PNG\r\n\x1a\n" + b"\x00" * 24
 
 
 @pytest.fixture
-def director(world):
-    return make.director(world)
-
-
-@pytest.fixture
 def add(db_session, director, meeting):
     """``add("namn.txt", innehåll)`` puts an annex on the first item."""
 
@@ -147,13 +142,13 @@ class TestWhatItHolds:
 
         assert "Övriga handlingar Läs bilaga" in member.get(PAGE).words
 
-    def test_an_empty_agenda_says_so(self, browser_for, db_session, world, clock):
+    def test_an_empty_agenda_says_so(self, as_user, db_session, world, clock):
         from datetime import date
 
         empty = make.create_meeting(db_session, world, held_on=date(2017, 6, 2))
         for item in agenda.items(db_session, empty.id):
             remove_item(db_session, actor=make.director(world), meeting=empty, item_id=item.id)
-        words = browser_for(world.director).get("/sammantraden/2017-06-02/las-handlingar").words
+        words = as_user(world.director).get("/sammantraden/2017-06-02/las-handlingar").words
 
         assert "Det finns inga ärenden än" in words
 
@@ -164,7 +159,7 @@ class TestWhatIsNew:
         assert "sedan du läste" not in member.get(PAGE).words
 
     def test_what_has_changed_is_marked_until_one_says_to_have_read_it(
-        self, member, browser_for, world, db_session, director, meeting, add, send
+        self, member, as_user, world, db_session, director, meeting, add, send
     ):
         member.get(PAGE)
         add("nytt.pdf", make.PDF)
@@ -176,7 +171,7 @@ class TestWhatIsNew:
             words = member.get(PAGE).words
             assert "Ändrat sedan du läste: bilagorna" in words
             assert "Nytt sedan du läste" in words
-        assert "sedan du läste" not in browser_for(world.chair).get(PAGE).words
+        assert "sedan du läste" not in as_user(world.chair).get(PAGE).words
         assert member.post(PAGE).status_code == 303
         assert "Allt är markerat som läst" in member.get(PAGE).words
         assert "sedan du läste" not in member.get(PAGE).words
@@ -200,43 +195,41 @@ class TestWhatIsNew:
 
 class TestWho:
     @pytest.mark.parametrize("number", [0, 1, 2, 7])
-    def test_the_board_reads_what_was_sent(self, browser_for, world, meeting, number):
-        assert browser_for(world.board_users[number]).get(PAGE).status_code == 200
+    def test_the_board_reads_what_was_sent(self, as_user, world, meeting, number):
+        assert as_user(world.board_users[number]).get(PAGE).status_code == 200
 
-    def test_office_and_auditor_read_it(self, browser_for, world, meeting):
-        assert browser_for(world.director).get(PAGE).status_code == 200
-        assert browser_for(world.auditor).get(PAGE).status_code == 200
+    def test_office_and_auditor_read_it(self, as_user, world, meeting):
+        assert as_user(world.director).get(PAGE).status_code == 200
+        assert as_user(world.auditor).get(PAGE).status_code == 200
 
-    def test_rule_o5_a_draft_is_not_there_for_members(self, browser_for, db_session, world):
+    def test_rule_o5_a_draft_is_not_there_for_members(self, as_user, db_session, world):
         make.create_meeting(db_session, world)
-        member = browser_for(world.board_users[2])
+        member = as_user(world.board_users[2])
 
         for path in (PAGE, f"{PAGE}/bilaga/1"):
             assert member.get(path).status_code == 404
         for path in (PAGE, f"{PAGE}/textstorlek", f"{PAGE}/anteckning/1"):
             assert member.post(path, data={"text": "x"}).status_code in {303, 404}
-        assert browser_for(world.chair).get(PAGE).status_code == 200
+        assert as_user(world.chair).get(PAGE).status_code == 200
 
-    def test_others_and_those_signed_out_do_not(self, browser_for, client, sign_in, world, meeting):
+    def test_others_and_those_signed_out_do_not(self, as_user, client, sign_in, world, meeting):
         assert client.get(PAGE).status_code == 303
         assert client.post(f"{PAGE}/anteckning/1", data={"text": "x"}).status_code == 401
         sign_in(client, Role.APPLICANT)
         assert client.get(PAGE).status_code == 403
-        assert browser_for(world.group_users[0]).get(PAGE).status_code == 403
+        assert as_user(world.group_users[0]).get(PAGE).status_code == 403
 
-    def test_a_member_is_led_there_first(self, member, browser_for, world):
+    def test_a_member_is_led_there_first(self, member, as_user, world):
         page = member.get(DAY)
         (button,) = [a for a in page.tree.iter("a") if "button-primary" in a.get("class", "")]
 
         assert (button.get("href"), "".join(button.itertext())) == (PAGE, "Läs handlingarna")
-        assert PAGE in browser_for(world.director).get(DAY).text
+        assert PAGE in as_user(world.director).get(DAY).text
 
-    def test_a_draft_has_no_link_for_those_who_may_not_read_it(
-        self, browser_for, db_session, world
-    ):
+    def test_a_draft_has_no_link_for_those_who_may_not_read_it(self, as_user, db_session, world):
         make.create_meeting(db_session, world)
 
-        assert PAGE not in browser_for(world.board_users[2]).get(DAY).text
+        assert PAGE not in as_user(world.board_users[2]).get(DAY).text
 
 
 class TestSize:
@@ -277,25 +270,23 @@ class TestWithoutNetwork:
 
         assert answer.headers["Service-Worker-Allowed"] == "/"
 
-    def test_those_who_are_called_are_reminded_the_day_before(
-        self, browser_for, world, meeting, clock
-    ):
+    def test_those_who_are_called_are_reminded_the_day_before(self, as_user, world, meeting, clock):
         reminded = []
         for now in ("2017-02-22T09:00", "2017-02-23T09:00", "2017-02-24T08:00"):
             clock.stop(now)
-            page = browser_for(world.board_users[2]).get("/oversikt")
+            page = as_user(world.board_users[2]).get("/oversikt")
             reminded.append("så kan de läsas utan nät" in page.words)
 
         assert reminded == [False, True, False]
 
     def test_nothing_is_kept_after_the_meeting_or_when_it_is_cancelled(
-        self, browser_for, world, db_session, director, meeting, clock
+        self, as_user, world, db_session, director, meeting, clock
     ):
         clock.stop("2017-02-25T08:00")
-        assert "data-worker" not in browser_for(world.chair).get(PAGE).text
+        assert "data-worker" not in as_user(world.chair).get(PAGE).text
         clock.stop("2017-02-20T08:00")
         summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Sjukdom")
-        page = browser_for(world.chair).get(PAGE)
+        page = as_user(world.chair).get(PAGE)
         assert "data-worker" not in page.text
         assert "Sammanträdet är inställt" in page.words
 
@@ -305,11 +296,11 @@ class TestWithoutNetwork:
 
 @pytest.mark.slow
 def test_25_items_and_60_annexes_take_as_many_statements_as_one(
-    browser_for, db_session, world, director, counting
+    as_user, db_session, world, director, counting
 ):
     meeting = make.create_meeting(db_session, world)
     make.send_summons(db_session, world, meeting)
-    member = browser_for(world.board_users[2])
+    member = as_user(world.board_users[2])
 
     def statements():
         member.get(PAGE)

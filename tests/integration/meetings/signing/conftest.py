@@ -1,4 +1,4 @@
-"""The association of these tests, browsers of its people, and services that sign."""
+"""The association of these tests, and services that sign."""
 
 from __future__ import annotations
 
@@ -11,8 +11,7 @@ from app.documents.files import services as documents
 from app.documents.sealing import queries as sealing
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.state_machine import JobState
-from tests.factories import cycle
-from tests.factories.people import create_world
+from tests.integration.after_the_meeting import world
 from tests.support.signing_services import (
     Authority,
     RemoteService,
@@ -22,24 +21,7 @@ from tests.support.signing_services import (
     write_pem,
 )
 
-
-@pytest.fixture
-def world(db_session, clock):
-    """A whole association on the Monday after the meeting of 2016-11-18."""
-    clock.stop(cycle.AFTERNOON)
-    return create_world(db_session)
-
-
-@pytest.fixture
-def as_user(new_client, sign_in):
-    """``as_user(world.chair)`` returns a browser of that person."""
-
-    def open_browser(user):
-        browser = new_client()
-        sign_in(browser, user)
-        return browser
-
-    return open_browser
+__all__ = ["world"]
 
 
 @pytest.fixture(scope="session")

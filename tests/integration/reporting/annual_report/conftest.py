@@ -6,28 +6,14 @@ import pytest
 
 from app.kernel.core.errors import DomainError
 from tests.factories import cycle
-from tests.factories.people import create_world
 
 REPORT = "/aret/2016/arsredovisning"
-
-
-@pytest.fixture
-def world(db_session, clock):
-    """An association with office, board and auditor."""
-    return create_world(db_session)
 
 
 @pytest.fixture
 def director(world):
     """The director as the one who acts."""
     return cycle.office(world)
-
-
-@pytest.fixture
-def office(client, sign_in, world):
-    """The director's browser."""
-    sign_in(client, world.director)
-    return client
 
 
 @pytest.fixture

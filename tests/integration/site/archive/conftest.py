@@ -13,14 +13,9 @@ from app.documents.sealing import services as sealing
 from app.kernel.core import clock as time
 from app.kernel.core.state_machine import JobState
 from tests.factories import cycle
-from tests.factories.people import create_world
+from tests.integration.after_the_meeting import world
 
-
-@pytest.fixture
-def world(db_session, clock):
-    """A whole association on the Monday after the meeting of 2016-11-18."""
-    clock.stop(cycle.AFTERNOON)
-    return create_world(db_session)
+__all__ = ["world"]
 
 
 def decide(session, world, day: date) -> None:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.hooks import tasks
@@ -13,13 +11,6 @@ from app.site.archive.services.papers import bundles
 from tests.factories import cycle
 from tests.integration.site.archive.conftest import make_pdfs
 from tests.support import tampering
-
-
-@pytest.fixture
-def office(client, sign_in, world):
-    """The director's browser."""
-    sign_in(client, world.director)
-    return client
 
 
 def check(session):

@@ -17,12 +17,7 @@ from app.meetings.reader.models import PrivateNote
 from tests.factories import cycle
 from tests.factories import meetings as make
 from tests.factories.applications import create_application
-from tests.factories.people import create_person, create_world
-
-
-@pytest.fixture
-def world(db_session, clock):
-    return create_world(db_session)
+from tests.factories.people import create_person
 
 
 @pytest.fixture

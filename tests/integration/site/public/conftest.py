@@ -9,13 +9,6 @@ from app.decisions.public_minutes import services as public_minutes
 from app.decisions.public_minutes.domain import Verdict
 from app.meetings.agenda.models import Meeting
 from tests.factories import board, cycle
-from tests.factories.people import create_world
-
-
-@pytest.fixture
-def world(db_session, clock):
-    clock.stop("2017-02-15T12:00")
-    return create_world(db_session)
 
 
 @pytest.fixture

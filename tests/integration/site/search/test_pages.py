@@ -15,13 +15,6 @@ def world(db_session, clock):
     return people.create_world(db_session, logins=False)
 
 
-@pytest.fixture
-def office(client, sign_in, world):
-    """A browser of the director's."""
-    sign_in(client, world.director)
-    return client
-
-
 def case(session, heading: str):
     return register.open_case(session, actor=None, heading=heading)
 

@@ -219,11 +219,11 @@ class TestCompletion:
         assert made.state is CompletionState.WITHDRAWN
         assert "Ingenting behöver kompletteras" in office.get(address).words
 
-    def test_a_late_one_is_red_for_both(self, browser_for, world, fatima, make, ask, clock):
+    def test_a_late_one_is_red_for_both(self, as_user, world, fatima, make, ask, clock):
         found = make()
         ask(found)
         clock.stop("2017-03-02 09:00")
         late = "Svaret skulle ha kommit senast"
-        assert late in browser_for(fatima).get(f"{page_of(found)}/komplettering/1").words
-        words = browser_for(world.administrator).get(page_of(found)).words
+        assert late in as_user(fatima).get(f"{page_of(found)}/komplettering/1").words
+        words = as_user(world.administrator).get(page_of(found)).words
         assert "Kompletteringen skulle ha kommit senast 2017-03-01" in words

@@ -27,7 +27,7 @@ class TestWhoMay:
     )
 
     @pytest.mark.parametrize("who", ["applicant", "chair", "member", "auditor", "stranger"])
-    def test_only_the_office_handles(self, browser_for, db_session, world, make, ask, fatima, who):
+    def test_only_the_office_handles(self, as_user, db_session, world, make, ask, fatima, who):
         found = make()
         ask(found)
         stranger = create_login(
@@ -41,28 +41,28 @@ class TestWhoMay:
             "auditor": world.auditor,
             "stranger": stranger,
         }
-        browser = browser_for(users[who])
+        browser = as_user(users[who])
         for act in self.ACTS:
             answer = browser.post(f"{page_of(found)}/{act}", data={"reason": "Nej."})
             assert answer.status_code in {403, 404}, act
         assert found.state is S.SUBMITTED
         assert open_request(db_session, found.id) is not None
 
-    def test_only_the_applicant_answers(self, browser_for, db_session, world, make, ask, change):
+    def test_only_the_applicant_answers(self, as_user, db_session, world, make, ask, change):
         found = make()
         ask(found)
         change(found, men=77)
         for who in (world.administrator, world.director, world.chair, world.auditor):
-            answer = browser_for(who).post(f"{page_of(found)}/komplettering/1/svara")
+            answer = as_user(who).post(f"{page_of(found)}/komplettering/1/svara")
             assert answer.status_code in {403, 404}, who.email
         assert open_request(db_session, found.id) is not None
 
-    def test_another_applicant_finds_nothing(self, browser_for, db_session, make, ask):
+    def test_another_applicant_finds_nothing(self, as_user, db_session, make, ask):
         found = make()
         ask(found)
         person = create_person(db_session, "Sven Främling", email="sven@annat.example")
         create_seat(db_session, person, Role.APPLICANT)
-        other = browser_for(create_login(db_session, person))
+        other = as_user(create_login(db_session, person))
         for page in ("", "/komplettering/1", "/skillnad/2"):
             assert other.get(f"{page_of(found)}{page}").status_code == 404, page
 

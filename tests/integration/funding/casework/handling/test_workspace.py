@@ -100,12 +100,12 @@ class TestWorkspace:
         assert "Minst två slags parter" not in words
         assert "Förstudie." in words
 
-    def test_rule_o1_what_is_not_registered_in_time_is_late(self, browser_for, world, make, clock):
+    def test_rule_o1_what_is_not_registered_in_time_is_late(self, as_user, world, make, clock):
         found = make()
-        office = browser_for(world.administrator)
+        office = as_user(world.administrator)
         assert "skulle ha registrerats" not in office.get(page_of(found)).words
         clock.stop("2017-02-17 09:00")
-        words = browser_for(world.administrator).get(page_of(found)).words
+        words = as_user(world.administrator).get(page_of(found)).words
         assert "Ansökan skulle ha registrerats senast 2017-02-16" in words
 
     def test_the_case_and_the_application_lead_to_each_other(self, office, make):
@@ -123,9 +123,9 @@ class TestWorkspace:
         assert "§ 62" in words
 
     def test_the_board_sees_it_from_the_agenda_on_and_only_reads(
-        self, browser_for, db_session, world, make
+        self, as_user, db_session, world, make
     ):
-        board, found = browser_for(world.chair), make(S.READY_FOR_BOARD)
+        board, found = as_user(world.chair), make(S.READY_FOR_BOARD)
         assert board.get(page_of(found)).status_code == 404
         found.state = S.ON_AGENDA
         page = board.get(page_of(found))
@@ -133,8 +133,8 @@ class TestWorkspace:
         for act in ("Avskriv", "reserverat", "Det här saknas", "Begär komplettering"):
             assert act not in page.words
 
-    def test_the_auditor_reads_what_has_been_sent(self, browser_for, world, make):
-        auditor = browser_for(world.auditor)
+    def test_the_auditor_reads_what_has_been_sent(self, as_user, world, make):
+        auditor = as_user(world.auditor)
         assert auditor.get(page_of(make())).heading == "Vägen vidare"
         assert auditor.get(page_of(make(S.DRAFT))).status_code == 404
 
