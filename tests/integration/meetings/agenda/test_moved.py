@@ -32,15 +32,15 @@ def moved(db_session, world, director, seed):
     return seed
 
 
-@pytest.mark.parametrize("day", [DAY, "/sammantraden/2017-03-03"])
-@pytest.mark.parametrize("path", ["", "/kallelse", "/las-handlingar", "/bilaga/1?kallelse=1"])
-def test_every_link_in_a_letter_leads_to_the_meeting(as_user, world, moved, day, path):
+def test_every_link_in_a_letter_leads_to_the_meeting(as_user, world, moved):
     member = as_user(world.board_users[2])
 
-    answer = member.get(f"{day}{path}")
+    for day in (DAY, "/sammantraden/2017-03-03"):
+        for path in ("", "/kallelse", "/las-handlingar", "/bilaga/1?kallelse=1"):
+            answer = member.get(f"{day}{path}")
 
-    assert (answer.status_code, answer.location) == (302, f"{NOW}{path}")
-    assert member.get(answer.location).status_code == 200
+            assert (answer.status_code, answer.location) == (302, f"{NOW}{path}"), day
+            assert member.get(answer.location).status_code == 200, (day, path)
 
 
 def test_a_day_that_never_had_a_meeting_is_still_no_page(as_user, world, moved):

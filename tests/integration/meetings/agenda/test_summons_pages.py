@@ -190,13 +190,11 @@ class TestDrafts:
             assert reader.get(f"{DAY}/bilaga/5").status_code == 200
             assert reader.get(f"{DAY}/kallelse").status_code == 200
 
-    @pytest.mark.parametrize(
-        "path",
-        ["", "/andra", "/dagordning", "/kallelse", "/kallade", "/stall-in", "/bilaga/1"],
-    )
-    def test_a_day_without_a_meeting_or_that_does_not_exist_is_not_there(self, office, path):
-        assert office.get(f"/sammantraden/2017-03-01{path}").status_code == 404
-        assert office.get(f"/sammantraden/2017-06-31{path}").status_code == 404
+    def test_a_day_without_a_meeting_or_that_does_not_exist_is_not_there(self, office):
+        paths = ["", "/andra", "/dagordning", "/kallelse", "/kallade", "/stall-in", "/bilaga/1"]
+        for path in paths:
+            assert office.get(f"/sammantraden/2017-03-01{path}").status_code == 404, path
+            assert office.get(f"/sammantraden/2017-06-31{path}").status_code == 404, path
 
     def test_items_and_annexes_of_another_meeting_are_not_there(
         self, office, db_session, world, seed

@@ -62,11 +62,12 @@ def _lines(value: Any) -> Any:
             yield from _lines(one)
 
 
-@pytest.mark.parametrize("heading", list(SAID))
-def test_the_minutes_say_what_happened(db_session, play, heading):
-    found = said(db_session, play.facts)[heading]
+def test_the_minutes_say_what_happened(db_session, play):
+    told = said(db_session, play.facts)
 
-    assert [line for line in SAID[heading] if line not in found] == []
+    for heading in SAID:
+        found = told[heading]
+        assert [line for line in SAID[heading] if line not in found] == [], heading
 
 
 def test_word_says_it_all(db_session, play):
