@@ -59,14 +59,17 @@ def test_the_login_page_sends_on_whoever_is_logged_in(client: HtmlClient, asa: U
     assert client.get("/logga-in?next=//annan.example").location == "/oversikt"
 
 
-def test_a_wrong_password_keeps_the_address_and_says_what_to_do(
-    client: HtmlClient, asa: User
+def test_a_wrong_password_is_counted_keeps_the_address_and_says_what_to_do(
+    client: HtmlClient, asa: User, db_session: Session
 ) -> None:
     page = log_in(client, "fel lösenord här")
     assert page.status_code == 422
     assert "hör inte ihop" in page.words
     assert page.value("email") == "asa@alvbygden.example"
     assert page.value("password") == ""
+    # The try is counted though its transaction is rolled back.
+    keys = db_session.scalars(select(LoginAttempt.key).order_by(LoginAttempt.key)).all()
+    assert keys == ["account:asa@alvbygden.example", "address:127.0.0.1"]
 
 
 def test_an_empty_form_says_what_is_missing(client: HtmlClient, asa: User) -> None:
@@ -152,14 +155,6 @@ def test_twenty_tries_from_one_address_close_the_door_for_that_address(
         environ_base={"REMOTE_ADDR": "192.0.2.7"},
     )
     assert elsewhere.status_code == 303
-
-
-def test_a_failed_try_is_counted_though_its_transaction_is_rolled_back(
-    client: HtmlClient, db_session: Session, asa: User
-) -> None:
-    log_in(client, "fel lösenord här")
-    keys = db_session.scalars(select(LoginAttempt.key).order_by(LoginAttempt.key)).all()
-    assert keys == ["account:asa@alvbygden.example", "address:127.0.0.1"]
 
 
 def test_a_failed_try_is_counted_when_somebody_commits_all_the_same(

@@ -106,7 +106,9 @@ def test_one_extract_is_made_for_all_and_the_same_for_those_who_get_it_later(
     }
 
 
-def test_what_is_mailed_says_what_was_decided_and_whom_to_ask(db_session, world, decided, outbox):
+def test_rule_o1_a_mailed_extract_says_what_was_decided_and_is_registered_on_its_case(
+    db_session, world, decided, outbox
+):
     send(db_session, world, decided, TO_ASA)
 
     (mail,) = outbox()
@@ -116,12 +118,6 @@ def test_what_is_mailed_says_what_was_decided_and_whom_to_ask(db_session, world,
     assert "med styrelsen i Samordningsförbundet Älvbygden" in mail.body
     assert "telefon 0999-123 45 eller kansli@alvbygden.example" in mail.body
     assert "överklagar" not in mail.body
-
-
-def test_rule_o1_a_mailed_extract_is_registered_as_outgoing_on_the_case_of_its_paragraph(
-    db_session, world, decided
-):
-    send(db_session, world, decided, TO_ASA)
 
     paragraph = queries.numbered(db_session, decided.id)[5]
     (record,) = db_session.scalars(OUTGOING)

@@ -105,7 +105,7 @@ class TestSubmit:
 
         assert "väntas tas upp av styrelsen den 24 mars 2017" in outbox()[0].body
 
-    def test_the_frozen_file_is_the_word_document_with_the_fingerprint(
+    def test_one_submission_is_kept_as_a_word_document_with_the_fingerprint(
         self, db_session, fatima, applicant
     ):
         application = begun(db_session, fatima)
@@ -114,6 +114,8 @@ class TestSubmit:
         assert content.startswith(b"PK")
         assert made.file_version.data["inskickning"]["sha256"] == made.sha256
         assert made.file_version.data["dnr"] == "2017/0001"
+        assert db_session.scalars(select(Application.state)).all() == [ApplicationState.SUBMITTED]
+        assert [one.number for one in queries.submissions(db_session, application.id)] == [1]
 
     def test_what_is_missing_stops_it_and_nothing_is_half_done(
         self, db_session, fatima, applicant, outbox
@@ -330,13 +332,6 @@ class TestOnPaper:
 def test_rule_dec_nothing_is_promised_when_it_is_not_under_way(db_session, fatima, state):
     application = begun(db_session, fatima, state=state)
     assert submissions.promised(db_session, application).board_on is None
-
-
-def test_two_sendings_at_once_are_one(db_session, fatima, applicant):
-    application = begun(db_session, fatima)
-    submissions.submit(db_session, actor=applicant, application_id=application.id)
-    assert db_session.scalars(select(Application.state)).all() == [ApplicationState.SUBMITTED]
-    assert [one.number for one in queries.submissions(db_session, application.id)] == [1]
 
 
 def test_one_that_does_not_exist_cannot_be_sent(db_session, applicant):

@@ -45,19 +45,6 @@ def headings(db_session, meeting):
     return [f"{i.label} {i.heading}" for i in agenda.agenda(db_session, meeting.id)]
 
 
-def test_a_new_item_goes_before_the_fixed_ones_at_the_end(db_session, meeting, add):
-    add("Budget 2018")
-    add("Ansökan")
-
-    assert headings(db_session, meeting)[3:] == [
-        "4 Val av justerare",
-        "5 Budget 2018",
-        "6 Ansökan",
-        "7 Informationsärenden",
-        "8 Övriga frågor",
-    ]
-
-
 def test_a_matter_under_other_questions_is_lettered(db_session, meeting, add):
     add("Nationell konferens", subordinate=True)
     add("Nästa möte", subordinate=True)
@@ -69,12 +56,21 @@ def test_a_matter_under_other_questions_is_lettered(db_session, meeting, add):
     ]
 
 
-def test_the_first_act_on_the_agenda_takes_the_meeting_a_step_on(db_session, meeting, add):
+def test_new_items_go_before_the_fixed_ones_at_the_end_and_the_first_begins_the_agenda(
+    db_session, meeting, add
+):
     add("Budget 2018")
     assert meeting.state is MeetingState.DRAFTING
 
     add("Ansökan")
     assert list(sending.story(db_session, meeting).taken) == [MeetingEvent.BEGIN_AGENDA]
+    assert headings(db_session, meeting)[3:] == [
+        "4 Val av justerare",
+        "5 Budget 2018",
+        "6 Ansökan",
+        "7 Informationsärenden",
+        "8 Övriga frågor",
+    ]
 
 
 def test_an_item_keeps_its_proposal_without_att_and_without_empty_rows(db_session, meeting, add):

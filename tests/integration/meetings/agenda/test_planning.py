@@ -8,7 +8,7 @@ import pytest
 
 from app.association.register import queries as register_queries
 from app.kernel.core.errors import DomainError, EditConflict
-from app.meetings.agenda import queries, services
+from app.meetings.agenda import services
 from app.meetings.agenda.domain import (
     InviteePart,
     ItemKind,
@@ -107,16 +107,6 @@ def test_a_meeting_that_cannot_be_is_refused_beside_its_field(
         make.create_meeting(db_session, world, **wrong)
 
     assert (refusal.value.code, refusal.value.field) == (code, field)
-
-
-def test_two_bodies_may_meet_the_same_day(db_session, world, meeting):
-    other = make.create_meeting(db_session, world, body_id=world.group.id)
-
-    assert (
-        register_queries.case(db_session, other.case_id).heading == "LSG:s sammanträde 2017-02-24"
-    )
-    assert queries.meeting_on(db_session, other.held_on).id == meeting.id
-    assert queries.meeting_on(db_session, other.held_on, world.group.id).id == other.id
 
 
 def test_a_change_is_kept_in_the_log_with_what_was_before(db_session, director, meeting):

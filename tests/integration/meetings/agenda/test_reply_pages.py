@@ -41,7 +41,7 @@ def answer_of(session, meeting, user):
 
 
 class TestByLink:
-    def test_the_letter_has_the_link_and_opening_it_answers_nothing(
+    def test_the_letters_link_answers_nothing_and_shows_no_more_than_the_letter(
         self, new_client, db_session, world, summoned, link, outbox
     ):
         (mail,) = [m for m in outbox() if m.recipient == world.chair.person.email]
@@ -55,11 +55,7 @@ class TestByLink:
         assert page.headers["Referrer-Policy"] == "same-origin"
         assert answer_of(db_session, summoned, world.chair).answer is None
 
-    def test_it_shows_nothing_that_the_letter_does_not_say(
-        self, new_client, db_session, world, summoned, link
-    ):
-        words = new_client().get(link(world.chair)).words
-
+        words = page.words
         others = [user.person.name for user in world.board_users[1:]]
         assert not [name for name in others if name in words]
         assert "Dagordning" not in words

@@ -6,6 +6,7 @@ from datetime import date, time
 
 import pytest
 
+from app.association.register import queries as register_queries
 from app.kernel.core.days import MeetingDate
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries
@@ -47,15 +48,10 @@ def test_what_is_done_to_one_is_not_done_to_the_other(office, db_session, meetin
     assert second.case.heading == "Styrelsens sammanträde 2017-02-24 (2)"
 
 
-def test_their_files_have_names_of_their_own(db_session, world, second):
+def test_their_files_and_letters_tell_them_apart(db_session, world, second, outbox):
     sent = make.send_summons(db_session, world, second)
 
     assert sent.file_version.filename == "Kallelse 2017-02-24-2.docx"
-
-
-def test_the_letters_tell_them_apart(db_session, world, second, outbox):
-    make.send_summons(db_session, world, second)
-
     assert outbox()[-1].heading == "Kallelse: Styrelsens sammanträde 2017-02-24 (2)"
 
 
@@ -107,11 +103,18 @@ def test_a_letter_leads_to_its_meeting_after_a_move_and_a_new_meeting(
     assert office.get(f"{DAY}/dagordning").location == (moved if told else None)
 
 
-def test_another_body_has_addresses_of_its_own(db_session, world, meeting):
+def test_another_body_may_meet_the_same_day_with_a_case_and_addresses_of_its_own(
+    db_session, world, meeting
+):
     other = make.create_meeting(db_session, world, body_id=world.group.id)
 
     assert other.day.slug == "2017-02-24-lsg"
     assert queries.meeting_on(db_session, MeetingDate.from_slug("2017-02-24-lsg")).id == other.id
+    assert (
+        register_queries.case(db_session, other.case_id).heading == "LSG:s sammanträde 2017-02-24"
+    )
+    assert queries.meeting_on(db_session, other.held_on).id == meeting.id
+    assert queries.meeting_on(db_session, other.held_on, world.group.id).id == other.id
 
 
 def test_a_case_leads_to_the_meeting_that_takes_it_up(db_session, meeting, second):

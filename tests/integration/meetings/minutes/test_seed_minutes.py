@@ -18,7 +18,9 @@ pytestmark = pytest.mark.slow
 IMPOSSIBLE_DATE = "2017-06-31"  # as the source prints it
 
 
-def test_the_meeting_gets_paragraphs_57_to_70(db_session: Session) -> None:
+def test_paragraphs_57_to_70_hold_the_decisions_annexes_and_closing_time_of_the_source(
+    db_session: Session,
+) -> None:
     made = seed_minutes_closed(db_session)
     facts = made.facts
     assert made.meeting.state is MeetingState.MINUTES_DRAFTING
@@ -26,6 +28,21 @@ def test_the_meeting_gets_paragraphs_57_to_70(db_session: Session) -> None:
     assert [p.label for p in facts.paragraphs] == [f"§ {n}" for n in range(57, 71)]
     assert [p.heading for p in facts.paragraphs] == [p.heading for p in seed.PARAGRAPHS]
     assert not any(p.numbered for p in facts.paragraphs)
+
+    clauses = {p.number: p.clauses for p in facts.paragraphs}
+    assert [text[-10:] for text in clauses[62]] == ["2017-03-31", "2017-05-31", "2017-06-30"]
+    assert "180 000 kr" in clauses[64][0].replace("\u00a0", " ")
+    assert clauses[68][0].startswith("avslå")
+    assert len(clauses[61]) == len(clauses[63]) == 2
+    assert [p.number for p in facts.paragraphs if not p.clauses] == [57, 69]
+
+    found = {p.number: [a.number for a in p.annexes] for p in facts.paragraphs if p.annexes}
+    assert found == {59: [1], 61: [2], 67: [3], 68: [4]}
+
+    assert facts.closed_at == seed.ENDS_AT
+    assert facts.at(14).notes == (
+        "Ordföranden tackar för visat intresse och avslutar sammanträdet kl. 14.00."
+    )
 
 
 def test_the_front_page_names_the_right_people_at_the_right_paragraphs(db_session: Session) -> None:
@@ -76,30 +93,6 @@ def test_arrival_and_service_are_told_where_they_happen(db_session: Session) -> 
     ]
     assert presence_sentences(facts, 5) == ["Östen Forsmark anländer kl. 10.15, före § 61."]
     assert presence_sentences(facts, 6) == []
-
-
-def test_the_decisions_hold_the_facts_of_the_source(db_session: Session) -> None:
-    facts = seed_minutes_closed(db_session).facts
-    clauses = {p.number: p.clauses for p in facts.paragraphs}
-    assert [text[-10:] for text in clauses[62]] == ["2017-03-31", "2017-05-31", "2017-06-30"]
-    assert "180 000 kr" in clauses[64][0].replace("\u00a0", " ")
-    assert clauses[68][0].startswith("avslå")
-    assert len(clauses[61]) == len(clauses[63]) == 2
-    assert [p.number for p in facts.paragraphs if not p.clauses] == [57, 69]
-
-
-def test_the_annexes_lie_at_their_paragraphs(db_session: Session) -> None:
-    facts = seed_minutes_closed(db_session).facts
-    found = {p.number: [a.number for a in p.annexes] for p in facts.paragraphs if p.annexes}
-    assert found == {59: [1], 61: [2], 67: [3], 68: [4]}
-
-
-def test_the_closing_time_is_told_last(db_session: Session) -> None:
-    facts = seed_minutes_closed(db_session).facts
-    assert facts.closed_at == seed.ENDS_AT
-    assert facts.at(14).notes == (
-        "Ordföranden tackar för visat intresse och avslutar sammanträdet kl. 14.00."
-    )
 
 
 def test_the_impossible_date_of_the_source_is_no_date() -> None:

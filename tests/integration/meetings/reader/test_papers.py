@@ -202,10 +202,13 @@ class TestWho:
         assert as_user(world.director).get(PAGE).status_code == 200
         assert as_user(world.auditor).get(PAGE).status_code == 200
 
-    def test_rule_o5_a_draft_is_not_there_for_members(self, as_user, db_session, world):
+    def test_rule_o5_a_draft_is_neither_linked_nor_there_for_members(
+        self, as_user, db_session, world
+    ):
         make.create_meeting(db_session, world)
         member = as_user(world.board_users[2])
 
+        assert PAGE not in member.get(DAY).text
         for path in (PAGE, f"{PAGE}/bilaga/1"):
             assert member.get(path).status_code == 404
         for path in (PAGE, f"{PAGE}/textstorlek", f"{PAGE}/anteckning/1"):
@@ -225,11 +228,6 @@ class TestWho:
 
         assert (button.get("href"), "".join(button.itertext())) == (PAGE, "Läs handlingarna")
         assert PAGE in as_user(world.director).get(DAY).text
-
-    def test_a_draft_has_no_link_for_those_who_may_not_read_it(self, as_user, db_session, world):
-        make.create_meeting(db_session, world)
-
-        assert PAGE not in as_user(world.board_users[2]).get(DAY).text
 
 
 class TestSize:
