@@ -4,7 +4,7 @@ from app.devtools import seed_minutes as seed
 from app.devtools.demo.people import Cast
 from app.devtools.seed_minutes import SeedParagraph
 from app.kernel.database import counters
-from app.meetings.agenda import services as meetings
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingEvent, MeetingFacts
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.services import agenda, annexes
@@ -18,7 +18,7 @@ def plan(cast: Cast) -> Meeting:
     """Plan the meeting with its agenda, annexes and the number series that it continues."""
     series = series_of(cast.board.id, seed.HELD_ON.year)
     counters.continue_from(cast.session, counter_name(series), seed.CONTINUE_FROM)
-    meeting = meetings.create_meeting(
+    meeting = agenda_services.create_meeting(
         **cast.office,
         body_id=cast.board.id,
         held_on=seed.HELD_ON,
@@ -72,7 +72,7 @@ def _add_annex(cast: Cast, meeting: Meeting, paragraph: SeedParagraph, item: Age
 def mark_summoned(cast: Cast, meeting: Meeting) -> None:
     """Take a meeting that has its agenda past the summons, without sending any mail."""
     facts = MeetingFacts(items=len(seed.PARAGRAPHS), recipients=len(seed.ATTENDANCE))
-    meetings.step(
+    agenda_services.step(
         **cast.on(meeting), event=MeetingEvent.SUMMON, sentence="skickade kallelsen", facts=facts
     )
 

@@ -20,7 +20,7 @@ from app.kernel.core.actor import Actor
 from app.meetings.agenda import services
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda, annexes
 
 HELD_ON = date(2017, 2, 24)
@@ -82,7 +82,7 @@ def plan(
             )
             case_id = case.id
         agenda.add_item(**which, **_texts(item), case_id=case_id)
-    rows = {row.heading: row for row in agenda_queries.agenda(session, meeting.id)}
+    rows = {row.heading: row for row in item_queries.agenda(session, meeting.id)}
     for item in (one for one in ITEMS if one.fixed and one.background):
         row = rows[item.heading]
         agenda.edit_item(**which, **_texts(item), item_id=row.id, version=row.version)

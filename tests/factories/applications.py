@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.models import Person
 from app.association.register import services as register
 from app.devtools.seed_applications import VAGEN_VIDARE
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.funding.applications.domain import (
     ApplicationKind,
     ApplicationOutcome,
@@ -143,7 +143,7 @@ def _hand_in(
     application.case_id, application.submitted_at = case.id, clock.now()
     content = {"sections": given, "files": []}
     written = json.dumps(content, sort_keys=True).encode()
-    version = documents.store(
+    version = files.store(
         session,
         actor=actor,
         kind="ansokan",

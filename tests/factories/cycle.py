@@ -10,7 +10,7 @@ from app.association.accounts.models import User
 from app.association.register import services as register
 from app.decisions.notice_board.models import BoardWatch
 from app.kernel.core.actor import Actor, Role
-from app.meetings.agenda import services as meetings
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.services import agenda, summoning
@@ -37,7 +37,7 @@ def office(world: World) -> Actor:
 def summoned(session: Session, world: World, held_on: date = HELD) -> Meeting:
     """Make a meeting with two items besides the standing ones and send its summons."""
     actor = office(world)
-    meeting = meetings.create_meeting(
+    meeting = agenda_services.create_meeting(
         session,
         actor=actor,
         body_id=world.board.id,

@@ -17,7 +17,7 @@ from app.association.organisation.models import Setting
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import editing
-from app.meetings.agenda import services as meetings
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.services import agenda, summoning
@@ -145,7 +145,7 @@ def planned(session: Session, world: World) -> Play:
     """Plan the meeting with its own items, in a board of six seats."""
     settle_seats(session)
     actor = office(world)
-    meeting = meetings.create_meeting(
+    meeting = agenda_services.create_meeting(
         session,
         actor=actor,
         body_id=world.board.id,

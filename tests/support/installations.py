@@ -13,14 +13,14 @@ from flask import Flask
 from sqlalchemy.orm import Session
 
 from app import create_app
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from tests.conftest import settings_for
 from tests.support import database
 
 
 def store(session: Session, number: int) -> None:
     """Store a file with a number in it."""
-    documents.store(
+    files.store(
         session,
         actor=None,
         kind="bilaga",

@@ -16,8 +16,8 @@ from app.association.accounts.models import Person
 from app.association.organisation.models import Body, MemberOrganisation
 from app.association.register import queries, services
 from app.association.register.models import Case, Record
-from app.documents.files import queries as documents_queries
-from app.documents.files import services as documents
+from app.documents.files import queries as file_queries
+from app.documents.files import services as files
 from app.documents.files.domain import clean_filename
 from app.documents.files.models import Document, FileVersion
 from app.kernel.core.errors import DomainError, format_error
@@ -316,7 +316,7 @@ class Files(ListedRows):
         place, named = file.cache[self].setdefault(version.document_id, first)
         named.add(version)
         if version.document.kind == _SCAN:
-            named.update(documents_queries.list_versions(file.session, version.document_id))
+            named.update(file_queries.list_versions(file.session, version.document_id))
         return {"document": place, "version": version.number}
 
     def serialize_all(self, file: Exporter) -> list[Json]:
@@ -348,7 +348,7 @@ class Files(ListedRows):
         if found != version["sha256"]:
             yield JsonProblem(f"{path}.sha256", self.other_bytes.format(found))
         try:
-            media_type = documents.validate_upload(version["filename"], content)
+            media_type = files.validate_upload(version["filename"], content)
         except DomainError as refusal:
             yield JsonProblem(f"{path}.content", format_error(refusal))
             return
@@ -436,7 +436,7 @@ def _titled(version: FileVersion) -> Json:
 
 
 def _file(file: Exporter, version: FileVersion, part: FilePart = VERSION) -> Json:
-    content = base64.b64encode(documents.read_content(version)).decode("ascii")
+    content = base64.b64encode(files.read_content(version)).decode("ascii")
     return written_row(file, part, version) | {"content": content}
 
 

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Date, Select, false, func, or_, select
 from sqlalchemy.orm import Session, joinedload
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
 from app.association.register import domain
 from app.association.register.domain import CaseState, RecordDirection, days_late
@@ -218,7 +218,7 @@ def sought(session: Session, text: str) -> str:
     """Return what is looked for, a case number as the association writes it."""
     if not any(sign.isdigit() for sign in text):
         return text
-    pattern = association.charter(session).case_pattern
+    pattern = organisation.charter(session).case_pattern
     written, typed = (domain.sought(one, text) for one in (pattern, Charter().case_pattern))
     if written == typed:
         return written

@@ -8,13 +8,13 @@ from flask import Blueprint, render_template, request
 from sqlalchemy import ColumnElement
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.register import domain, queries, services
 from app.association.register.domain import CaseDeadline, CaseState, RecordDirection
 from app.association.register.forms import CaseForm, FilterForm, MarkForm, RecordForm
 from app.association.register.models import Case, Record
 from app.association.register.queries import CaseFilter
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.kernel.core import clock
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import require_actor, requires
@@ -212,9 +212,9 @@ def new_record(case_id: int) -> ViewResponse:
 def _register(
     session: Session, case_id: int, form: RecordForm, uploads: Sequence[tuple[str, bytes]]
 ) -> Record:
-    checked = [(name, data, documents.detect_incoming_type(name, data)) for name, data in uploads]
+    checked = [(name, data, files.detect_incoming_type(name, data)) for name, data in uploads]
     stored = [
-        documents.store(
+        files.store(
             session,
             actor=require_actor(),
             kind="handling",
@@ -253,7 +253,7 @@ def mark_record(case_id: int, serial: int) -> ViewResponse:
 
 
 def _mark_page(case: Case, record: Record | None) -> ViewResponse:
-    form = MarkForm.for_marked(record or case, association.get_association(db.session()).name)
+    form = MarkForm.for_marked(record or case, organisation.get_association(db.session()).name)
     which: dict[str, Any] = {"case_id": case.id, "serial": record and record.serial}
     if request.form.get("do") == "unmark":
         with db.transaction() as session:
@@ -305,5 +305,5 @@ def log(year: int) -> ViewResponse:
 
 def _responsible() -> dict[int, str]:
     """Return those who may be responsible for a case: the office of today."""
-    seats = association.office_at(db.session(), clock.today())
+    seats = organisation.office_at(db.session(), clock.today())
     return {seat.person_id: seat.name for seat in seats}

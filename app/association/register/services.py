@@ -16,11 +16,11 @@ from sqlalchemy import Select
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.register import domain, queries
 from app.association.register.models import Case, Record, RecordFile
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -182,7 +182,7 @@ def adopt_case(
     _check_heading(heading)
     if queries.find_case(session, number) is not None:
         raise DomainError("registry.number_taken", field="number", number=number)
-    pattern = association.charter(session).case_pattern
+    pattern = organisation.charter(session).case_pattern
     if read := domain.read_case_number(pattern, number):
         year, serial = read
         counters.continue_from(session, domain.series(year), serial)
@@ -204,7 +204,7 @@ def _check_heading(heading: str) -> None:
 
 def _next_number(session: Session, year: int) -> str:
     """Take numbers from the year's locked counter until one is free (rule O9)."""
-    pattern = association.charter(session).case_pattern
+    pattern = organisation.charter(session).case_pattern
     while True:
         serial = counters.allocate(session, domain.series(year))
         number = domain.case_number(pattern, year=year, serial=serial)
@@ -215,7 +215,7 @@ def _next_number(session: Session, year: int) -> str:
 
 def case_series(session: Session, year: int) -> list[NumberSeries]:
     """Return the series that the year's cases are numbered in (rule O9)."""
-    pattern = association.charter(session).case_pattern
+    pattern = organisation.charter(session).case_pattern
 
     def written(serial: int) -> str:
         return domain.case_number(pattern, year=year, serial=serial)
@@ -329,7 +329,7 @@ def register_document(
     counterpart: str = "",
 ) -> FileVersion:
     """Render and store a document, and register it as ``content`` in a case."""
-    made = documents.render_and_store(
+    made = files.render_and_store(
         session, kind, context, properties, actor=actor, filename=filename, after=after
     )
     register_record(
@@ -431,7 +431,7 @@ def strike(
 
 
 def _serials(session: Session, cases: Sequence[Case]) -> list[tuple[int, int]]:
-    pattern = association.charter(session).case_pattern
+    pattern = organisation.charter(session).case_pattern
     read = (
         domain.read_case_number(pattern, case.number)
         or domain.read_others_number(case.number, case.opened_on.year)

@@ -8,7 +8,7 @@ from sqlalchemy import ColumnElement, String, cast, exists, func, literal, selec
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
 from app.association.organisation.models import Body
 from app.association.register.models import Case
@@ -60,7 +60,7 @@ def commissions(session: Session, *which: ColumnElement[bool]) -> list[Commissio
             Commission.id,
         )
     ).mappings()
-    charter = association.charter(session)
+    charter = organisation.charter(session)
     return [_row(charter, **row) for row in rows]
 
 

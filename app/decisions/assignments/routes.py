@@ -6,12 +6,12 @@ from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.decisions.assignments import domain, queries, services
 from app.decisions.assignments.documents import list_context
 from app.decisions.assignments.domain import CommissionRow, CommissionState
 from app.decisions.assignments.forms import CommissionForm, ReportForm
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.documents.kinds import UPPDRAGSLISTA
 from app.kernel.core import clock
@@ -22,7 +22,7 @@ from app.kernel.database import db
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import capfirst
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import ParagraphPanel
@@ -81,9 +81,9 @@ def _shown(state: CommissionState, chosen: str) -> bool:
 def word() -> ViewResponse:
     """Give the list as a Word document."""
     session, today = db.session(), clock.today()
-    head = association.get_association(session)
-    body = association.board(session).name
-    rendered = documents.render_document(
+    head = organisation.get_association(session)
+    body = organisation.board(session).name
+    rendered = files.render_document(
         session, UPPDRAGSLISTA, list_context(_readable(), head, body=body, today=today)
     )
     filename = f"uppdragslista-{today.isoformat()}.docx"
@@ -122,7 +122,7 @@ def report(commission_id: int) -> ViewResponse:
 def _page(row: CommissionRow, form: ReportForm) -> ViewResponse:
     session, actor = db.session(), require_actor()
     state = row.state(clock.today())
-    meeting = meetings.meeting_on(session, row.meeting_on)
+    meeting = agenda_queries.meeting_on(session, row.meeting_on)
     return form.render(
         "decisions/assignments/commission.html",
         row=row,
@@ -144,7 +144,7 @@ def _page(row: CommissionRow, form: ReportForm) -> ViewResponse:
 def take_back(commission_id: int) -> ViewResponse:
     """Remove a commission while its § is being written."""
     row = _opened(commission_id, domain.READ_COMMISSION)
-    authorize(WRITE_MINUTES, meetings.meeting_on(db.session(), row.meeting_on))
+    authorize(WRITE_MINUTES, agenda_queries.meeting_on(db.session(), row.meeting_on))
     with db.transaction() as session:
         services.take_back(session, actor=require_actor(), commission_id=row.id)
     return flash_and_redirect(
@@ -159,7 +159,7 @@ def take_back(commission_id: int) -> ViewResponse:
 def give(day: date, place: int) -> ViewResponse:
     """Give a commission at a §; its att-sats is written into the decision."""
     session = db.session()
-    meeting = meetings.meeting_on(session, day)
+    meeting = agenda_queries.meeting_on(session, day)
     authorize(WRITE_MINUTES, meeting)
     facts = minutes.minutes_whole(session, meeting.id)
     if not facts.writable:

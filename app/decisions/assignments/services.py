@@ -18,8 +18,8 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.kernel.text.swedish import capfirst, format_day
-from app.meetings.agenda import queries as meetings
-from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes
@@ -104,7 +104,7 @@ def take_back(session: Session, *, actor: Actor, commission_id: int) -> None:
     minutes.remove_clause(
         session,
         actor=actor,
-        meeting=meetings.meeting(session, paragraph.meeting_id),
+        meeting=agenda_queries.meeting(session, paragraph.meeting_id),
         paragraph_id=paragraph.id,
         clause=domain.commission_clause(row.to_words, row.what, row.due_on),
     )
@@ -197,12 +197,12 @@ def _check_report(row: CommissionRow, text: str, reported_on: date, *, register:
 def _bring_report(session: Session, actor: Actor, row: CommissionRow, text: str) -> None:
     """Put the report in the queue, in the place of what said that it was due."""
     source = queries.source_of(row.id)
-    earlier = meetings.matter_from(session, source)
+    earlier = agenda_queries.matter_from(session, source)
     if earlier is not None:
         source = f"{source}:report"
         if earlier.waits:
             reason = "Uppdraget är redovisat."
-            meeting_services.drop(session, actor=actor, waiting_id=earlier.id, reason=reason)
+            agenda_services.drop(session, actor=actor, waiting_id=earlier.id, reason=reason)
     background = f"{_origin(row)}\n\n{text}"
     _wait(session, actor, row, background=background, source=source)
 
@@ -236,7 +236,7 @@ def report_treated(session: Session, _actor: Actor | None, attested: AttestedMin
 
 def _brought_up(session: Session, item_id: int) -> Iterator[int]:
     """Yield the commissions that an agenda item is about, also when it was tabled before."""
-    for matter in meetings.matters_of_item(session, item_id):
+    for matter in agenda_queries.matters_of_item(session, item_id):
         kind, _, number = (matter.source or "").partition(":")
         if kind == "commission" and number.isdigit():
             yield int(number)
@@ -259,7 +259,7 @@ def _wait(
     source: str,
     not_before: date | None = None,
 ) -> None:
-    meeting_services.wait(
+    agenda_services.wait(
         session,
         actor=actor,
         body_id=row.body_id,

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind, in_text, letterhead, whose
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.register import queries as register
@@ -21,7 +21,7 @@ from app.association.register import services as register_services
 from app.decisions.delegated import domain, queries
 from app.decisions.delegated.domain import DecisionFacts, DecisionKind, label
 from app.decisions.delegated.models import DelegatedDecision
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.kinds import DELEGATIONSBESLUT, DocumentKind
 from app.documents.word import parse_prose
 from app.kernel.core import clock
@@ -30,8 +30,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, counters
 from app.kernel.http import ui
 from app.kernel.text import cleaning
-from app.meetings.agenda import queries as meetings
-from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.freezing import AttestedMinutes
@@ -93,7 +93,7 @@ def register_decision(
     )
     facts = DecisionFacts(kind, decided_on, heading, wanted, ground, urgency)
     domain.check_decision(facts, today=clock.today())
-    body = association_queries.board(session)
+    body = organisation_queries.board(session)
     made = DelegatedDecision(
         kind=kind,
         year=decided_on.year,
@@ -131,7 +131,8 @@ def register_decision(
 def case_choices(session: Session) -> dict[str, str]:
     """Return the cases that a decision can belong to, a new one first."""
     known = {
-        str(one.id): f"{one.number}  {one.heading}" for one in meetings.cases_for_items(session)
+        str(one.id): f"{one.number}  {one.heading}"
+        for one in agenda_queries.cases_for_items(session)
     }
     return {"0": "Lägg upp ett nytt ärende"} | known
 
@@ -141,7 +142,7 @@ def _decider(session: Session, made: DelegatedDecision, *, grounded: bool) -> st
     person, day = accounts.person(session, made.decided_by_id), made.decided_on
     held = [
         seat
-        for seat in association_queries.every_seat_of(session, made.decided_by_id)
+        for seat in organisation_queries.every_seat_of(session, made.decided_by_id)
         if seat.valid_from <= day and (seat.valid_to is None or seat.valid_to >= day)
     ]
     if made.kind is DecisionKind.URGENT:
@@ -159,7 +160,7 @@ def head(
 ) -> dict[str, Any]:
     """Return what the document of every decision outside a meeting says."""
     return {
-        "forbund": letterhead(association_queries.get_association(session)),
+        "forbund": letterhead(organisation_queries.get_association(session)),
         "organ": body.name,
         "datum": day.isoformat(),
         "dnr": case.number if case else "",
@@ -192,7 +193,7 @@ def write(
     """Make the document of a decision, called as the decision: "Delegationsbeslut 3-2017.docx"."""
     label = context["beteckning"]
     filename = f"{label.replace('/', '-')}.docx"
-    return documents.render_and_store(
+    return files.render_and_store(
         session, kind, context, actor=actor, filename=filename, title=label
     )
 
@@ -229,7 +230,7 @@ def _wait(
     source: str,
     told: str = "",
 ) -> None:
-    meeting_services.wait(
+    agenda_services.wait(
         session,
         actor=actor,
         body_id=body_id,
@@ -244,11 +245,11 @@ def _wait(
 
 def pass_on(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
     """Let the board be told at its next meeting what a committee has decided for it (F17/K16)."""
-    if meetings.meeting(session, attested.meeting_id).body.kind is not BodyKind.COMMITTEE:
+    if agenda_queries.meeting(session, attested.meeting_id).body.kind is not BodyKind.COMMITTEE:
         return
     day = ui.long_date(attested.meeting_on)
     heading = f"{whose(attested.body_name)} protokoll den {day}, {attested.paragraphs}"
-    board, source = association_queries.board(session), f"{_COMMITTEE}{attested.version_id}"
+    board, source = organisation_queries.board(session), f"{_COMMITTEE}{attested.version_id}"
     _wait(session, actor, board.id, heading, attested.case_id, source)
 
 
@@ -271,14 +272,14 @@ def mark_notified(
     What they have not treated waits again. ``find`` gives None for what there is nothing to mark.
     """
     paragraphs = minutes.minutes_whole(session, attested.meeting_id).paragraphs
-    for matter in meetings.taken_up_at(session, attested.meeting_id):
+    for matter in agenda_queries.taken_up_at(session, attested.meeting_id):
         if not (matter.source or "").startswith(source):
             continue
         made = find(session, int((matter.source or "").removeprefix(source)))
         item_id = matter.agenda_item_id
         at = next((one for one in paragraphs if one.agenda_item_id == item_id), None)
         if at is None or not treated(at, made.label if made else matter.heading):
-            meeting_services.wait_again(session, [matter])
+            agenda_services.wait_again(session, [matter])
         elif made:
             made.notified_in, made.notified_on = at.label, attested.meeting_on
             told = f"noterade att {made.label} anmäldes i {at.label} den {attested.meeting_on}"

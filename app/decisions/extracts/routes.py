@@ -36,7 +36,7 @@ from app.kernel.http.web import (
 from app.kernel.mail.outbox import OutboxMessage, get_status
 from app.kernel.mail.statuses import SENT, derive_status
 from app.kernel.text.swedish import pluralize
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import Panel, PanelLack, PanelLink
 from app.meetings.minutes.domain.terms import ATTESTED
 
@@ -93,7 +93,7 @@ class Section:
 def attested_meeting(day: date, needed: Permission) -> Meeting:
     """Return the meeting of a day of which something is attested; 404 before that (rule O5)."""
     session = db.session()
-    found = meetings.meeting_on(session, day)
+    found = agenda_queries.meeting_on(session, day)
     authorize(needed, found)
     if not notice_board.attested_versions(session, found.id):
         raise NotFound

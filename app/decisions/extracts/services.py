@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.decisions.extracts import queries
@@ -24,7 +24,7 @@ from app.kernel.database import audit_log
 from app.kernel.mail import outbox
 from app.kernel.text import parsing
 from app.kernel.text.swedish import pluralize
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.domain.freezing import AttestedMinutes
@@ -66,7 +66,7 @@ def list_recipients(session: Session, _actor: Actor | None, minutes: AttestedMin
     ]
     session.add_all(made)
     if made:
-        meeting = meetings.meeting(session, minutes.meeting_id)
+        meeting = agenda_queries.meeting(session, minutes.meeting_id)
         told = f"listade {pluralize(len(made), 'en mottagare', 'mottagare')} av protokollsutdrag"
         _note(session, None, meeting, "listed", told)
 
@@ -113,8 +113,8 @@ def send(
             ``dispatch.no_address``, ``dispatch.not_email``, ``dispatch.no_reason``; what
             :func:`minutes.services.extract_data` raises before the attestation.
     """
-    meetings.lock_meeting(session, meeting_id)
-    meeting = meetings.meeting(session, meeting_id)
+    agenda_queries.lock_meeting(session, meeting_id)
+    meeting = agenda_queries.meeting(session, meeting_id)
     rows = _open_rows(session, meeting_id, numbers)
     picked = [(one, [rows[n] for n in one.recipient_ids if n in rows]) for one in choices]
     picked = [(choice, lines) for choice, lines in picked if lines]
@@ -201,7 +201,7 @@ def _letter(
     extract: Extract,
     numbers: Sequence[int],
 ) -> Letter:
-    head = association.get_association(session)
+    head = organisation.get_association(session)
     return letter(
         [
             Decided(row["nummer"], row["rubrik"], row["beslut_inledning"], tuple(row["beslut"]))
@@ -213,7 +213,7 @@ def _letter(
         span=extract.paragraphs,
         held_on=meeting.held_on,
         attested_on=max(one.attested_on for one in version.attestations),
-        appeal_text=association.charter(session).how_to_appeal,
+        appeal_text=organisation.charter(session).how_to_appeal,
         contact=_contact(head.telephone, head.email),
     )
 
@@ -318,12 +318,12 @@ def send_again(session: Session, *, actor: Actor | None, meeting_id: int, dispat
         DomainError: ``dispatch.is_letter``.
         NotFound: when the sending is not about this meeting.
     """
-    meetings.lock_meeting(session, meeting_id)
+    agenda_queries.lock_meeting(session, meeting_id)
     found = queries.dispatch(session, meeting_id=meeting_id, dispatch_id=dispatch_id)
     message = found.message
     if message is None:
         raise DomainError("dispatch.is_letter")
-    meeting = meetings.meeting(session, meeting_id)
+    meeting = agenda_queries.meeting(session, meeting_id)
     if message.sent_at:
         sending = _Sending(session, actor, meeting, found.extract)
         mail = Letter(message.heading, message.body)
@@ -349,7 +349,7 @@ def register_posted(
             that has not been, or before the extract was made.
         NotFound: when the sending is not about this meeting.
     """
-    meetings.lock_meeting(session, meeting_id)
+    agenda_queries.lock_meeting(session, meeting_id)
     found = queries.dispatch(session, meeting_id=meeting_id, dispatch_id=dispatch_id)
     if found.way is not Way.LETTER:
         raise DomainError("dispatch.not_letter")
@@ -362,7 +362,7 @@ def register_posted(
         raise DomainError("dispatch.posted_too_early", field="posted_on", day=made_on.isoformat())
     found.posted_on = posted_on
     session.flush()
-    meeting = meetings.meeting(session, meeting_id)
+    meeting = agenda_queries.meeting(session, meeting_id)
     lines = _lines_of(session, meeting, found)
     _Sending(session, actor, meeting, found.extract).register(lines, posted_on, "som brev")
     sentence = (
@@ -379,13 +379,13 @@ def reopen(session: Session, *, actor: Actor | None, meeting_id: int, recipient_
     Raises:
         NotFound: when the recipient is not this meeting's.
     """
-    meetings.lock_meeting(session, meeting_id)
+    agenda_queries.lock_meeting(session, meeting_id)
     found = queries.recipient(session, meeting_id=meeting_id, recipient_id=recipient_id)
     if found.dispatch and found.dispatch.message:
         outbox.dismiss(found.dispatch.message)
     found.dispatch_id, found.not_needed = None, ""
     session.flush()
     number = found.paragraph.number or 0
-    meeting = meetings.meeting(session, meeting_id)
+    meeting = agenda_queries.meeting(session, meeting_id)
     _note(session, actor, meeting, "reopened", f"öppnade {found.name} vid {found.label} igen")
     return number

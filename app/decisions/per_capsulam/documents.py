@@ -6,7 +6,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import assurance_words
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.decisions.per_capsulam import queries
 from app.decisions.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, FormAnswer, votes_words
 from app.decisions.per_capsulam.models import PerCapsulamAnswer, PerCapsulamDecision
@@ -29,7 +29,7 @@ def decision_context(
 
     ``roles`` are the regulars' on the day of the decision, by person: a chair may be new.
     """
-    charter = association_queries.charter(session)
+    charter = organisation_queries.charter(session)
     answers = queries.answers_of(found)
     who, all_of_them = "varje ordinarie ledamot", "ordinarie ledamöter"
     if any(voter.serves for voter in found.holders):

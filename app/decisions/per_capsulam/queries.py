@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session, joinedload, selectinload
 from sqlalchemy.orm.interfaces import ORMOption
 
 from app.association.accounts import queries as accounts
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.association.organisation.queries import SeatRow
 from app.decisions.per_capsulam import domain
 from app.decisions.per_capsulam.domain import Answer, AskingFacts, PcState
@@ -112,7 +112,7 @@ def of_file(session: Session, file_version_id: int) -> PerCapsulamDecision | Non
 
 def regulars(session: Session, body_id: int) -> list[SeatRow]:
     """Return the regulars of a body today, the chair first."""
-    seats = association_queries.seats_at(session, body_id=body_id, day=clock.today())
+    seats = organisation_queries.seats_at(session, body_id=body_id, day=clock.today())
     return [seat for seat in seats if seat.role in domain.REGULARS]
 
 
@@ -139,7 +139,7 @@ class Places:
 
 def places(session: Session, found: PerCapsulamDecision) -> Places:
     """Return how the places of a question stand today."""
-    sitting = association_queries.seats_at(session, body_id=found.body_id, day=clock.today())
+    sitting = organisation_queries.seats_at(session, body_id=found.body_id, day=clock.today())
     roles = {seat.person_id: seat.role for seat in sitting}
     seated: list[PerCapsulamVoter] = []
     left: list[PerCapsulamVoter] = []
@@ -190,7 +190,7 @@ def asking_facts(
     session: Session, found: PerCapsulamDecision, *, nobody_recused: bool
 ) -> AskingFacts:
     """Return what is looked at before the question is sent."""
-    charter = association_queries.charter(session)
+    charter = organisation_queries.charter(session)
     seats = regulars(session, found.body_id)
     lacking = ((seat.name, lacks(session, seat)) for seat in seats)
     return AskingFacts(

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import domain
 from app.association.accounts import queries as accounts
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.association.register.domain import CasePanel
 from app.decisions.delegated.services import case_choices
 from app.decisions.per_capsulam import forms, policies, queries, services
@@ -185,7 +185,7 @@ def index() -> ViewResponse:
         "decisions/per_capsulam/index.html",
         decisions=queries.decisions(session, drafts=may_prepare),
         states=STATE_WORDS,
-        turned_on=association_queries.charter(session).per_capsulam,
+        turned_on=organisation_queries.charter(session).per_capsulam,
         may_prepare=may_prepare,
     )
 
@@ -194,7 +194,7 @@ def index() -> ViewResponse:
 @requires(policies.PREPARE_PER_CAPSULAM)
 def new() -> ViewResponse:
     """Say that the form is uncertain and what is safer, and begin a question all the same."""
-    if not association_queries.charter(db.session()).per_capsulam:
+    if not organisation_queries.charter(db.session()).per_capsulam:
         return redirect_to("per_capsulam.index")
     form = forms.QuestionForm()
     form.prevent_double_submit = True
@@ -287,7 +287,7 @@ def send(decision_id: int) -> ViewResponse:
     ):
         told = f"Frågan skickas nu till {len(voters)} ledamöter."
         return flash_and_redirect(told, "per_capsulam.decision", decision_id=decision_id)
-    vacant = association_queries.charter(db.session()).board_seats - len(voters)
+    vacant = organisation_queries.charter(db.session()).board_seats - len(voters)
     empty = vacant_words(vacant) if vacant > 0 else ""
     return form.render("decisions/per_capsulam/send.html", found=found, voters=voters, empty=empty)
 

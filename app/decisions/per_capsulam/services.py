@@ -8,8 +8,8 @@ from functools import partial
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services.strong import confirm_strongly
-from app.association.organisation import queries as association_queries
-from app.association.organisation import services as association
+from app.association.organisation import queries as organisation_queries
+from app.association.organisation import services as organisation
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.register import queries as register
 from app.association.register import services as register_services
@@ -25,7 +25,7 @@ from app.decisions.per_capsulam.domain import (
     label,
 )
 from app.documents import kinds, word
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.sealing import services as sealing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -61,10 +61,10 @@ def prepare(session: Session, *, actor: Actor, facts: QuestionFacts) -> models.P
         DomainError: ``per_capsulam.off`` while the association has not turned the form on, and
             what :func:`check_question` raises.
     """
-    if not association_queries.charter(session).per_capsulam:
+    if not organisation_queries.charter(session).per_capsulam:
         raise DomainError("per_capsulam.off")
     made = models.PerCapsulamDecision(
-        body_id=association_queries.board(session).id,
+        body_id=organisation_queries.board(session).id,
         created_at=clock.now(),
         created_by=actor.name,
         state=PcState.DRAFT,
@@ -114,9 +114,9 @@ def add_paper(
 ) -> models.PerCapsulamPaper:
     """Add a paper to a draft; raises DomainError when the file is refused or the draft is sent."""
     found = _draft(session, decision_id)
-    media_type = documents.validate_upload(filename, content)
+    media_type = files.validate_upload(filename, content)
     title = title.strip() or filename.rpartition(".")[0] or filename
-    stored = documents.store(
+    stored = files.store(
         session,
         actor=actor,
         kind="per_capsulam_paper",
@@ -186,7 +186,7 @@ def send(session: Session, *, actor: Actor, decision_id: int, nobody_recused: bo
 
 def _freeze(session: Session, found: models.PerCapsulamDecision) -> None:
     found.frozen = domain.frozen_text(
-        association=association.name_of(session),
+        association=organisation.name_of(session),
         body=found.body.name,
         case_number=found.case.number if found.case else "",
         heading=found.heading,
@@ -385,7 +385,7 @@ def _queue_outcome(session: Session, found: models.PerCapsulamDecision, told: st
         return
     places = queries.places(session, found)
     addressees = {voter.person.email: voter.name for voter in places.seated}
-    office = association_queries.office_at(session, clock.today())
+    office = organisation_queries.office_at(session, clock.today())
     addressees |= {seat.email: seat.name for seat in office}
     for email, name in addressees.items():
         notifications.queue_outcome(session, found, email=email, name=name, told=told)
@@ -426,7 +426,7 @@ def notified(session: Session, actor: Actor | None, attested: AttestedMinutes) -
 
 def _voter_of(
     found: models.PerCapsulamDecision,
-    seat: association_queries.SeatRow,
+    seat: organisation_queries.SeatRow,
     *,
     led_by: int | None,
     replaces: models.PerCapsulamVoter | None = None,
@@ -495,7 +495,7 @@ def _ask(
     session: Session,
     actor: Actor | None,
     found: models.PerCapsulamDecision,
-    seat: association_queries.SeatRow,
+    seat: organisation_queries.SeatRow,
     before: models.PerCapsulamVoter | None,
 ) -> None:
     led_by = queries.leader(queries.regulars(session, found.body_id))
@@ -530,12 +530,12 @@ def _faults(found: models.PerCapsulamDecision) -> Iterator[Finding]:
     for paper in found.papers:
         if paper.file_version.sha256 not in (found.frozen or ""):
             yield Finding(place, f"Handlingen {paper.title} hörde inte till den låsta frågan.")
-    if found.file_version is not None and documents.describe_file_damage(found.file_version.sha256):
+    if found.file_version is not None and files.describe_file_damage(found.file_version.sha256):
         yield Finding(place, f"Beslutet {found.label} är ändrat eller borta.")
 
 
 def decision_series(session: Session, year: int) -> list[NumberSeries]:
     """Return the year's series, where the association decides per capsulam (rule NUM)."""
     asked, written = "Nästa beslut per capsulam", partial(label, year=year)
-    used = association_queries.charter(session).per_capsulam
+    used = organisation_queries.charter(session).per_capsulam
     return [NumberSeries(domain.series(year), Numbered.OUTSIDE, asked, written)] if used else []

@@ -27,7 +27,7 @@ from app.decisions.public_minutes import domain, queries, services
 from app.decisions.public_minutes.domain import Decision, Kind, SecrecyFinding, Verdict, masking
 from app.decisions.public_minutes.forms import HandForm, PublishForm, UnpublishForm, VerdictForm
 from app.decisions.public_minutes.models import PublishedVersion
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office, permission
@@ -46,7 +46,7 @@ from app.kernel.http.web import (
     redirect_to,
 )
 from app.kernel.text import cleaning, lemmas, search_terms
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import Panel, PanelLink
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import ATTESTED
@@ -241,7 +241,7 @@ def pdf(year: int, day: date, number: int) -> ViewResponse:
     if export is None or export.file_version is None:
         raise NotFound
     name = one.word.filename.removesuffix(".docx") + ".pdf"
-    return download(documents.read_content(export.file_version), filename=name, media_type=PDF)
+    return download(files.read_content(export.file_version), filename=name, media_type=PDF)
 
 
 _MARK = "string(length=12)"
@@ -249,7 +249,7 @@ _MARK = "string(length=12)"
 
 def _meeting(day: date) -> Meeting:
     """Return the meeting of a day with attested minutes; 404 before that (rule O5)."""
-    found = meetings.meeting_on(db.session(), day)
+    found = agenda_queries.meeting_on(db.session(), day)
     authorize(PUBLISH_MINUTES, found)
     if found.state not in ATTESTED:
         raise NotFound

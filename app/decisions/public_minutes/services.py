@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.decisions.notice_board.domain import DecisionLine
 from app.decisions.public_minutes import domain, queries
 from app.decisions.public_minutes.documents import (
@@ -29,7 +29,7 @@ from app.decisions.public_minutes.domain import (
 )
 from app.decisions.public_minutes.domain.masking import masked
 from app.decisions.public_minutes.models import Masking, PublishedParagraph, PublishedVersion
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.documents.kinds import PUBLICERAT_PROTOKOLL
 from app.documents.sealing import services as sealing
@@ -41,7 +41,7 @@ from app.kernel.database import audit_log
 from app.kernel.database.audit_chain import Finding as Fault
 from app.kernel.database.audit_chain import Verification
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.corrections import queries as corrections
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import ATTESTED
@@ -96,7 +96,7 @@ def gather(session: Session, meeting_id: int) -> Treatment:
         DomainError: ``disclosure.not_attested`` before that (rule O5).
     """
     version = minutes.current_version(session, meeting_id)
-    if version is None or meetings.meeting(session, meeting_id).state not in ATTESTED:
+    if version is None or agenda_queries.meeting(session, meeting_id).state not in ATTESTED:
         raise DomainError("disclosure.not_attested")
     frozen = version.file_version.data or {}
     data = domain.public_data(
@@ -213,7 +213,7 @@ def undo(session: Session, *, actor: Actor, meeting_id: int, key: str) -> None:
 
 def _locked(session: Session, meeting_id: int) -> Treatment:
     """Return the treatment with the meeting locked: two who decide come one after the other."""
-    meetings.lock_meeting(session, meeting_id)
+    agenda_queries.lock_meeting(session, meeting_id)
     return gather(session, meeting_id)
 
 
@@ -249,7 +249,7 @@ ENDED = "Tiden för publiceringen har gått ut."
 
 def default_end(session: Session) -> date | None:
     """Return the day when what is published today is taken away, by the charter; None for never."""
-    return domain.last_day_default(clock.today(), association.charter(session).published_months)
+    return domain.last_day_default(clock.today(), organisation.charter(session).published_months)
 
 
 def publish(
@@ -331,11 +331,9 @@ def _word(
 ) -> FileVersion:
     """Store the masked minutes as Word, without metadata."""
     context = word_context(data, number=number, published_on=clock.today())
-    filled = documents.render_document(
-        session, PUBLICERAT_PROTOKOLL, context, bare_properties(data)
-    )
+    filled = files.render_document(session, PUBLICERAT_PROTOKOLL, context, bare_properties(data))
     title = title_of(data)
-    return documents.store(
+    return files.store(
         session,
         actor=actor,
         kind=PUBLICERAT_PROTOKOLL.name,

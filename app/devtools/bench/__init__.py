@@ -18,7 +18,7 @@ from app.devtools import seed_people
 from app.devtools.demo.people import load_association
 from app.kernel.database import db
 from app.kernel.ops import schema
-from app.meetings.agenda import services as meetings
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.services.agenda import add_item
 from app.meetings.agenda.services.annexes import add_annex
 
@@ -87,7 +87,7 @@ def large_meeting(
 ) -> None:
     """Put in an association with a meeting; an annex is (its item from 0, file name, bytes)."""
     cast = load_association(session)
-    meeting = meetings.create_meeting(
+    meeting = agenda_services.create_meeting(
         **cast.office,
         body_id=cast.board.id,
         held_on=LARGE_MEETING,

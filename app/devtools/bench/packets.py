@@ -25,7 +25,7 @@ from sqlalchemy import select
 
 from app.config import ROOT
 from app.devtools.bench import DOCUMENT_BUDGET, BenchRow, app_in, filling, large_meeting
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.kernel.database import db
 from app.kernel.database.storage import get_storage
@@ -112,9 +112,7 @@ def _append() -> None:
         for paper in agenda.annexes(session, meeting.id):
             as_it_is = paper.media_type == PDF
             kept = (
-                documents.read_content(paper)
-                if as_it_is
-                else get_storage().get(copies[paper.sha256])
+                files.read_content(paper) if as_it_is else get_storage().get(copies[paper.sha256])
             )
             writer.append(BytesIO(kept))
     writer.write(BytesIO())

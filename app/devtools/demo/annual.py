@@ -7,12 +7,12 @@ from typing import Any
 
 from PIL import Image, ImageDraw
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.devtools.demo import at, earlier_years
 from app.devtools.demo.play import Player
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.documents.files import domain
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.domain import PaperKind, outline
 from app.reporting.annual_report.models import YearDocument
@@ -34,7 +34,7 @@ def account_for_the_year(player: Player) -> None:
         return
     session, office = player.session, player.cast.director
     with at(ADOPTED_ON - timedelta(days=14)):
-        documents.upload_branding(session, actor=office, files={domain.LOGOTYPE: _logotype()})
+        files.upload_branding(session, actor=office, files={domain.LOGOTYPE: _logotype()})
         found = writing.begin(session, actor=office, kind=PaperKind.ANNUAL, year=YEAR)
         which: dict[str, Any] = {**player.cast.office, "document_id": found.id}
         _write(found, which)
@@ -91,7 +91,7 @@ def _adopt(player: Player, which: dict[str, Any]) -> None:
 
 def _audit(player: Player, which: dict[str, Any]) -> None:
     session, auditor = player.session, player.cast.people["margareta"]
-    members = association.members(session)
+    members = organisation.members(session)
     with at(_SIGNED_ON):
         sending.send(recipients=[sending.Recipient(auditor.name, auditor.email)], **which)
     with at(_AUDITED_ON):

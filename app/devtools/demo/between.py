@@ -18,7 +18,7 @@ from app.meetings.agenda.domain import (
     WaitingReason,
 )
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda, replying, waiting
 from app.meetings.calendar import services as calendar
 from app.meetings.calendar.domain import DutyKind
@@ -82,7 +82,7 @@ def _decide(cast: Cast, day: date) -> None:
 
 def _write(cast: Cast, meeting: Meeting) -> None:
     """Plan how long an item takes, let somebody else write it with the office, add an election."""
-    own = next(row for row in agenda_queries.agenda(cast.session, meeting.id) if row.annexes)
+    own = next(row for row in item_queries.agenda(cast.session, meeting.id) if row.annexes)
     agenda.edit_item(
         **cast.on(meeting),
         item_id=own.id,
@@ -113,7 +113,7 @@ def _answer(cast: Cast, meeting: Meeting) -> None:
                 answer=answer,
                 comment=comment,
             )
-    item = next(row for row in agenda_queries.agenda(session, meeting.id) if row.annexes)
+    item = next(row for row in item_queries.agenda(session, meeting.id) if row.annexes)
     karin = acting(cast.people["karin"], Role.REGULAR)
     reader.save_note(session, actor=karin, meeting=meeting, item_id=item.id, text=_NOTE, version=0)
 

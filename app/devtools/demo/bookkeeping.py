@@ -10,7 +10,7 @@ from zlib import crc32
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.devtools.demo import at, earlier_years
 from app.devtools.seed_files import read
 from app.finance.books import queries, services
@@ -84,7 +84,7 @@ def _file(session: Session, year: _Year, before: _Year, day: date) -> bytes:
         '#FLAGGA 0\n#PROGRAM "Byråns bokföring" 1\n#FORMAT PC8\n#SIETYP 3\n#KPTYP EUBAS97',
         f"#GEN {day:%Y%m%d}\n#OMFATTN {year.ends_on:%Y%m%d}",
         f'#FNAMN "{_WRITTEN["company"]}"',
-        f"#ORGNR {association.get_association(session).organisation_number}",
+        f"#ORGNR {organisation.get_association(session).organisation_number}",
         f'#KONTO {_EQUITY} "Balanserat resultat"\n#DIM 6 Projekt',
         *(f'#KONTO {number} "{name}"' for number, name in names.items()),
         *(f'#OBJEKT 6 {code} "{name}"' for name, code in codes.items()),

@@ -21,7 +21,7 @@ from app.kernel.core.actor import Role
 from app.kernel.core.days import next_working_day
 from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda import services as meetings
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.services import agenda, annexes, summoning
@@ -90,7 +90,7 @@ class Player:
 
     def plan(self, day: date, place: str = OFFICE_ROOM, digital_link: str = "") -> Meeting:
         """Plan a meeting of the board."""
-        return meetings.create_meeting(
+        return agenda_services.create_meeting(
             **self.cast.office,
             body_id=self.cast.board.id,
             held_on=day,

@@ -4,7 +4,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain import letterhead
 from app.documents.word import parse_prose
 from app.finance.budget import queries
@@ -62,7 +62,7 @@ def request_context(
     """Return the data of one member's letter, in the vocabulary of MEDLEMSBIDRAG."""
     every, (ore, _) = queries.standings(found), request.asked[member.member_id]
     decided = queries.adopted_words(session, found.year)
-    head = letterhead(association.get_association(session))
+    head = letterhead(organisation.get_association(session))
     return {
         "forbund": head,
         "fragor": ", ".join(filter(None, [by or "Kansliet", head["telefon"], head["epost"]])),

@@ -7,7 +7,7 @@ from datetime import date
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session, selectinload
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.finance.books import queries as books
 from app.finance.books.domain.outcome import BookOutcome
 from app.finance.budget import queries as budget
@@ -232,7 +232,7 @@ def _faults(
         yield from checks.unsplit(tables, year)
     if outcome.whole_year:
         yield from checks.unreceived(outcome, budget.contributions(session, year))
-        yield from checks.large_equity(tables, association.charter(session).equity_percent)
+        yield from checks.large_equity(tables, organisation.charter(session).equity_percent)
 
 
 def _paid(session: Session, outcome: BookOutcome) -> dict[int, int]:
@@ -287,7 +287,7 @@ def _participation(session: Session, year: int) -> Participation:
         .options(selectinload(Initiative.extensions))
     )
     found = sorted(session.scalars(near), key=lambda one: (one.name.casefold(), one.id))
-    least = association.charter(session).smallest_group
+    least = organisation.charter(session).smallest_group
     said = situation(
         session, reports.schedules(session, found), year=year, today=clock.today(), least=least
     )

@@ -9,10 +9,10 @@ from typing import Any
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.register.domain import RecordDirection
 from app.documents import kinds
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import JPEG, PDF, PNG
 from app.funding.agreements import documents as agreement_documents
 from app.funding.agreements import domain, queries
@@ -288,7 +288,7 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
     for fault in faults(session, application, row):
         raise fault
     context = agreement_context(session, application, row)
-    file = row.file_version = documents.render_and_store(
+    file = row.file_version = files.render_and_store(
         session,
         kinds.OVERENSKOMMELSE,
         context,
@@ -297,7 +297,7 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         title=f"Överenskommelse, {application.name}",
         after=row.file_version,
     )
-    address = association.get_association(session).email
+    address = organisation.get_association(session).email
     notifications.mail(
         session,
         application,
@@ -420,7 +420,7 @@ def _release_old_owner(session: Session, application: Application) -> None:
 def _scan_type(filename: str, content: bytes) -> str:
     if not content:
         raise DomainError("agreement.no_scan", field="file")
-    media_type = documents.validate_upload(filename, content)
+    media_type = files.validate_upload(filename, content)
     if media_type not in SCANS:
         raise DomainError("agreement.scan_kind", field="file")
     return media_type

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.documents.screening import queries as screening
 from app.funding.applications import queries
 from app.funding.applications.domain.changes import Topic
@@ -133,7 +133,7 @@ def mail(
     ):
         attachments, attached = [], _READ_INSIDE
     text = "\n\n".join(filter(None, [text, attached, last]))
-    association = association_queries.find_association(session)
+    association = organisation_queries.find_association(session)
     no_login = _NO_LOGIN if link_to(application) in text else ""
     seen: set[str] = set()
     for one in recipients(session, application) if to is None else to:

@@ -12,12 +12,12 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.accounts import services as people
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.services import SeatValues, add_seat
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.association.reminders.services import arriving
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.funding.applications import domain, queries
@@ -117,7 +117,7 @@ def put_in_case(
 
 def keep_text(session: Session, actor: Actor | None, title: str, text: str) -> FileVersion:
     """Keep what somebody has written as a text file, so that a record of it can be read."""
-    return documents.store(
+    return files.store(
         session,
         actor=actor,
         kind="meddelande",
@@ -139,7 +139,7 @@ def keep_scan(
     session: Session, actor: Actor, title: str, filename: str, media_type: str, content: bytes
 ) -> FileVersion:
     """Keep the scan of something on paper."""
-    return documents.store(
+    return files.store(
         session,
         actor=actor,
         kind="skanning",
@@ -233,7 +233,7 @@ def let_in(
     """
     person, newcomer = _person(session, actor, colleague)
     today = clock.today()
-    held = association.seats_of_person(session, person.id, today)
+    held = organisation.seats_of_person(session, person.id, today)
     if not any(role is Role.APPLICANT for role, _ in held):
         values = SeatValues(person_id=person.id, role=Role.APPLICANT, valid_from=today)
         add_seat(session, actor=actor, values=values)

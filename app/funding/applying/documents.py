@@ -7,7 +7,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.documents.files.domain import clean_filename_part
 from app.documents.word import parse_prose
 from app.funding.applications.documents import Context, head, labelled, numbered, table
@@ -395,7 +395,7 @@ def completion_context(
     session: Session, application: Application, made: CompletionRequest
 ) -> Context:
     """Return the data of the request, in the vocabulary of KOMPLETTERING."""
-    association = association_queries.get_association(session)
+    association = organisation_queries.get_association(session)
     known = completions.every_title(application.form_version)
     heading = f"Komplettera {application.about.lower()}: {application.name}"
     day = clock.local_date(made.sent_at)

@@ -6,7 +6,7 @@ from datetime import date
 from sqlalchemy import Select, exists, func, or_, select
 from sqlalchemy.orm import Session, joinedload
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain import PartyType
 from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.models import Agreement
@@ -108,7 +108,7 @@ def comment(session: Session, application_id: int, comment_id: int) -> SectionCo
 
 def places(session: Session, day: date) -> list[str]:
     """Return the kommuner that belong to the association, as places: "Norsjö"."""
-    members = association.members(session, day)
+    members = organisation.members(session, day)
     return [
         domain.place_name(one.name) for one in members if one.party_type is PartyType.MUNICIPALITY
     ]

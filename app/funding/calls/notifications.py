@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.funding.calls.models import SignUp
 from app.kernel.core import clock
 from app.kernel.mail import outbox
@@ -29,7 +29,7 @@ Var det inte du behöver du inte göra något.
 
 def send_sign_up(session: Session, asked: SignUp, *, name: str, link: str, known: bool) -> None:
     """Mail the one-time link, or where to log in; the link is nowhere else."""
-    association = association_queries.find_association(session)
+    association = organisation_queries.find_association(session)
     title = asked.call.title
     last_day = format_day(clock.local_date(asked.expires_at))
     text = (

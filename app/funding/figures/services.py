@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
-from app.documents.files import services as documents
+from app.association.organisation import queries as organisation
+from app.documents.files import services as files
 from app.documents.kinds import RAPPORT
 from app.documents.word import Properties
 from app.funding.figures import domain, queries
@@ -94,7 +94,7 @@ def as_workbook(title: str, tables: Iterable[Table]) -> bytes:
 
 def as_word(session: Session, paper: WholeDocument) -> bytes:
     """Return a paper in the association's look; the same paper and look give the same bytes."""
-    return documents.render_document(session, RAPPORT, *_for_word(session, paper)).content
+    return files.render_document(session, RAPPORT, *_for_word(session, paper)).content
 
 
 def keep_as_word(
@@ -107,11 +107,11 @@ def keep_as_word(
 ) -> FileVersion:
     """Keep a paper as a Word file: a new document, or a new version ``after`` another."""
     data, properties = _for_word(session, paper)
-    return documents.render_and_store(
+    return files.render_and_store(
         session, RAPPORT, data, properties, actor=actor, filename=filename, after=after
     )
 
 
 def _for_word(session: Session, paper: WholeDocument) -> tuple[Block, Properties]:
-    data = context(paper, association.get_association(session), "Styrelsen")
+    data = context(paper, organisation.get_association(session), "Styrelsen")
     return data, RAPPORT.properties(data, datetime.combine(paper.day, time(12), UTC))

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain import letterhead
 from app.documents.word import parse_prose
 from app.funding.initiatives import queries as initiatives
@@ -68,7 +68,7 @@ def request_context(session: Session, row: PaymentRequest, sent: str = "") -> di
     """Return the data of a request that is not yet a payment, in the vocabulary of REKVISITION."""
     found = row.initiative
     return {
-        "forbund": letterhead(association.get_association(session)),
+        "forbund": letterhead(organisation.get_association(session)),
         "dokumenttyp": "Rekvisition" if sent else "Rekvisition, utkast",
         "organ": "Kansliet",
         "datum": clock.today().isoformat(),
@@ -151,7 +151,7 @@ def list_as_xlsx(session: Session, listed: PaymentList) -> bytes:
     rows = [_listed(session, one, one.request) for one in listed.payments if one.request]
     total = sum(cell.ore for row in rows for cell in row if isinstance(cell, Ore))
     # In words, so that neither a sum of the column nor an import takes it for one more transfer.
-    payer = association.get_association(session).name
+    payer = organisation.get_association(session).name
     rows += [[], [f"Summa att betala: {format_kronor(total)}"], [f"Betalare: {payer}"]]
     return to_xlsx(f"Utbetalningslista {listed.number}", _LIST_HEAD, rows, made_on=listed.made_on)
 

@@ -9,7 +9,7 @@ from sqlalchemy import ColumnElement, exists, func, select
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 
 from app.association.accounts.models import Person, User
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.queries import SeatRow
 from app.association.register.models import Record, RecordFile
 from app.documents.files.models import FileVersion
@@ -369,7 +369,9 @@ def _writers(session: Session, row: PaymentRequest) -> frozenset[int]:
 
 def presidium(session: Session) -> list[SeatRow]:
     """Return the chair and the vice chairs of the board, not those of a committee."""
-    seats = association.seats_at(session, body_id=association.board(session).id, day=clock.today())
+    seats = organisation.seats_at(
+        session, body_id=organisation.board(session).id, day=clock.today()
+    )
     return [one for one in seats if one.role in domain.PRESIDIUM]
 
 
@@ -399,7 +401,7 @@ def _asked(session: Session, able: Callable[[int], bool]) -> list[SeatRow]:
         each = {one.person_id: one for one in seats}
         return [seat for person, seat in each.items() if person in present and able(person)]
 
-    return of(association.office_at(session, clock.today())) or of(presidium(session))
+    return of(organisation.office_at(session, clock.today())) or of(presidium(session))
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,7 +5,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.documents.files.domain import clean_filename_part
 from app.documents.word import parse_prose
 from app.funding.applications import domain
@@ -118,7 +118,7 @@ def brief_context(
 
 
 def _lead(session: Session) -> str:
-    return association.charter(session).proposal_words.strip().rstrip(":")
+    return organisation.charter(session).proposal_words.strip().rstrip(":")
 
 
 def _summary(session: Session, application: Application, answers: dict[str, Any]) -> list[Any]:
@@ -256,7 +256,7 @@ def official_letter_context(
 
     return {
         **head(session, "Tjänsteskrivelse", heading, application.case_number),
-        "till": association.board(session).name,
+        "till": organisation.board(session).name,
         "sokande": application.applicant,
         "insats": application.name,
         "slag": application.kind_words,

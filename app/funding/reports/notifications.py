@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.reminders.services import Awaited, ReminderLetter, queue_letter
 from app.funding.reports import queries
 from app.funding.reports.domain import Period
@@ -89,7 +89,7 @@ def awaited(session: Session, today: date) -> list[Awaited]:
 
 def awaited_of(session: Session, schedules: Iterable[Schedule], today: date) -> Iterator[Awaited]:
     """Yield one for each initiative, so that an owner who is far behind gets one letter."""
-    charter = association.charter(session)
+    charter = organisation.charter(session)
     before, after = charter.report_days_before, charter.report_days_after
     for own in schedules:
         period = own.owed

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.association.reminders.services.arriving import arrived
@@ -136,7 +136,7 @@ def send(
         replaces_id=before.batch_id if before else None,
         reason=sheet.text("reason"),
     )
-    head = association.get_association(session)
+    head = organisation.get_association(session)
     by = (
         f"{actor.name}, förbundets kansli, åt huvudmannen" if is_office(actor, None) else actor.name
     )

@@ -6,7 +6,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation_queries
 from app.documents.word import parse_prose
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context, head
@@ -55,7 +55,7 @@ _NEXT = {
 
 def get_office_signatory(session: Session) -> dict[str, str]:
     """Return the director, who writes for the office."""
-    seats = association.office_at(session, clock.today())
+    seats = organisation_queries.office_at(session, clock.today())
     found = next((seat for seat in seats if seat.role is Role.DIRECTOR), None)
     if found is None:
         return {"namn": "Kansliet", "roll": ""}
@@ -85,7 +85,7 @@ def letter_context(
 ) -> Context:
     """Return the data of the letter about a decision in effect, in BESLUTSMEDDELANDE's words."""
     ruling = queries.ruling_of(row)
-    charter = association.charter(session)
+    charter = organisation_queries.charter(session)
     # The answer to a change goes to the owner that asked for it, also when another takes over.
     asking = (application.extends if application.topic else None) or application
     organisation = application_queries.answers(session, asking.id).get("organisation", {})

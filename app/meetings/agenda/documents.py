@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind, in_text, letterhead, whose
 from app.kernel.core import clock
 from app.meetings.agenda.domain import ItemKind, MeetingState, agenda, changes
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries import AnnexRow, ItemRow, sending
-from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries.meetings import Convened, Convenee
 from app.meetings.agenda.queries.sent import sent_data, time_and_place
 
@@ -34,12 +34,12 @@ def summons_context(session: Session, meeting: Meeting, before: Summons | None) 
     Every item also carries its ``id``, by which the next one is compared, and what those who read
     the summons in the tool see of it besides.
     """
-    association = association_queries.get_association(session)
-    charter = association_queries.charter(session)
+    association = organisation_queries.get_association(session)
+    charter = organisation_queries.charter(session)
     body = meeting.body
     if body.kind is not BodyKind.BOARD:
         charter = charter.spoken_by(body.name)
-    papers = agenda_queries.annexes(session, meeting.id)
+    papers = item_queries.annexes(session, meeting.id)
     today = clock.today().isoformat()
     context: Context = {
         "forbund": letterhead(association),
@@ -54,7 +54,7 @@ def summons_context(session: Session, meeting: Meeting, before: Summons | None) 
         "sammankallande": _convener(session, meeting, association),
         **_called(sending.convened(session, meeting)),
         "arenden": _items(
-            agenda_queries.agenda(session, meeting.id, papers),
+            item_queries.agenda(session, meeting.id, papers),
             charter.proposal_words.strip().rstrip(":"),
             meeting.starts_at,
         ),
@@ -77,7 +77,7 @@ def _convener(session: Session, meeting: Meeting, association: Association) -> s
     person = meeting.convener
     if person is None:
         return association.name
-    seats = association_queries.every_seat_of(session, person.id)
+    seats = organisation_queries.every_seat_of(session, person.id)
     day = meeting.held_on
     held = [
         seat

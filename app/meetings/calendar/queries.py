@@ -14,7 +14,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import UNSENT, MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.calendar.domain import Duty, DutyKind, duties
@@ -77,7 +77,7 @@ def meetings_in(session: Session, *, body_id: int, year: int) -> Sequence[Meetin
     """Return the meetings of a body in a year, the first one first; cancelled ones left out."""
     within = Meeting.held_on.between(date(year, 1, 1), date(year, 12, 31))
     not_off = Meeting.state != MeetingState.CANCELLED
-    return meetings.meetings(session, Meeting.body_id == body_id, within, not_off)
+    return agenda_queries.meetings(session, Meeting.body_id == body_id, within, not_off)
 
 
 def last_before(session: Session, *, body_id: int, year: int) -> int | None:
@@ -132,12 +132,12 @@ def feed_meetings(session: Session, actor: Actor, since: date) -> Sequence[Meeti
     """Return the meetings that a person may know of from a day on: the office's are all."""
     bodies = [body_id for _, body_id in actor.seats if body_id is not None]
     own = () if is_office(actor, None) else (Meeting.body_id.in_(bodies),)
-    return meetings.meetings(session, Meeting.held_on >= since, *own)
+    return agenda_queries.meetings(session, Meeting.held_on >= since, *own)
 
 
 def public_meetings(session: Session, since: date) -> Sequence[Meeting]:
     """Return the board's meetings from a day on whose summons has been sent (rule O5)."""
-    return meetings.meetings(
+    return agenda_queries.meetings(
         session,
         Meeting.body.has(kind=BodyKind.BOARD),
         Meeting.held_on >= since,

@@ -10,7 +10,7 @@ from flask import Blueprint, Response, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
 from app.documents.files.domain import DOCX
 from app.kernel.core import clock
@@ -49,7 +49,7 @@ _LATENESS = {
 
 
 def _plan(session: Session, year: int) -> MeetingPlan | None:
-    return queries.plan(session, body_id=association.board(session).id, year=year)
+    return queries.plan(session, body_id=organisation.board(session).id, year=year)
 
 
 def _opened(session: Session, year: int) -> MeetingPlan:
@@ -77,9 +77,9 @@ def latest() -> ViewResponse:
 def year(year: int) -> ViewResponse:
     """Show a year: its meetings with the days that hang on them, the cycle, what it asks for."""
     session, today = db.session(), clock.today()
-    charter = association.charter(session)
+    charter = organisation.charter(session)
     plan = _plan(session, year)
-    board = association.board(session).id
+    board = organisation.board(session).id
     days = queries.days(session, plan, body_id=board, year=year)
     asked = queries.asked(session, year)
     planned = [day.held_on for day in days if not day.cancelled]
@@ -152,7 +152,7 @@ def word(year: int) -> ViewResponse:
 def propose(year: int) -> ViewResponse:
     """Make a proposal after the year before."""
     with db.transaction() as session:
-        board = association.board(session)
+        board = organisation.board(session)
         services.propose(session, actor=require_actor(), body_id=board.id, year=year)
     words = "Förslaget är gjort. Gå igenom dagarna och ändra det som inte passar."
     return flash_and_redirect(words, "planning.year", year=year)
@@ -334,19 +334,19 @@ def own_feed(token: str) -> Response:
     session = db.session()
     owner = _owner(session, token)
     found = queries.feed_meetings(session, owner, clock.today() - _PAST)
-    charter = association.charter(session) if is_office(owner, None) else None
+    charter = organisation.charter(session) if is_office(owner, None) else None
     return _calendar(found, charter, private=True)
 
 
 def _owner(session: Session, token: str) -> Actor:
     """Return the owner with the seats of today, which decide what the calendar holds."""
     person = accounts.person_entity(session, queries.feed_owner(session, token))
-    seats = association.seats_of_person(session, person.id, clock.today())
+    seats = organisation.seats_of_person(session, person.id, clock.today())
     return Actor(_NO_USER, person.id, person.name, seats)
 
 
 def _calendar(found: Iterable[Meeting], charter: Charter | None, *, private: bool) -> Response:
-    name = association.get_association(db.session()).name
+    name = organisation.get_association(db.session()).name
     content = notifications.feed(found, name=name, charter=charter, private=private)
     response = Response(content, content_type="text/calendar; charset=utf-8")
     response.headers["X-Robots-Tag"] = "noindex"

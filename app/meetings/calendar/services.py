@@ -8,7 +8,7 @@ from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import hash_token
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.documents.files.services import render_document
 from app.documents.kinds import SAMMANTRADESPLAN
 from app.documents.word import Rendered
@@ -16,8 +16,8 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
-from app.meetings.agenda import queries as meetings_queries
-from app.meetings.agenda import services as meetings
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import Hours
 from app.meetings.calendar import documents, queries
 from app.meetings.calendar.domain import DutyKind, PlanState, duties, proposed_days
@@ -182,12 +182,12 @@ def _make_meeting(
     """Say whether a meeting had to be made for the day."""
     if day.meeting_id is not None:
         return False
-    for other in meetings_queries.meetings_that_day(session, body_id=plan.body_id, day=day.held_on):
+    for other in agenda_queries.meetings_that_day(session, body_id=plan.body_id, day=day.held_on):
         if other.hours.overlaps(day.hours):
             day.meeting_id = other.id
             return False
     where = {"place": day.place, **asdict(day.hours)}
-    meeting = meetings.create_meeting(session, actor=actor, body_id=plan.body_id, **where)
+    meeting = agenda_services.create_meeting(session, actor=actor, body_id=plan.body_id, **where)
     day.meeting = meeting
     session.flush()
     return True
@@ -232,11 +232,11 @@ def unmark_duty(session: Session, *, actor: Actor | None, year: int, kind: DutyK
 
 def render_plan(session: Session, *, plan: MeetingPlan) -> Rendered:
     """Return the plan as a Word document, as it stands now."""
-    head = association.get_association(session)
+    head = organisation.get_association(session)
     context = documents.plan_context(
         plan,
         queries.days(session, plan, body_id=plan.body_id, year=plan.year),
-        association.charter(session),
+        organisation.charter(session),
         head,
         queries.asked(session, plan.year),
         today=clock.today(),

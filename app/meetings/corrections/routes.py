@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import domain
 from app.association.accounts import queries as accounts
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.register.domain import CasePanel
 from app.documents.sealing import queries as sealing
 from app.kernel.core.actor import Actor, Role, has_role, is_auditor, is_board, is_office, permission
@@ -20,7 +20,7 @@ from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import ViewResponse, download_stored, flash_and_redirect
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import Panel
 from app.meetings.agenda.policies import chairs_its_body, in_its_body
 from app.meetings.corrections import queries, services
@@ -49,7 +49,7 @@ _NEW = "/paragraf/<int(max=999999):number>/ratta"
 def _meeting(day: date) -> Meeting:
     """Return the meeting of a day with something attested; 404 before that (rule O5)."""
     session = db.session()
-    meeting = meetings.meeting_on(session, day)
+    meeting = agenda_queries.meeting_on(session, day)
     authorize(READ_CORRECTIONS, meeting)
     if not _numbers(session, meeting):
         raise NotFound
@@ -71,7 +71,7 @@ def index(day: date) -> ViewResponse:
     """List the rättelser of a meeting's minutes, and the §§ that one can be made of."""
     meeting = _meeting(day)
     session = db.session()
-    charter = association.charter(session)
+    charter = organisation.charter(session)
     pattern = charter.pattern_of(meeting.body_id, day.year)
     known = _numbers(session, meeting)
     rows = [row for row in minutes.paragraphs_of(session, meeting.id) if row.number in known]
@@ -250,11 +250,11 @@ def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     rows = [
         row
         for row in queries.of_case(session, case.id)
-        if actor.may(READ_CORRECTIONS, meetings.meeting(session, row.meeting_id))
+        if actor.may(READ_CORRECTIONS, agenda_queries.meeting(session, row.meeting_id))
     ]
     if not rows:
         return CasePanel()
-    charter = association.charter(session)
+    charter = organisation.charter(session)
     links = tuple(
         PanelLink(
             f"{title(row.number)} av {services.paragraph_label(charter, row)}",

@@ -9,19 +9,19 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services.strong import confirm_strongly
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain import ROLE_WORDS, Charter
 from app.association.register import services as register
 from app.documents import kinds
 from app.documents.files import domain
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.sealing import services as sealing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.kernel.database.audit_chain import Finding, Verification
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.corrections import queries
 from app.meetings.corrections.documents import (
     correction_context,
@@ -98,7 +98,7 @@ def prepare(
         name=actor.name,
         role=ROLE_WORDS[Role.CHAIR if chairs else Role.DIRECTOR],
     )
-    made = documents.render_document(
+    made = files.render_document(
         session, kinds.RATTELSE, context, correction_properties(context, today)
     )
     return Prepared(following, context, made.content, made.sha256, paragraph, version)
@@ -123,12 +123,12 @@ def correct(
         DomainError: what :func:`prepare` and :func:`confirm_strongly` raise;
             ``correction.changed`` when the bytes became others.
     """
-    meetings.lock_meeting(session, meeting.id)  # of two who number at the same time one waits
+    agenda_queries.lock_meeting(session, meeting.id)  # of two who number at the same time one waits
     made = prepare(session, actor=actor, meeting=meeting, number=number, wanted=wanted)
     if made.sha256 != sha256:
         raise DomainError("correction.changed")
     assurance = confirm_strongly(session, actor=actor, bound_to=sha256, **strong)
-    file_version = documents.store(
+    file_version = files.store(
         session,
         actor=actor,
         kind=kinds.RATTELSE.name,
@@ -182,7 +182,7 @@ def list_paragraph_notes(session: Session, paragraph_ids: Sequence[int]) -> list
     found = queries.of_paragraphs(session, paragraph_ids)
     if not found:
         return []
-    charter = association.charter(session)
+    charter = organisation.charter(session)
     return [
         ParagraphNote(
             paragraph_id=row.paragraph_id,
@@ -215,6 +215,6 @@ def verify_corrections(session: Session) -> list[Verification]:
     findings = tuple(
         Finding(f"correction {row.id}", f"{title(row.number)} har inte den fil som skrevs under.")
         for row in rows
-        if row.file_version.sha256 != row.sha256 or documents.describe_file_damage(row.sha256)
+        if row.file_version.sha256 != row.sha256 or files.describe_file_damage(row.sha256)
     )
     return [Verification(f"{len(rows)} rättelser", findings)]

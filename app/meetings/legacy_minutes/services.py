@@ -7,11 +7,11 @@ from itertools import count
 from sqlalchemy.orm import Session
 
 from app.association.organisation import domain
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.register import queries as register
 from app.association.register import services as register_services
 from app.association.register.domain import Confidentiality
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -69,7 +69,7 @@ def _read_out(
     # The number is outside the series: the office's own register may come in later.
     first = f"{OWN_CASE}{facts.held_on}"
     names = (f"{first} ({number})" if number > 1 else first for number in count(1))
-    body = association.body(session, body_id)
+    body = organisation.body(session, body_id)
     case = register_services.adopt_case(
         session,
         actor=actor,
@@ -96,13 +96,13 @@ def _register(
     content: bytes,
 ) -> None:
     title = f"Protokoll {facts.held_on} {span(one.number for one in facts.paragraphs)}".strip()
-    file = documents.store(
+    file = files.store(
         session,
         actor=actor,
         kind="handling",
         title=title,
         filename=filename,
-        media_type=documents.detect_incoming_type(filename, content),
+        media_type=files.detect_incoming_type(filename, content),
         content=content,
     )
     record = register_services.register_record(
@@ -118,7 +118,7 @@ def _register(
     secret |= {one.number for one in minutes.paragraphs if one.withheld}
     if secret:
         provision = f"{MARKED_AS_READ}, § {', '.join(map(str, sorted(secret)))}"
-        mark = Confidentiality(provision, association.get_association(session).name, clock.today())
+        mark = Confidentiality(provision, organisation.get_association(session).name, clock.today())
         register_services.mark_case(
             session, actor=actor, case_id=minutes.case_id, serial=record.serial, mark=mark
         )

@@ -8,7 +8,7 @@ from flask import Flask
 from flask.cli import AppGroup
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.documents.files.cli import MeetingDay
 from app.kernel import cli
 from app.kernel.core.errors import DomainError, NotFound, format_error
@@ -36,7 +36,7 @@ def export(day: date, name: str | None) -> None:
 def _body_id(session: Session, name: str | None) -> int | None:
     if name is None:
         return None
-    for body in association.bodies(session):
+    for body in organisation.bodies(session):
         if body.name == name:
             return body.id
     raise click.ClickException(f"Organet {name} finns inte.")

@@ -33,7 +33,7 @@ from app.kernel.database.exchange import (
 )
 from app.kernel.text import json_notation
 from app.kernel.text.json_files import JsonProblem
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import AGENDA_OPEN, Hours, MeetingState
 from app.meetings.agenda.models import (
     AgendaItem,
@@ -105,7 +105,7 @@ def _series(_file: object, given: Json, meeting: Meeting) -> str | None:
 
 def _day(file: transfer.Importer, given: Json, _: object) -> MeetingDate:
     body = file.session.scalars(select(Body).where(Body.name == given["body"])).one()
-    return meetings.free_occasion(file.session, body, date.fromisoformat(given["held_on"]))
+    return agenda_queries.free_occasion(file.session, body, date.fromisoformat(given["held_on"]))
 
 
 MEETING = Format(
@@ -398,7 +398,7 @@ def export_meeting(session: Session, day: date, *, body_id: int | None = None) -
         NotFound: when there is no such meeting.
         DomainError: when two people cannot be told apart outside this register.
     """
-    return transfer.export_file(session, MEETING, meetings.meeting_on(session, day, body_id))
+    return transfer.export_file(session, MEETING, agenda_queries.meeting_on(session, day, body_id))
 
 
 def import_meeting(session: Session, *, actor: Actor | None, content: bytes | BinaryIO) -> Meeting:
@@ -442,7 +442,7 @@ def _taken(session: Session, document: Json) -> Iterator[JsonProblem]:
         time.fromisoformat(meeting["ends_at"]),
         json_notation.parse_iso_date(meeting.get("ends_on")),
     )
-    same_day = meetings.meetings_that_day(session, body_id=body.id, day=hours.held_on)
+    same_day = agenda_queries.meetings_that_day(session, body_id=body.id, day=hours.held_on)
     if any(hours.overlaps(other.hours) for other in same_day):
         yield JsonProblem("$.meeting.held_on", f"{body.name} har redan ett sammanträde den {day}.")
     same_uid = select(Meeting.held_on).where(Meeting.calendar_uid == meeting["calendar_uid"])

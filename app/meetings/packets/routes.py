@@ -17,7 +17,7 @@ from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import ViewResponse, flash_and_redirect, stream_stored
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import PaperPanel
 from app.meetings.agenda.policies import READ_AGENDA, READ_MEETINGS
 from app.meetings.packets import domain, queries, services
@@ -36,7 +36,7 @@ _PACKET = "/<day:day>/handlingspaket"
 
 def _meeting(day: date) -> Meeting:
     """Return the meeting of a day to those who may read its papers; a draft is not there (O5)."""
-    meeting = meetings.meeting_on(db.session(), day)
+    meeting = agenda_queries.meeting_on(db.session(), day)
     authorize(READ_MEETINGS, meeting)
     if not require_actor().may(READ_PACKETS, meeting):
         raise NotFound

@@ -12,7 +12,7 @@ from app.association.register.models import Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.database import db
 from app.kernel.database.db import Statement, prepared
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting
 from app.meetings.packets.models import PdfCopy
 from app.meetings.reader.domain import Digests, changes, digests
@@ -60,12 +60,12 @@ def _notes(*, meeting_id: int, person_id: int) -> Statement:
     )
 
 
-def shown(items: tuple[meetings.ItemRow, ...]) -> Digests:
+def shown(items: tuple[agenda_queries.ItemRow, ...]) -> Digests:
     """Return what tells each item from how it was read before."""
     return {str(item.id): _digests(item) for item in items}
 
 
-def _digests(item: meetings.ItemRow) -> Mapping[str, str]:
+def _digests(item: agenda_queries.ItemRow) -> Mapping[str, str]:
     return digests(
         heading=item.heading,
         presenter=item.presenter,
@@ -90,7 +90,7 @@ def standing(session: Session, meeting: Meeting, person_id: int) -> ReadSoFar:
     mark = read_mark(session, **own)
     if mark is None:
         return ReadSoFar(None, (), 0)
-    items = meetings.papers(session, meeting, written=False).items
+    items = agenda_queries.papers(session, meeting, written=False).items
     found = changes(mark.digests, shown(items))
     changed = tuple(f"{one.label}. {one.heading}" for one in items if str(one.id) in found)
     agenda = tuple((one.id, one.label) for one in items)

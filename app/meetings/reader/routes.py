@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import READ_REGISTER
 from app.config import ROOT
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import CSV, JPEG, PDF, PNG, TXT
 from app.documents.pdf import page_images
 from app.kernel.core import clock
@@ -25,8 +25,8 @@ from app.kernel.http import web
 from app.kernel.http.authz import PUBLIC, authorize, current_actor, require_actor, requires
 from app.kernel.http.forms import Form, LongTextField, VersionField
 from app.kernel.http.web import ViewResponse
-from app.meetings.agenda import queries as meetings
-from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.agenda import KIND_WORDS
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
@@ -56,7 +56,7 @@ def worker(day: date) -> ViewResponse:
 
     It is the same for everybody and holds nothing about anybody; it may only see this page.
     """
-    meetings.meeting_on(db.session(), day)
+    agenda_queries.meeting_on(db.session(), day)
     return _script("papers-worker.js", scope=url_for("reading.papers", day=day))
 
 
@@ -86,21 +86,23 @@ _SHOWN = frozenset({PDF, TXT, CSV}) | _IMAGES  # by the browser itself, without 
 
 def _meeting(day: date) -> Meeting:
     """Return the meeting of a day; 404 for those who may not read its agenda (rule O5)."""
-    found = meetings.meeting_on(db.session(), day)
+    found = agenda_queries.meeting_on(db.session(), day)
     authorize(READ_MEETINGS, found)
     if not READ_AGENDA.allows(current_actor(), found):
         raise NotFound
     return found
 
 
-def _read(session: Session, meeting: Meeting) -> meetings.Papers:
+def _read(session: Session, meeting: Meeting) -> agenda_queries.Papers:
     """Return what the person reads: the office what is being written, others what was sent."""
-    return meetings.papers(session, meeting, written=require_actor().may(PLAN_MEETINGS, meeting))
+    return agenda_queries.papers(
+        session, meeting, written=require_actor().may(PLAN_MEETINGS, meeting)
+    )
 
 
-def _annex(meeting: Meeting, number: int) -> meetings.AnnexRow:
+def _annex(meeting: Meeting, number: int) -> agenda_queries.AnnexRow:
     office = require_actor().may(PLAN_MEETINGS, meeting)
-    return meetings.annex_read(db.session(), meeting, number, written=office)
+    return agenda_queries.annex_read(db.session(), meeting, number, written=office)
 
 
 @pages.get(_PAPERS)
@@ -149,18 +151,20 @@ def papers(day: date) -> ViewResponse:
     return answer
 
 
-def _news(read: meetings.Papers, meeting: Meeting, changed: Mapping[str, str]) -> Mapping[str, str]:
+def _news(
+    read: agenda_queries.Papers, meeting: Meeting, changed: Mapping[str, str]
+) -> Mapping[str, str]:
     """Return by item what is new; to the office also where others read something else."""
     if read.sent is not None:
         return changed
-    marks = meeting_services.since_sent(db.session(), meeting, read.items).marks
+    marks = agenda_services.since_sent(db.session(), meeting, read.items).marks
     return {str(item_id): mark for item_id, mark in marks.items()} | dict(changed)
 
 
 class ListedPaper(NamedTuple):
     """An annex under its item; ``copied`` when it can be had as PDF too."""
 
-    annex: meetings.AnnexRow
+    annex: agenda_queries.AnnexRow
     words: str
     path: str
     version: str
@@ -170,7 +174,7 @@ class ListedPaper(NamedTuple):
 
 
 def _papers(
-    annexes: Iterable[meetings.AnnexRow], here: str, copies: Mapping[str, str]
+    annexes: Iterable[agenda_queries.AnnexRow], here: str, copies: Mapping[str, str]
 ) -> list[ListedPaper]:
     """Return annexes, each with its pages as far as they can be drawn."""
     return [
@@ -187,7 +191,7 @@ def _papers(
     ]
 
 
-def _pages(annex: meetings.AnnexRow, copies: Mapping[str, str]) -> page_images.PageSizes:
+def _pages(annex: agenda_queries.AnnexRow, copies: Mapping[str, str]) -> page_images.PageSizes:
     pdf = annex.sha256 if annex.media_type == PDF else copies.get(annex.sha256)
     try:
         return _sizes(pdf) if pdf else ()
@@ -205,7 +209,9 @@ def _picture(pdf: str, number: int) -> bytes | None:
     return page_images.render_page(get_storage().get(pdf), number)
 
 
-def _at_their_items(notes: Iterable[NoteRow], items: Iterable[meetings.ItemRow]) -> list[NoteRow]:
+def _at_their_items(
+    notes: Iterable[NoteRow], items: Iterable[agenda_queries.ItemRow]
+) -> list[NoteRow]:
     """Return the notes, those on items that only the summons still has at their place there."""
     kept = list(notes)
     taken = {note.item_id for note in kept}
@@ -231,7 +237,7 @@ def _first_time(meeting: Meeting, shown: domain.Digests) -> None:
 def _opened(meeting: Meeting) -> None:
     """Note that the newest summons has been opened: nobody needs to be reminded of it."""
     session = db.session()
-    sent = meetings.last_document(session, meeting.id)
+    sent = agenda_queries.last_document(session, meeting.id)
     if sent is not None:
         summoning.remember_opening(session, summons_id=sent.id, person_id=require_actor().person_id)
 
@@ -299,7 +305,7 @@ def note(day: date, item_id: int) -> ViewResponse:
 def paper(day: date, number: int) -> ViewResponse:
     """Give one annex to read in the browser when it can show it, else to save."""
     found = _annex(_meeting(day), number)
-    content = documents.read_content(found)
+    content = files.read_content(found)
     kind = found.media_type
     if kind in {TXT, CSV}:  # a table of values is read as text
         kind = f"{TXT}; charset={_encoding(content)}"

@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import domain
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.kernel.core import clock, settings
 from app.kernel.http import ui
 from app.kernel.mail import outbox
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.freezing import AttestationDates
 from app.meetings.minutes.domain.terms import signed_for
@@ -151,11 +151,11 @@ def queue_sent_back(
 
 
 def build_letter(session: Session, version: MinutesVersion, path: str = PATH) -> Letter:
-    held = meetings.meeting(session, version.meeting_id)
+    held = agenda_queries.meeting(session, version.meeting_id)
     immediate = version.data["paragrafer"][0]["nummer"] if version.paragraph_id else ""
     return Letter(
         version=version,
-        association=association.get_association(session).name,
+        association=organisation.get_association(session).name,
         what=f"{immediate} i protokollet" if immediate else "Protokollet",
         meeting=f"sammanträdet den {ui.long_date(held.day)} ({domain.spoken(held.body.name)})",
         link=settings.absolute_url(path.format(day=held.day.slug, version=version.id)),

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission, is_office, is_signed_in, permission
@@ -21,7 +21,7 @@ from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import ViewResponse, flash_and_redirect
 from app.kernel.text.swedish import pluralize
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingState, Panel, PanelLack
 from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.minutes import queries as minutes
@@ -58,7 +58,7 @@ JUDGE_MINUTES = permission("review.judge", (is_signed_in, signs))
 @requires(READ_REVIEW)
 def newest(day: date) -> ViewResponse:
     """Show the version that was frozen last."""
-    meeting = meetings.meeting_on(db.session(), day)
+    meeting = agenda_queries.meeting_on(db.session(), day)
     return review(day, db.or_404(queries.round_of(db.session(), meeting.id)).version_id)
 
 
@@ -149,7 +149,7 @@ def reopen(day: date, comment_id: int) -> ViewResponse:
 
 def _see_to(day: date, comment_id: int, act: Callable[..., Any], done: str) -> ViewResponse:
     session = db.session()
-    meeting = meetings.meeting_on(session, day)
+    meeting = agenda_queries.meeting_on(session, day)
     if not require_actor().may(READ_MINUTES, meeting):
         raise NotFound
     authorize(WRITE_MINUTES, meeting)
@@ -424,7 +424,7 @@ def review_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     if not actor.may(FREEZE_MINUTES):
         return []
     waiting = queries.waiting(session)
-    charter = association.charter(session) if waiting else Charter()
+    charter = organisation.charter(session) if waiting else Charter()
     due = {
         one.meeting_on: attestation_dates(one.over_on, charter)
         for one in waiting

@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING
 from sqlalchemy.exc import IntegrityError, OperationalError
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.domain.freezing import attestation_dates
@@ -56,7 +56,7 @@ def _locked(session: Session, version_id: int, signer: Actor | None = None) -> M
     Raises:
         DomainError: ``review.not_open``; ``review.not_signer`` unless ``signer`` is one.
     """
-    meetings.lock_meeting(session, minutes.version(session, version_id).meeting_id)
+    agenda_queries.lock_meeting(session, minutes.version(session, version_id).meeting_id)
     version = minutes.version(session, version_id)
     if not is_open(version):
         raise DomainError("review.not_open")
@@ -193,7 +193,7 @@ def _queue_to_office(
     session: Session, version: MinutesVersion, refusal: models.ReviewRefusal
 ) -> None:
     letter = notifications.build_letter(session, version, notifications.WRITE_PATH)
-    office = association.office_at(session, clock.today())
+    office = organisation.office_at(session, clock.today())
     for email, name in {row.email: row.name for row in office if row.email}.items():
         notifications.queue_sent_back(
             session, letter, (name, email), signer=refusal.name, reason=refusal.reason
@@ -234,7 +234,7 @@ def remind(session: Session) -> None:
     """
     if clock.local_now().hour < MORNING:
         return
-    charter, today = association.charter(session), clock.today()
+    charter, today = organisation.charter(session), clock.today()
     for signer in queries.waiting(session):
         if to_remind(signer, attestation_dates(signer.over_on, charter), today):
             _remind(session, signer, today)

@@ -7,7 +7,7 @@ from datetime import date
 from sqlalchemy import Select, func, or_, select
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.models import MemberOrganisation
 from app.association.register.domain import DecisionRecorded
 from app.association.register.models import Record
@@ -21,7 +21,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log, db
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import Meeting
 from app.reporting.annual_report import domain
 from app.reporting.annual_report.domain import (
@@ -102,7 +102,7 @@ def in_state(session: Session, state: DocumentState) -> Sequence[YearDocument]:
 
 def regulars(session: Session, day: date) -> list[Signatory]:
     """Return the board's regulars on a day, the chair first (rule F22)."""
-    seats = association.seats_at(session, body_id=association.board(session).id, day=day)
+    seats = organisation.seats_at(session, body_id=organisation.board(session).id, day=day)
     held = sorted((one for one in seats if one.role in domain.REGULARS), key=_rank)
     return [
         Signatory(one.person_id, one.name, one.role_word, one.member_organisation or "")
@@ -110,7 +110,7 @@ def regulars(session: Session, day: date) -> list[Signatory]:
     ]
 
 
-def _rank(seat: association.SeatRow) -> int:
+def _rank(seat: organisation.SeatRow) -> int:
     return domain.REGULARS.index(seat.role)
 
 
@@ -300,9 +300,9 @@ def file_of(session: Session, found: YearDocument, file_id: int) -> FileVersion:
     return session.get_one(FileVersion, file_id)
 
 
-def auditors(session: Session) -> list[association.SeatRow]:
+def auditors(session: Session) -> list[organisation.SeatRow]:
     """Return today's auditors, each once."""
-    seats = association.all_seats_at(session, clock.today())
+    seats = organisation.all_seats_at(session, clock.today())
     return list({one.person_id: one for one in seats if one.role is Role.AUDITOR}.values())
 
 
@@ -337,5 +337,5 @@ def meeting(session: Session, found: YearDocument) -> Meeting | None:
     """Return the meeting whose agenda a proposal stands on."""
     if found.meeting_on is None:
         return None
-    about = meetings.meetings_about(session, db.or_404(found.case_id))
+    about = agenda_queries.meetings_about(session, db.or_404(found.case_id))
     return next((one for one in about if one.held_on == found.meeting_on), None)

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.reminders.services import ReminderLetter, queue_letter
 from app.kernel.core import clock, settings
 from app.kernel.core.actor import Actor
@@ -37,7 +37,7 @@ def mail_asked(
 
 def mail_returned(session: Session, actor: Actor, example: GoodExample) -> None:
     """Tell the writers that somebody can be recognised."""
-    seats = association.office_at(session, clock.today())
+    seats = organisation.office_at(session, clock.today())
     writers = [(one.name, one.email) for one in seats if one.person_id in example.access.writers]
     text, why = _text(_RETURNED, actor, example), "du har skrivit i exemplet"
     queue_letter(

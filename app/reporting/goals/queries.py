@@ -9,7 +9,7 @@ from typing import Any
 from sqlalchemy import select, union
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain import PartyType
 from app.finance.books import queries as books
 from app.finance.books.domain.lines import INDIVIDUAL, STRUCTURAL, StatementSection
@@ -43,7 +43,7 @@ _SPENT = (StatementSection.COST, StatementSection.DEPRECIATION)  # the costs of 
 
 def places(session: Session) -> list[str]:
     """Return what the association's kommuner are called."""
-    members = association.members(session)
+    members = organisation.members(session)
     own = (one for one in members if one.party_type is PartyType.MUNICIPALITY)
     return [equivalents.place_of(one.name) for one in own]
 
@@ -83,7 +83,7 @@ class Sources:
 
     def __init__(self, session: Session, plan: GoalYear) -> None:
         self.session, self.plan, self.year = session, plan, plan.year
-        self.least = association.charter(session).smallest_group
+        self.least = organisation.charter(session).smallest_group
         self.runs = self.year >= clock.today().year
 
     @cached_property
@@ -379,10 +379,10 @@ def waiting_examples(session: Session) -> Sequence[GoodExample]:
     return session.scalars(select(GoodExample).where(waiting).order_by(GoodExample.id)).all()
 
 
-def readers(session: Session, found: GoodExample, *, chair: bool) -> list[association.SeatRow]:
+def readers(session: Session, found: GoodExample, *, chair: bool) -> list[organisation.SeatRow]:
     """Return the chairs, or else those of the office, who have not written in an example."""
     seats, roles = (
-        association.all_seats_at(session, clock.today()),
+        organisation.all_seats_at(session, clock.today()),
         CHAIRS if chair else OFFICE_ROLES,
     )
     return [s for s in seats if s.role in roles and s.person_id not in found.access.writers]

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.funding.figures.domain.exhibits import Cell, Chapter, Row, Table, count_cell
 from app.funding.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS
 from app.funding.figures.domain.showing import number
@@ -113,7 +113,7 @@ def _initiative(session: Session, found: Initiative, year: int) -> list[Chapter]
             f" Förbundet har beviljat {format_kronor(of_year)} för {year} och {whole} sammanlagt."
         )
     # The very figures of the initiative's own public page: two periods could be subtracted.
-    least = association.charter(session).smallest_group
+    least = organisation.charter(session).smallest_group
     results = reports.openly(session, reports.schedule(session, found), least=least)
     reported = (
         _reported(found.id, results)

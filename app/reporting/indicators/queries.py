@@ -6,7 +6,7 @@ from dataclasses import fields
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.funding.initiatives import queries as initiatives
 from app.kernel.database import db
 from app.reporting.indicators.domain import FEWEST, KeyFigure
@@ -48,7 +48,7 @@ def comment_rows(session: Session, year: int) -> dict[str, IndicatorComment]:
 
 
 def _results(session: Session, year: int, *, exact: bool = False, public: bool = False) -> Results:
-    counted, charter = surveys.counted(session, year), association.charter(session)
+    counted, charter = surveys.counted(session, year), organisation.charter(session)
     linked = {link.initiative_id for one in counted for link in one.links if link.initiative_id}
     opens = initiatives.open_initiatives(session).values() if linked else ()
     return results(

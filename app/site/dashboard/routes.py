@@ -12,7 +12,7 @@ from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Task, sort_tasks, tasks
@@ -88,7 +88,7 @@ def index() -> ViewResponse:
         everything=everything,
         follows=actor.may(domain.FOLLOW_OTHERS),
         seated=bool(actor.seats),
-        term="" if actor.seats else association.term_words(session, actor.person_id, day),
+        term="" if actor.seats else organisation.term_words(session, actor.person_id, day),
     )
 
 
@@ -99,7 +99,7 @@ def _first_steps(session: Session) -> list[dict[str, Any]]:
         found = found._replace(mail=False)
     if found is None or all(found):
         return []
-    board = url_for("association.newcomer", body_id=association.board(session).id)
+    board = url_for("association.newcomer", body_id=organisation.board(session).id)
     steps = (
         ("Flytta in styrelsen, protokollen och diariet", url_for("moving_in.index"), found.people),
         ("Eller skriv in ledamöter och ersättare en i taget", board, found.people),

@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy import Column, Table, select, tuple_
 from sqlalchemy.orm import Session, selectinload
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.models import Association
 from app.kernel.core import clock
 from app.kernel.database import append_only, db
@@ -23,14 +23,14 @@ _AT_ONCE = 500  # keys in one statement
 
 def context(session: Session) -> Context:
     """Return the names that a file's words are held against."""
-    found = association.find_association(session)
+    found = organisation.find_association(session)
     if found is None:
         return Context()
     return Context(
         association=found.name,
-        board=association.board(session).name,
-        bodies=tuple(body.name for body in association.bodies(session)),
-        members=tuple(member.name for member in association.members(session)),
+        board=organisation.board(session).name,
+        bodies=tuple(body.name for body in organisation.bodies(session)),
+        members=tuple(member.name for member in organisation.members(session)),
         today=clock.today(),
     )
 

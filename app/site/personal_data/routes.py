@@ -8,7 +8,7 @@ from typing import Any
 from flask import Blueprint, Response, render_template, request
 
 from app.association.accounts import queries as accounts
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http import ui
@@ -39,7 +39,7 @@ _FILE = "fil"
 def notice() -> ViewResponse:
     """Tell who is responsible, why, how long, and whom to ask."""
     return render_template(
-        "site/personal_data/notice.html", charter=association.charter(db.session())
+        "site/personal_data/notice.html", charter=organisation.charter(db.session())
     )
 
 

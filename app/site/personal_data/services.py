@@ -3,7 +3,7 @@
 from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import person_entity
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.kernel.core.actor import Actor
 from app.kernel.database import audit_log
 from app.site.personal_data import queries
@@ -29,5 +29,5 @@ def copy_for_others(session: Session, *, actor: Actor, name: str, email: str) ->
     """Return the same about somebody who is no person here, only named or written to."""
     told = queries.about_others(session, name=name, email=email)
     who = ", ".join(filter(None, (name, email)))
-    _note(session, actor, association.get_association(session), "copied", f"{_TOOK} {who}")
+    _note(session, actor, organisation.get_association(session), "copied", f"{_TOOK} {who}")
     return told

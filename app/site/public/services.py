@@ -10,7 +10,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import fold_email
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.decisions.notice_board import queries as notice_board
 from app.decisions.notice_board.services.proving import board_address
 from app.kernel.core import clock, settings
@@ -32,7 +32,7 @@ def ask(session: Session, *, email: str, place: str) -> None:
     Raises:
         DomainError: ``decisions.by_mail_off``, ``decisions.asked_too_often``.
     """
-    if not association.charter(session).decisions_by_mail:
+    if not organisation.charter(session).decisions_by_mail:
         raise DomainError("decisions.by_mail_off")
     now = clock.now()
     since = now - domain.ASKING_WINDOW
@@ -48,7 +48,7 @@ def ask(session: Session, *, email: str, place: str) -> None:
     found.asked_at = now
     found.place = place if found.told_until is None else ""
     session.flush()
-    name = association.get_association(session).name
+    name = organisation.get_association(session).name
     notifications.send_question(session, found, link=_link(found), association=name)
 
 
@@ -80,7 +80,7 @@ def tidy(session: Session) -> None:
 
     When the association no longer sends decisions by mail, all of them.
     """
-    wanted = association.charter(session).decisions_by_mail
+    wanted = organisation.charter(session).decisions_by_mail
     for one in queries.lapsed(session, clock.now() - domain.ASKING_LASTS if wanted else None):
         session.delete(one)
     _forget_letters(session)
@@ -92,7 +92,7 @@ def queue_letters(session: Session) -> None:
     if not waiting:
         return
     notices = sorted(notice_board.notices(session, clock.today()), key=lambda one: one.posted_at)
-    name = association.get_association(session).name
+    name = organisation.get_association(session).name
     for one in waiting:
         since = one.told_until or clock.now()
         for notice in notices:

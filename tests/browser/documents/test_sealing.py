@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import DOCX, PDF
 from app.documents.sealing import services
 from app.documents.sealing.services import keys, may_read_pdf, pades
@@ -46,7 +46,7 @@ def exports(session):
 
 
 def _stored(session, filename, media_type):
-    stored = documents.store(
+    stored = files.store(
         session,
         actor=None,
         kind="protokoll",

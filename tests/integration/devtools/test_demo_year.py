@@ -10,7 +10,7 @@ from openxml_audit import OpenXmlValidator
 from sqlalchemy import delete
 
 from app.devtools.demo import loading
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.sealing.models import PdfExport
 from app.documents.sealing.services import check_seal
 from app.documents.sealing.services.export_job import run_next_export
@@ -40,7 +40,7 @@ def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, 
     assert services.changed_since(db_session, found) is None
     assert sum(bool(one.granted) for one in queries.discharges(db_session, 2024)) == 3
 
-    (word := tmp_path / "2024.docx").write_bytes(documents.read_content(found.final))
+    (word := tmp_path / "2024.docx").write_bytes(files.read_content(found.final))
     assert OpenXmlValidator().validate(word).errors == []
     file = docx.Document(str(word))
     rows = [[plain(cell.text) for cell in row.cells] for one in file.tables for row in one.rows]
@@ -48,7 +48,7 @@ def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, 
     assert ["Summa", "222", "130", "92", "92", "28", "130"] in rows
     assert ["Ingrid Sandahl", "Ordförande, Skellefteå kommun"] in [row[:2] for row in rows]
 
-    pdf = documents.read_content(queries.best_file(db_session, found))
+    pdf = files.read_content(queries.best_file(db_session, found))
     assert check_seal(pdf).valid
     assert faults(pdf) == []
     pages = [one.extract_text() for one in pypdf.PdfReader(BytesIO(pdf)).pages]

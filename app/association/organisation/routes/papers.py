@@ -9,7 +9,7 @@ from app.association.organisation import domain, queries
 from app.association.organisation.forms import PapersForm
 from app.association.organisation.routes import pages
 from app.documents.files import queries as files
-from app.documents.files import services as documents
+from app.documents.files import services as file_services
 from app.documents.files.domain import DOCX, LETTERHEAD, LOGOTYPE
 from app.documents.kinds import KALLELSE, KINDS, PROTOKOLL, DocumentKind
 from app.documents.pdf import libreoffice, page_images
@@ -32,14 +32,14 @@ def papers() -> ViewResponse:
     if form.validate_on_submit():
         gone = request.form.get("remove", "")
         if gone in _WORDS and form.run_service(
-            documents.remove_branding, actor=require_actor(), what=gone
+            file_services.remove_branding, actor=require_actor(), what=gone
         ):
             return flash_and_redirect(
                 f"{_WORDS[gone]} är borttagen. {_FROM_NOW}", "association.papers"
             )
         chosen = form.chosen(LOGOTYPE, LETTERHEAD)
         if chosen and form.run_service(
-            documents.upload_branding, actor=require_actor(), files=chosen
+            file_services.upload_branding, actor=require_actor(), files=chosen
         ):
             told = f"Sparat. Så här ser nya dokument ut. {_FROM_NOW}"
             return flash_and_redirect(told, "association.papers")
@@ -62,7 +62,7 @@ def papers() -> ViewResponse:
             {
                 "text": kind.title,
                 "href": url_for("association.paper", document=kind.name),
-                "state": "Egen mall" if documents.read_custom_template(kept, kind) else "",
+                "state": "Egen mall" if file_services.read_custom_template(kept, kind) else "",
                 "kind": "done",
             }
             for kind in sorted(KINDS.values(), key=lambda kind: kind.title)
@@ -77,18 +77,18 @@ def paper(document: str) -> ViewResponse:
     kind, form = _kind(document), PapersForm()
     if form.validate_on_submit():
         if "remove" in request.form:
-            if form.run_service(documents.reset_template, actor=require_actor(), kind=kind):
+            if form.run_service(file_services.reset_template, actor=require_actor(), kind=kind):
                 told = f"Klubbas mall används igen. {_FROM_NOW}"
                 return flash_and_redirect(told, "association.paper", document=document)
         elif (chosen := form.chosen("template")) and form.run_service(
-            documents.upload_template, actor=require_actor(), kind=kind, file=chosen["template"]
+            file_services.upload_template, actor=require_actor(), kind=kind, file=chosen["template"]
         ):
             told = f"Mallen är granskad och används från och med nu. {_FROM_NOW}"
             return flash_and_redirect(told, "association.paper", document=document)
     return form.render(
         "association/organisation/paper.html",
         kind=kind,
-        own=documents.read_custom_template(files.get_current_stationery(db.session()), kind),
+        own=file_services.read_custom_template(files.get_current_stationery(db.session()), kind),
         version=_version(kind),
         **_pictures(kind),
     )
@@ -99,7 +99,7 @@ def paper(document: str) -> ViewResponse:
 def paper_template(document: str) -> ViewResponse:
     """Give the template that is in use, to be restyled in Word."""
     kind = _kind(document)
-    content = documents.read_active_template(files.get_current_stationery(db.session()), kind)
+    content = file_services.read_active_template(files.get_current_stationery(db.session()), kind)
     return download(content, filename=f"mall-{kind.name}.docx", media_type=DOCX)
 
 
@@ -129,7 +129,7 @@ def _kind(name: str) -> DocumentKind:
 
 def _example(kind: DocumentKind) -> bytes:
     session = db.session()
-    return documents.render_example(
+    return file_services.render_example(
         session, kind, domain.letterhead(queries.get_association(session))
     )
 

@@ -5,7 +5,7 @@ A package calls :func:`arrived` in the transaction that takes something in.
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.reminders import queries
 from app.association.reminders.domain import is_time_for_news
 from app.association.reminders.models import Arrival
@@ -48,11 +48,13 @@ def mail_office(session: Session) -> None:
         or not is_time_for_news([one.came_at for one in found], now)
     ):
         return
-    if association.charter(session).arrivals_by_mail:
-        base, name = settings().base_url.rstrip("/"), association.get_association(session).name
+    if organisation.charter(session).arrivals_by_mail:
+        base, name = settings().base_url.rstrip("/"), organisation.get_association(session).name
         heading = found[0].text if len(found) == 1 else f"{len(found)} nya händelser hos {name}"
         text = "\n\n".join(f"{one.text}\n{base}{one.place}" for one in found)
-        people = {one.email.lower(): one.name for one in association.office_at(session, now.date())}
+        people = {
+            one.email.lower(): one.name for one in organisation.office_at(session, now.date())
+        }
         for email in filter(None, people):
             queue_mail(
                 session,

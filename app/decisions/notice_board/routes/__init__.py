@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from wtforms import RadioField
 from wtforms.validators import InputRequired
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.decisions.notice_board import domain, queries, services
 from app.decisions.notice_board.models import Posting
 from app.decisions.notice_board.routes import public
@@ -28,7 +28,7 @@ from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import DateField, Form
 from app.kernel.http.web import ViewResponse, download_stored, flash_and_redirect
 from app.kernel.text.swedish import format_datetime, join_words
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingState, Panel, PanelLack, PanelLink
 from app.meetings.agenda.policies import in_its_body
 from app.meetings.minutes import services as minutes_services
@@ -82,7 +82,7 @@ _ONE = "/<int:posting_id>"
 def _meeting(day: date, needed: Permission) -> tuple[Meeting, list[AttestedMinutes]]:
     """Return the meeting of a day and what is attested of it; 404 before that (rules O5, IMM)."""
     session = db.session()
-    found = meetings.meeting_on(session, day)
+    found = agenda_queries.meeting_on(session, day)
     authorize(needed, found)
     versions = queries.attested_versions(session, found.id)
     if not versions:
@@ -367,7 +367,7 @@ def _lack(session: Session, row: queries.WaitingBoard, href: str) -> PanelLack:
 
 def _label(session: Session, row: queries.WaitingBoard) -> str:
     """Return "§ 62", as the body calls its §§ of that year (rule NUM)."""
-    pattern = association.charter(session).pattern_of(row.body_id, row.held_on.year)
+    pattern = organisation.charter(session).pattern_of(row.body_id, row.held_on.year)
     return terms.label(pattern, row.number or 0, row.held_on.year)
 
 

@@ -24,7 +24,7 @@ from flask import (
 from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.decisions.notice_board import domain, queries, services
 from app.decisions.notice_board.services import proving
 from app.decisions.notice_board.services.proving import Window
@@ -184,7 +184,7 @@ def index() -> ViewResponse:
         "decisions/notice_board/notice_board.html",
         notices=[{**_shown(one), "reading": links.get(one.id)} for one in notices],
         meetings=queries.coming_meetings(session, today),
-        appeal=association.charter(session).how_to_appeal,
+        appeal=organisation.charter(session).how_to_appeal,
     )
     if notices and request.user_agent.string != proving.OURSELVES:
         shown_to_somebody()
@@ -202,7 +202,7 @@ def _readable(session: Session, postings: Collection[int]) -> dict[int, PanelLin
 def feed() -> ViewResponse:
     """Give the same notices as an Atom feed (RFC 4287)."""
     session, today = db.session(), clock.today()
-    head = association.get_association(session)
+    head = organisation.get_association(session)
     number, page = head.organisation_number, _absolute("notices.index")
     meetings = queries.coming_meetings(session, today)
     moments = filter(None, [*(one.told_at for one in meetings), queries.last_change(session)])
@@ -239,7 +239,7 @@ def show(posting_id: int) -> ViewResponse:
         one=_shown(found),
         reading=reading,
         decisions=[line for lines in services.decided_at(session, posting_id) for line in lines],
-        appeal=association.charter(session).how_to_appeal,
+        appeal=organisation.charter(session).how_to_appeal,
     )
 
 

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy import inspect
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.decisions.notice_board import domain, queries
 from app.decisions.notice_board.models import Posting
 from app.decisions.notice_board.services.proving import (
@@ -29,7 +29,7 @@ from app.kernel.core.hooks import Hook, PanelLink
 from app.kernel.database import audit_log
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingEvent, MeetingState
 from app.meetings.agenda.services import step
 from app.meetings.minutes import queries as minutes_queries
@@ -43,13 +43,13 @@ if TYPE_CHECKING:
 def _note(
     session: Session, actor: Actor | None, meeting_id: int, action: str, sentence: str, **more: Any
 ) -> None:
-    meeting = meetings.meeting(session, meeting_id)
+    meeting = agenda_queries.meeting(session, meeting_id)
     audit_log.Recorder("publication")(session, actor, meeting, action, sentence, **more)
 
 
 def _locked(session: Session, meeting_id: int, posting_id: int) -> Posting:
     """Return a notice as it is now, with its meeting locked; raises NotFound for another's."""
-    meetings.lock_meeting(session, meeting_id)
+    agenda_queries.lock_meeting(session, meeting_id)
     found = queries.posting(session, meeting_id=meeting_id, posting_id=posting_id)
     session.refresh(found)
     return found
@@ -61,7 +61,7 @@ def announce(session: Session, actor: Actor | None, minutes: AttestedMinutes) ->
     The system does that by itself, whoever it was that signed last. A § attested at once has a
     notice of its own, which does not take the meeting further (rule IMM).
     """
-    for board in association.notice_boards(session, clock.today()):
+    for board in organisation.notice_boards(session, clock.today()):
         if board.digital:
             _put_up(session, None, minutes, board, clock.today())
     _step_when_on_every_board(session, actor, minutes)
@@ -99,9 +99,9 @@ def register_posting(
         DomainError: on ``posted_on``; ``posting.already_up``, ``posting.no_such_board``,
             ``attest.not_done``.
     """
-    meetings.lock_meeting(session, meeting_id)
+    agenda_queries.lock_meeting(session, meeting_id)
     minutes = attested_of(session, meeting_id, paragraph_id)
-    boards = association.notice_boards(session, clock.today())
+    boards = organisation.notice_boards(session, clock.today())
     board = next((one for one in boards if one.id == board_id), None)
     if board is None:
         raise DomainError("posting.no_such_board")
@@ -174,7 +174,7 @@ def missing_boards(
     """Return the boards in force that the notice has not been put up on (rule F7)."""
     postings = queries.postings_about(session, meeting_id, paragraph_id)
     posted = {one.notice_board_id for one in postings}
-    boards = association.notice_boards(session, clock.today())
+    boards = organisation.notice_boards(session, clock.today())
     return [board for board in boards if board.id not in posted]
 
 
@@ -242,7 +242,7 @@ def _step_when_on_every_board(
     session: Session, actor: Actor | None, minutes: AttestedMinutes
 ) -> None:
     session.flush()
-    meeting = meetings.meeting(session, minutes.meeting_id)
+    meeting = agenda_queries.meeting(session, minutes.meeting_id)
     postings = queries.postings_about(session, minutes.meeting_id)
     if meeting.state is not MeetingState.ATTESTED or not postings:
         return
@@ -275,7 +275,7 @@ def unanswered(session: Session, postings: Sequence[Posting]) -> dict[int, Pause
 
 def _unseen(session: Session, postings: Sequence[Posting]) -> dict[int, Pauses]:
     since = min(one.posted_at for one in postings)
-    tolerance = timedelta(hours=association.charter(session).board_shown_tolerance_hours)
+    tolerance = timedelta(hours=organisation.charter(session).board_shown_tolerance_hours)
     spans, vouched = queries.spans(session, since), list[domain.Pause]()
 
     def pauses(one: Posting) -> Pauses:
@@ -398,7 +398,7 @@ def finish_when_all_are_down(session: Session, actor: Actor | None, meeting_id: 
     The notices of the whole minutes decide; those of §§ attested at once have their own (IMM).
     """
     session.flush()
-    meeting = meetings.meeting(session, meeting_id)
+    meeting = agenda_queries.meeting(session, meeting_id)
     postings = queries.postings_about(session, meeting_id)
     newest = {one.notice_board_id: one for one in postings}.values()
     if meeting.state is not MeetingState.POSTED or not newest:

@@ -21,14 +21,14 @@ from urllib.request import ProxyHandler, Request, build_opener
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain import ROLE_WORDS
 from app.association.register import services as register
 from app.decisions.notice_board import domain, queries
 from app.decisions.notice_board.documents import closing_context, proof_context
 from app.decisions.notice_board.models import BoardWatch, Posting
 from app.documents import kinds
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.word import Rendered
 from app.kernel.core import clock, clock_jumps
 from app.kernel.core.actor import OFFICE_ROLES, Actor, Role
@@ -37,7 +37,7 @@ from app.kernel.core.settings import absolute_url, settings
 from app.kernel.database import audit_log, db
 from app.kernel.mail import outbox
 from app.kernel.text.swedish import format_datetime, format_day
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.domain.freezing import AttestedMinutes
@@ -79,7 +79,7 @@ def prove_posting(
     context = proof_context(
         posting,
         minutes,
-        charter=association.charter(session),
+        charter=organisation.charter(session),
         address=board_address(),
         signed_by=_official(session, actor),
         replaces_broken=again,
@@ -117,7 +117,7 @@ def prove_closing(
         address=board_address(),
         signed_by=_official(session, actor),
         shown=shown(session, posting),
-        tolerance=timedelta(hours=association.charter(session).board_shown_tolerance_hours),
+        tolerance=timedelta(hours=organisation.charter(session).board_shown_tolerance_hours),
         vouched=_vouched(session, posting) if posting.notice_board.digital else (),
     )
     posting.closing_proof_id = register.register_document(
@@ -151,26 +151,24 @@ def _official(session: Session, actor: Actor | None) -> tuple[str, str]:
     held = [role for role in Role if actor and role in actor.roles & OFFICE_ROLES]
     if actor and held:
         return actor.name, ROLE_WORDS[held[0]]
-    office = association.office_at(session, clock.today())
+    office = organisation.office_at(session, clock.today())
     return next(
         ((one.name, one.role_word) for one in office if one.role is Role.DIRECTOR), ("", "")
     )
 
 
-def render_proof(session: Session, day: date, _paragraph: int | None) -> documents.RenderedFile:
+def render_proof(session: Session, day: date, _paragraph: int | None) -> files.RenderedFile:
     """Return the newest proof of posting of a meeting for the command line.
 
     Raises:
         DomainError: ``posting.nothing_posted``.
     """
-    meeting = meetings.meeting_on(session, day)
+    meeting = agenda_queries.meeting_on(session, day)
     postings = queries.postings_about(session, meeting.id)
     file = postings[-1].proof if postings else None
     if file is None:
         raise DomainError("posting.nothing_posted")
-    return documents.RenderedFile(
-        file.filename, Rendered(documents.read_content(file), file.sha256, ())
-    )
+    return files.RenderedFile(file.filename, Rendered(files.read_content(file), file.sha256, ()))
 
 
 OURSELVES = "Klubba"  # what a look of our own says that it is
@@ -276,7 +274,7 @@ def queue_warning_when_unseen(session: Session) -> None:
     told = outbox.messages_about(session, subject_type=ABOUT, subject_id=about)
     if now - since < _A_WHILE or any(one.created_at >= since for one in told):
         return
-    people = {one.email: one.name for one in association.office_at(session, today) if one.email}
+    people = {one.email: one.name for one in organisation.office_at(session, today) if one.email}
     for email, name in people.items():
         outbox.queue_mail(
             session,
@@ -286,7 +284,7 @@ def queue_warning_when_unseen(session: Session) -> None:
                 name=name,
                 since=format_datetime(since),
                 link=board_address(),
-                association=association.get_association(session).name,
+                association=organisation.get_association(session).name,
             ),
             subject_type=ABOUT,
             subject_id=about,

@@ -14,7 +14,7 @@ from lxml import etree
 from sqlalchemy.exc import IntegrityError
 
 from app.documents.files import domain
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import CSV, PDF
 from app.documents.pdf.flattening import flatten_pdf, list_hidden_layers
 from app.documents.screening import queries
@@ -155,7 +155,7 @@ def scan_next_file() -> bool:
             return False
         sha256, media_type = file.sha256, file.media_type
         try:
-            content = documents.read_content(file)
+            content = files.read_content(file)
         except (OSError, ValueError):  # missing or changed on disk; the backup reports that
             content = b""
     findings = scan_file(content, media_type) if content else [(SensitiveKind.UNREAD, "", "")]

@@ -13,7 +13,7 @@ from urllib.request import urlopen
 
 from sqlalchemy.orm import Session
 
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.sealing import queries
 from app.documents.sealing.domain import SealCheck
 from app.documents.sealing.models import PdfExport
@@ -205,7 +205,7 @@ def verify_pdfs(session: Session) -> list[Verification]:
 def _faults(pdf: queries.FinishedPdf) -> Iterator[str]:
     name = pdf.stored.filename
     try:
-        content = documents.read_content(pdf.stored)
+        content = files.read_content(pdf.stored)
     except FileNotFoundError:
         yield f"Filen {name} finns inte längre."
         return

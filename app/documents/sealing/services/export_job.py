@@ -8,7 +8,7 @@ from pathlib import PurePath
 
 from sqlalchemy import ColumnElement
 
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.documents.pdf import ConversionError, to_archival_pdf
 from app.documents.sealing import queries
@@ -45,7 +45,7 @@ def _run_export(lease: Lease) -> None:
         export = queries.get_export(session, lease.row_id)
         association_name = get_association_name(session)
         sealed, suffix = export.sealed, PurePath(export.source.filename).suffix
-        content, title = documents.read_content(export.source), export.source.document.title
+        content, title = files.read_content(export.source), export.source.document.title
     key = _load_key(association_name) if sealed else None
     pdf = to_archival_pdf(content, suffix=suffix or ".docx", title=title)
     _finish(lease, _seal_and_verify(pdf, key) if key else pdf, key.holder if key else "")
@@ -75,7 +75,7 @@ def _finish(lease: Lease, content: bytes, sealed_by: str) -> None:
     """Store the PDF in the transaction that sets the state to DONE."""
     with export_queue.locked(lease) as (session, export):
         source = export.source
-        stored = documents.store(
+        stored = files.store(
             session,
             actor=None,
             kind=f"{source.document.kind}_pdf",

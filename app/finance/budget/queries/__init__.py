@@ -9,7 +9,7 @@ from sqlalchemy import Integer, case, cast, extract, func, null, select, union, 
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.accounts.domain import hash_token
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.models import MemberOrganisation
 from app.association.register.domain import MeetingAhead
 from app.finance.books import queries as books
@@ -33,7 +33,7 @@ from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.core.money import sum_by_key
 from app.kernel.database import db
-from app.meetings.agenda import queries as meeting_queries
+from app.meetings.agenda import queries as agenda_queries
 
 R = TypeVar("R")
 
@@ -161,8 +161,8 @@ def planned_initiative_lines(session: Session, year: int) -> dict[str, str]:
 
 def board_meetings(session: Session) -> list[MeetingAhead]:
     """Return the board's meetings whose agenda can still be written, the nearest first."""
-    board = association.board(session).name
-    ahead = meeting_queries.list_meetings_ahead(session, clock.today())
+    board = organisation.board(session).name
+    ahead = agenda_queries.list_meetings_ahead(session, clock.today())
     return [meeting for meeting in ahead if meeting.body_name == board]
 
 
@@ -201,7 +201,7 @@ def _waiting(*, today: date) -> db.Statement:
 
 def members(session: Session, year: int) -> list[Member]:
     """Return those who were members when a year began."""
-    found = association.members(session, date(year, 1, 1))
+    found = organisation.members(session, date(year, 1, 1))
     return [Member(one.id, one.name, one.party_type) for one in found]
 
 

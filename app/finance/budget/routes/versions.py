@@ -36,7 +36,7 @@ from app.kernel.http.web import (
 )
 from app.kernel.text import table_reader
 from app.kernel.text.swedish import format_day, pluralize
-from app.meetings.agenda import queries as meeting_queries
+from app.meetings.agenda import queries as agenda_queries
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
@@ -86,7 +86,7 @@ def _page(year: int, row: Budget | None = None) -> ViewResponse:
     row = row or every[0]
     plan = queries.plan_of(session, row)
     standing = (
-        meeting_queries.list_meetings_for_case(session, found.case_id or 0) if row.clause else ()
+        agenda_queries.list_meetings_for_case(session, found.case_id or 0) if row.clause else ()
     )
     holding = next((one for one in every if one.state is rules.BudgetState.ADOPTED), None)
     since = holding.decided_on + timedelta(days=1) if holding and holding.decided_on else date.min

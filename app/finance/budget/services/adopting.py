@@ -19,7 +19,7 @@ from app.funding.rulings.services import frame
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda import services as agenda_services
 from app.meetings.calendar import services as calendar
 from app.meetings.calendar.domain import DutyKind
 from app.meetings.minutes.domain.outcomes import ending_in
@@ -71,8 +71,8 @@ def propose(session: Session, *, actor: Actor, row: Budget, version: int, meetin
         clauses=(row.clause,),
         papers=tuple(papers),
     )
-    meeting_services.take_case_off_agenda(session, actor, case_id)
-    meeting_services.put_case_on_agenda(session, actor, meeting_id, matter)
+    agenda_services.take_case_off_agenda(session, actor, case_id)
+    agenda_services.put_case_on_agenda(session, actor, meeting_id, matter)
     did = f"lade version {row.number} på dagordningen för {meeting.held_on}"
     log(session, actor, year, "proposed", did)
 
@@ -85,7 +85,7 @@ def withdraw(session: Session, *, actor: Actor, row: Budget, version: int) -> No
     if row.held:
         raise DomainError("budget.held")
     row.state, row.clause = BudgetState.DRAFT, ""
-    meeting_services.take_case_off_agenda(session, actor, case_of(session, actor, year))
+    agenda_services.take_case_off_agenda(session, actor, case_of(session, actor, year))
     log(session, actor, year, "withdrawn", f"låste upp version {row.number} för ändring")
 
 

@@ -8,7 +8,7 @@ from flask import flash, render_template, request
 from sqlalchemy.orm import Session
 from werkzeug.datastructures import MultiDict
 
-from app.documents.files import services as documents
+from app.documents.files import services as file_services
 from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as application_queries
 from app.funding.applications import routes as application_routes
@@ -315,7 +315,7 @@ def _can_be_kept(form: AttachmentForm) -> bool:
     """Look at every file before one is kept, so that all that are refused are named at once."""
     for one in form.file.data:
         with form.catch_domain_errors():
-            documents.validate_upload(one.filename or "", one.read())
+            file_services.validate_upload(one.filename or "", one.read())
         one.seek(0)
     return not form.summary_errors
 

@@ -6,7 +6,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import RecordDirection
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.kinds import KOMPLETTERING
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
@@ -167,7 +167,7 @@ def _send(session: Session, actor: Actor, made: CompletionRequest, *, after_idea
     """Write the request in Word, register it and mail it."""
     application, due_on = made.application, made.due_on.isoformat()
     context = completion_context(session, application, made)
-    file = made.file_version = documents.render_and_store(
+    file = made.file_version = files.render_and_store(
         session,
         KOMPLETTERING,
         context,

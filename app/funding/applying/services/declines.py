@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.association.register.domain import AgendaMatter, RecordDirection
 from app.documents import kinds
 from app.documents.files import domain
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreement_services
 from app.funding.applications import notifications, services
@@ -24,7 +24,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda import services as agenda_services
 
 
 def may_decline(session: Session, actor: Actor, application: Application) -> bool:
@@ -57,7 +57,7 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
     application.declined_on = clock.today()
     context = papers.declining_context(session, application, by=actor.name, reason=reason)
     title = f"{context['dokumenttyp']}, {application.name}"
-    file = documents.render_and_store(
+    file = files.render_and_store(
         session,
         kinds.ANSOKAN,
         context,
@@ -112,5 +112,5 @@ def call_up_decline(session: Session, actor: Actor, case_id: int, meeting_id: in
     """Put a declined grant on a meeting's agenda, and say whether it waited for one."""
     waiting = {one.case_id: one for one in declines_waiting(session)}
     if case_id in waiting:
-        meeting_services.put_case_on_agenda(session, actor, meeting_id, waiting[case_id])
+        agenda_services.put_case_on_agenda(session, actor, meeting_id, waiting[case_id])
     return case_id in waiting

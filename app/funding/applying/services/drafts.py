@@ -9,7 +9,7 @@ from typing import Any
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import choose_annex_title
 from app.funding.agreements.queries import in_force
 from app.funding.applications import domain, models, services
@@ -338,13 +338,13 @@ def add_file(
     """
     application = application_queries.application_for_update(session, application_id)
     refuse_unwritable(session, application, FILES)
-    media_type = documents.validate_upload(filename, content)
+    media_type = files.validate_upload(filename, content)
     if len(application_queries.attached_files(session, application_id)) >= MAX_FILES:
         raise DomainError("application.too_many_files", field="file", limit=MAX_FILES)
     code, names = "application.file_personal_number", f"{title}\n\n\n{filename}"
     refuse_personal_numbers(session, names_place(application_id), code, file=names)
     named = choose_annex_title(title, filename)
-    file = documents.store(
+    file = files.store(
         session,
         actor=actor,
         kind="bilaga",

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.documents import kinds
-from app.documents.files import services as documents
+from app.documents.files import services as file_services
 from app.funding.agreements.queries.in_force import in_force
 from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications, services
@@ -35,8 +35,8 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.kernel.text.swedish import format_datetime, format_day
-from app.meetings.agenda import queries as meeting_queries
-from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -64,7 +64,7 @@ def freeze(session: Session, *, actor: Actor | None, application: Application) -
         sha256=sending.sha256,
         submitted_at=sending.at,
         submitted_by=by,
-        file_version=documents.render_and_store(
+        file_version=file_services.render_and_store(
             session,
             kinds.ANSOKAN,
             context,
@@ -86,15 +86,15 @@ def _attachments(session: Session, application: Application) -> list[papers.Atta
     ]
 
 
-def draft(session: Session, application: Application) -> documents.RenderedFile:
+def draft(session: Session, application: Application) -> file_services.RenderedFile:
     """Return the Word document as it would be sent now; nothing is kept."""
     context = draft_context(session, application)
     # Dated to the day, so that the same answers give the same bytes all day.
     made_at = datetime.combine(clock.today(), time(), clock.STOCKHOLM)
-    rendered = documents.render_document(
+    rendered = file_services.render_document(
         session, kinds.ANSOKAN, context, kinds.ANSOKAN.properties(context, made_at)
     )
-    return documents.RenderedFile(papers.application_filename(application, 0), rendered)
+    return file_services.RenderedFile(papers.application_filename(application, 0), rendered)
 
 
 def draft_context(session: Session, application: Application) -> Context:
@@ -198,7 +198,7 @@ def _board(session: Session, application: Application, prepared_on: date | None)
     first = checks.ready_from(clock.local_date(came) if came else today)
     waited_for = application_queries.open_request(session, application.id)
     earliest = max(today, prepared_on or first, waited_for.due_on if waited_for else today)
-    ahead = meeting_queries.list_meetings_ahead(session, earliest)
+    ahead = agenda_queries.list_meetings_ahead(session, earliest)
     days = [meeting.held_on for meeting in ahead if meeting.held_on >= earliest]
     return min(days, default=None)
 
@@ -324,7 +324,7 @@ def _keep_scan(
     session: Session, actor: Actor, application: Application, scan: Scan
 ) -> "FileVersion":
     try:
-        media_type = documents.validate_upload(scan.filename, scan.content)
+        media_type = file_services.validate_upload(scan.filename, scan.content)
     except DomainError as error:
         raise DomainError(error.code, field="scan", **error.details) from None
     title = f"Ansökan {application.name}, så som den kom in"
@@ -401,7 +401,7 @@ def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str
     if refusal := too_late_to_withdraw(session, application):
         raise refusal
     if application.state is ApplicationState.ON_AGENDA:
-        meeting_services.take_case_off_agenda(
+        agenda_services.take_case_off_agenda(
             session, actor, application_queries.case_id_of(application)
         )
     if asked := application_queries.open_request(session, application.id):

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.documents import kinds
 from app.documents.files import domain
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.services import RenderedFile
 from app.documents.sealing import services as sealing
 from app.documents.sealing.queries import find_export_by_sha256
@@ -35,7 +35,7 @@ def blank(session: Session, form: tailoring.TailoredForm, call: models.Call | No
     context = blank_context(session, form, call)
     dated = datetime.combine(date.fromisoformat(context["datum"]), time(), clock.STOCKHOLM)
     properties = kinds.ANSOKNINGSBLANKETT.properties(context, dated)
-    rendered = documents.render_document(session, kinds.ANSOKNINGSBLANKETT, context, properties)
+    rendered = files.render_document(session, kinds.ANSOKNINGSBLANKETT, context, properties)
     return RenderedFile(f"Blankett {domain.clean_filename_part(context['rubrik'])}.docx", rendered)
 
 
@@ -54,7 +54,7 @@ def queue_pdfs(session: Session) -> None:
     for call in queries.public_calls(session, clock.today()):
         made = blank(session, call.form, call)
         if find_export_by_sha256(session, made.rendered.sha256) is None:
-            source = documents.store(
+            source = files.store(
                 session,
                 actor=None,
                 kind=kinds.ANSOKNINGSBLANKETT.name,
@@ -76,7 +76,7 @@ def bring_in(
     Raises:
         DomainError: on ``file`` when it is no filled-in form; ``application.not_writable``.
     """
-    if documents.validate_upload(filename, content) != domain.DOCX:
+    if files.validate_upload(filename, content) != domain.DOCX:
         raise DomainError("paper.not_word", field="file")
     filled = read_blocks(content)
     application = application_queries.application_for_update(session, application_id)

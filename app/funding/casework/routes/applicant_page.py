@@ -7,7 +7,7 @@ from typing import Any
 from flask import render_template, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.register.services import decisions_published
 from app.decisions.notice_board import services as notice_board
 from app.funding.agreements import queries as agreement_queries
@@ -168,7 +168,7 @@ def _refused(session: Session, application: Application) -> dict[str, Any] | Non
         "last_day": last_day,
         "over": last_day is not None and last_day < clock.today(),
         "calls": [one for one in open_calls(session, clock.today()) if one.open_to_all],
-        "office": association.get_association(session),
+        "office": organisation.get_association(session),
     }
 
 

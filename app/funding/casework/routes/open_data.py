@@ -4,7 +4,7 @@ import json
 
 from flask import Blueprint, Response, render_template, request
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.register.domain import DecisionCited
 from app.association.register.services import decisions_published
 from app.funding.applications import policies
@@ -67,5 +67,5 @@ def as_table() -> Response:
 
 
 def _funder() -> Funder:
-    found = association.get_association(db.session())
+    found = organisation.get_association(db.session())
     return Funder(found.name, found.organisation_number)

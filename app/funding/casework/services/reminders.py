@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.reminders.services import Awaited, ReminderLetter
 from app.funding.applications import notifications, queries, services
 from app.funding.applications.domain import OpinionState, WriterPart
@@ -133,7 +133,7 @@ def _opinion_letter(
         "samma medlem lämnar ett yttrande tillsammans.\n\n"
         f"Läs ansökan och skriv yttrandet här: {link_to(application, '/beredning/yttrande')}"
     )
-    seats = association.seats_at(session, body_id=found.body_id, day=clock.today())
+    seats = organisation.seats_at(session, body_id=found.body_id, day=clock.today())
     return _letter(
         session,
         application,

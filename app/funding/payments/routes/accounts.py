@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, abort, flash, render_template, request
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.documents.files.domain import clean_filename_part
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import documents, forms, queries, routes
@@ -113,7 +113,7 @@ def move(initiative_id: int) -> ViewResponse:
         ends = {"source": lines[form.source.data].key, "target": lines[form.target.data].key}
         if _enters(form, adjusting.move, found, ore=form.amount.data or 0, **ends):
             return flash_and_redirect("Pengarna är flyttade.", ".show", initiative_id=found.id)
-    percent = association.charter(db.session()).move_percent
+    percent = organisation.charter(db.session()).move_percent
     limits = [
         (
             year,

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.register.domain import DecisionRecorded
 from app.funding.agreements.domain import SignedAgreement
 from app.funding.initiatives import queries as initiatives
@@ -99,7 +99,7 @@ def move(session: Session, entry: Adjusting, *, source: Key, target: Key, ore: i
     """Move money between two costs of a year; raises DomainError beyond the limit (rule MOVE)."""
     money = _open(session, entry)
     _refuse_while_signing(session, entry.found)
-    rules.check_move(money, source, target, ore, association.charter(session).move_percent)
+    rules.check_move(money, source, target, ore, organisation.charter(session).move_percent)
     payment_id = None
     if parts := rules.rebooked(money, source, target, ore):
         kind, more = PaymentKind.REBOOKED, {"paid_on": clock.today(), "note": entry.note}
@@ -292,7 +292,7 @@ def strike(session: Session, entry: Adjusting, *, row: Strikable) -> None:
     for change in queries.line_changes(session, found):
         if isinstance(row, Payment) and change.payment_id == row.id:
             change.struck_on = change.struck_on or row.struck_on
-    percent = association.charter(session).move_percent
+    percent = organisation.charter(session).move_percent
     rules.check_struck(before, queries.account(session, found), percent)
     _return_to_frame(session, found)
     what = _named(row)

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from flask import render_template, request
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
 from app.funding.applications import routes
 from app.funding.applications.domain import OFFICE_WORDS, Access, ApplicationState
@@ -30,7 +30,7 @@ from app.funding.preparation.forms import (
     ReasonForm,
     TimesForm,
 )
-from app.funding.preparation.services import opinions as meetings
+from app.funding.preparation.services import opinions
 from app.funding.preparation.services import rounds as services
 from app.funding.preparation.services.briefs import brief, make_brief
 from app.funding.preparation.services.opinions import may_see, notes_place
@@ -83,7 +83,7 @@ def _in_state(application_id: int, *states: ApplicationState) -> Application:
 
 
 def _groups() -> list[Body]:
-    found = association.bodies(db.session(), clock.today())
+    found = organisation.bodies(db.session(), clock.today())
     return [body for body in found if body.kind is BodyKind.PREPARATORY]
 
 
@@ -285,7 +285,7 @@ def group_meeting_new() -> ViewResponse:
     form = NewMeetingForm.for_bodies(_groups())
     if form.validate_on_submit() and (
         made := form.run_for_result(
-            meetings.create_meeting,
+            opinions.create_meeting,
             actor=require_actor(),
             body_id=int(form.body_id.data),
             held_on=form.held_on.data or clock.today(),
@@ -306,9 +306,9 @@ def group_meeting(meeting_id: int) -> ViewResponse:
     keeper = require_actor().may(KEEP_GROUPS)
     if request.method == "POST" and not keeper:
         raise NotFound
-    seats = association.seats_at(db.session(), body_id=meeting.body_id, day=meeting.held_on)
+    seats = organisation.seats_at(db.session(), body_id=meeting.body_id, day=meeting.held_on)
     form = GroupMeetingForm.for_meeting(meeting, seats)
-    save = form.explaining(notes_place(meeting_id), meetings.save_meeting)
+    save = form.explaining(notes_place(meeting_id), opinions.save_meeting)
     if form.run_on_submit(save, meeting_id=meeting_id):
         told = "Anteckningarna är sparade."
         return flash_and_redirect(told, "applications.group_meeting", meeting_id=meeting_id)
@@ -336,7 +336,7 @@ def group_matter(meeting_id: int) -> ViewResponse:
     """Take a matter up in the meeting, or off it."""
     do, _, number = request.form.get("do", "").partition(":")
     chosen = number or request.form.get("preparation_id", "")
-    act = meetings.remove_matter if do == "remove" else meetings.add_matter
+    act = opinions.remove_matter if do == "remove" else opinions.add_matter
     with db.transaction() as session:
         act(session, actor=require_actor(), meeting_id=meeting_id, preparation_id=coerce_id(chosen))
     return redirect_to("applications.group_meeting", meeting_id=meeting_id, _anchor="arenden")
@@ -349,7 +349,7 @@ def group_report(meeting_id: int) -> ViewResponse:
     meeting = _reported(meeting_id)
     keeper = require_actor().may(KEEP_GROUPS)
     form = Form()
-    if keeper and form.run_on_submit(meetings.make_report, meeting_id=meeting_id):
+    if keeper and form.run_on_submit(opinions.make_report, meeting_id=meeting_id):
         told = "Rapporten är gjord och registrerad."
         return flash_and_redirect(told, "applications.group_report", meeting_id=meeting_id)
     file = meeting.file_version

@@ -23,7 +23,7 @@ from app.funding.rulings.queries import comparison
 from app.funding.rulings.services.proposals import composed, meetings_ahead
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda import services as agenda_services
 
 if TYPE_CHECKING:
     from app.funding.rulings.models import ApplicationDecision
@@ -71,7 +71,7 @@ def put_on_agenda(
         clauses=composed(session, application, ruling_queries.ruling_of(row)),
         papers=tuple(papers),
     )
-    meeting_services.put_case_on_agenda(session, actor, meeting.meeting_id, matter)
+    agenda_services.put_case_on_agenda(session, actor, meeting.meeting_id, matter)
     row.meeting_on = meeting.held_on
     if not placed:
         _advance_on(session, actor, application, meeting.held_on)
@@ -100,7 +100,7 @@ def take_off_agenda(session: Session, *, actor: Actor, application_id: int) -> A
     if application.state is not ApplicationState.ON_AGENDA:
         raise DomainError("board.not_on_agenda")
     case_id = application_queries.case_id_of(application)
-    if not meeting_services.take_case_off_agenda(session, actor, case_id):
+    if not agenda_services.take_case_off_agenda(session, actor, case_id):
         raise DomainError("board.meeting_begun")
     return application
 

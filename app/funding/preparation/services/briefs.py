@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register import services as register
 from app.documents import kinds
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.funding.applications import domain
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
@@ -92,7 +92,7 @@ def make_brief(session: Session, *, actor: Actor, application_id: int) -> FileVe
     earlier = queries.stored_brief(session, application.case_id)
     if earlier is not None and earlier.data == context:
         return earlier
-    made = documents.render_and_store(
+    made = files.render_and_store(
         session,
         kinds.BEREDNINGSUNDERLAG,
         context,

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
 from app.association.register import services as register
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.kinds import GRUPPRAPPORT
 from app.funding.applications import domain, notifications, policies
 from app.funding.applications.domain import Access, ApplicationState, OpinionState, Stance
@@ -55,7 +55,7 @@ def going_on(preparation: Preparation | None) -> Preparation:
 
 def group(session: Session, body_id: int) -> Body:
     """Return a preparatory group; raises DomainError on ``body_id`` for any other body."""
-    body = association.body(session, body_id)
+    body = organisation.body(session, body_id)
     if body.kind is not BodyKind.PREPARATORY:
         raise DomainError("preparation.not_preparatory", field="body_id", body=body.name)
     return body
@@ -370,7 +370,7 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
     if not meeting.present:
         raise DomainError("group.nobody_present")
     context = preparation_documents.report_context(session, meeting)
-    version = meeting.file_version = documents.render_and_store(
+    version = meeting.file_version = files.render_and_store(
         session,
         GRUPPRAPPORT,
         context,

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.register.domain import RecusalHint
 from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications, queries
@@ -75,7 +75,7 @@ def call_off(session: Session, *, application: Application, preparation: Prepara
 
 def _people(session: Session, body_id: int) -> list[Recipient]:
     """Return everybody who speaks for a member in the group."""
-    seats = association.seats_at(session, body_id=body_id, day=clock.today())
+    seats = organisation.seats_at(session, body_id=body_id, day=clock.today())
     return [Recipient(seat.name, seat.email) for seat in seats if seat.member_organisation_id]
 
 
@@ -274,8 +274,8 @@ def board_hints(session: Session, case_id: int) -> tuple[RecusalHint, ...]:
         return ()
     about = domain.involved(queries.answers(session, application.id))
     writing = queries.writers(session, application.id)
-    board = association.board(session)
-    seats = association.seats_at(session, body_id=board.id, day=clock.today())
+    board = organisation.board(session)
+    seats = organisation.seats_at(session, body_id=board.id, day=clock.today())
     employers = rows.employers(session, [seat.person_id for seat in seats])
     found = []
     for seat in seats:

@@ -6,7 +6,7 @@ from typing import Any
 
 from flask import Blueprint, request
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.register.domain import READ_REGISTER
 from app.funding.figures.domain import GENDERS
 from app.funding.initiatives import queries as initiatives
@@ -181,7 +181,7 @@ def check(initiative_id: int, number: int) -> ViewResponse:
             "Rapporten är inskickad och diarieförd.", "reports.report", **here
         )
     session, today = db.session(), clock.today()
-    sheet, head = build_sheet(session, own, number), association.get_association(session)
+    sheet, head = build_sheet(session, own, number), organisation.get_association(session)
     serial = own.sent[number].number + 1 if number in own.sent else 1
     form.version.data = _version(own, number)
     return form.render(

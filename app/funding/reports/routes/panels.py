@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.register.domain import READ_REGISTER
 from app.funding.figures.domain.showing import number
 from app.funding.initiatives import queries as initiatives
@@ -88,13 +88,13 @@ def results_panel(session: Session, found: Initiative, actor: Actor) -> Initiati
     own = queries.schedule(session, found)
     opens = actor.may(READ_REGISTER) or _writes(session, actor, found)
     secret = not opens and queries.is_marked(session, found, list(own.sent.values()))
-    least = association.charter(session).smallest_group if secret else 0
+    least = organisation.charter(session).smallest_group if secret else 0
     return _results(so_far(session, own, own.sent, least=least))
 
 
 def public_panel(session: Session, found: Initiative) -> InitiativePanel | None:
     """Return what accepted reports say, without small groups (rule SMALL) or secrets (rule O3)."""
-    least = association.charter(session).smallest_group
+    least = organisation.charter(session).smallest_group
     return _results(openly(session, queries.schedule(session, found), least=least))
 
 

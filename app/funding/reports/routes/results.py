@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 
 from flask import Blueprint, flash, render_template, request
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.reminders import queries as sent_reminders
 from app.association.reminders import services as reminders
 from app.documents.files import services as files
@@ -116,13 +116,13 @@ def remind() -> ViewResponse:
 def _situation(every: Sequence[queries.Schedule], *, exact: bool = False) -> queries.Situation:
     """Return the year; files are passed on, so they hide small groups for all (rule SMALL)."""
     session = db.session()
-    least = 0 if exact else association.charter(session).smallest_group
+    least = 0 if exact else organisation.charter(session).smallest_group
     return queries.situation(session, every, year=_year(every), today=clock.today(), least=least)
 
 
 def _context(found: queries.Situation) -> documents.Context:
     session = db.session()
-    head, body = association.get_association(session), association.board(session).name
+    head, body = organisation.get_association(session), organisation.board(session).name
     return documents.situation_context(found, head, body=body, today=clock.today())
 
 

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 from app.association.register.domain import RecordDirection
 from app.decisions.notice_board import services as notice_board
 from app.documents import kinds
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.funding.applications import documents as application_documents
 from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
@@ -65,7 +65,7 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
     row, context = letter(session, application)
     if queries.letter(session, row.id) is not None:
         raise DomainError("agreement.letter_sent")
-    file = documents.render_and_store(
+    file = files.render_and_store(
         session,
         kinds.BESLUTSMEDDELANDE,
         context,

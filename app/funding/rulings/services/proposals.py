@@ -17,7 +17,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, editing
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda import queries as meeting_queries
+from app.meetings.agenda import queries as agenda_queries
 
 PROPOSABLE = (application_domain.PENDING - {ApplicationState.SUBMITTED}) | {
     ApplicationState.ON_AGENDA
@@ -129,14 +129,14 @@ def composed(session: Session, application: Application, ruling: Ruling) -> tupl
 
 def meetings_ahead(session: Session) -> tuple[MeetingAhead, ...]:
     """Return the meetings whose agenda can still be written, nearest first."""
-    return meeting_queries.list_meetings_ahead(session, clock.today())
+    return agenda_queries.list_meetings_ahead(session, clock.today())
 
 
 def standing_on(session: Session, application: Application) -> tuple[MeetingAhead, ...]:
     """Return the meetings on whose agenda the case stands, the latest first."""
     if application.case_id is None:
         return ()
-    return meeting_queries.list_meetings_for_case(session, application.case_id)
+    return agenda_queries.list_meetings_for_case(session, application.case_id)
 
 
 def meeting_has_begun(session: Session, application: Application) -> bool:

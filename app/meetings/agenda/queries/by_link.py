@@ -9,7 +9,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.documents.screening import queries as screening
@@ -24,10 +24,13 @@ from app.meetings.agenda.queries.agenda import agenda
 def readers(session: Session, meeting: Meeting) -> set[int]:
     """Return the persons whose links hold today: they sit in the body, and no login is closed."""
     today = clock.today()
-    if not association.charter(session).papers_by_link or today > meeting.hours.last_day + LASTS:
+    if not organisation.charter(session).papers_by_link or today > meeting.hours.last_day + LASTS:
         return set()
     then, now = (
-        {seat.person_id for seat in association.seats_at(session, body_id=meeting.body_id, day=day)}
+        {
+            seat.person_id
+            for seat in organisation.seats_at(session, body_id=meeting.body_id, day=day)
+        }
         for day in (meeting.held_on, max(today, meeting.held_on))
     )
     closed = select(User.person_id).where(User.closed_at.is_not(None))
@@ -36,7 +39,7 @@ def readers(session: Session, meeting: Meeting) -> set[int]:
 
 def last_day(session: Session, meeting: Meeting, person_id: int) -> date:
     """Return the last day of a reader's link: the person's seats may end before its time does."""
-    seats = association.every_seat_of(session, person_id)
+    seats = organisation.every_seat_of(session, person_id)
     last = max(clock.today(), meeting.held_on)
     for seat in sorted(seats, key=attrgetter("valid_from")):
         if seat.body_id == meeting.body_id and (seat.valid_from - last).days <= 1:  # no gap

@@ -21,7 +21,7 @@ from sqlalchemy import (
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.accounts.models import Person
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import REGULAR_SEATS, ROLE_WORDS
 from app.association.organisation.models import Seat
 from app.association.organisation.queries import SeatRow
@@ -80,7 +80,7 @@ class InvitedRow(NamedTuple):
 
 def convened(session: Session, meeting: Meeting) -> Convened:
     """Return who is called to the meeting: the body's seats of that day and the invited."""
-    seats = association_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
+    seats = organisation_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
     called: set[int] = set()
     regulars = tuple(_seated(seats, called, regular=True))
     substitutes = tuple(_seated(seats, called, regular=False))

@@ -7,7 +7,7 @@ from typing import Any
 from flask import flash, jsonify, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.association.register import services as register
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
@@ -28,7 +28,7 @@ from app.meetings.agenda.policies import (
     WISH_MATTER,
     WRITE_ITEM,
 )
-from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.routes import parts, planning
 from app.meetings.agenda.services import agenda as agenda_services
 from app.meetings.agenda.services import annexes, waiting
@@ -111,7 +111,7 @@ def order(day: date) -> ViewResponse:
                 session, actor=require_actor(), meeting=meeting, item_id=int(number), step=step
             )
     if web.wants_json():
-        rows = agenda_queries.agenda(db.session(), meeting.id)
+        rows = item_queries.agenda(db.session(), meeting.id)
         if dragged and [row.id for row in rows] != shown:
             return jsonify(error=409), 409  # the page is loaded anew
         notes = _notes(meeting, rows)
@@ -123,7 +123,7 @@ def order(day: date) -> ViewResponse:
 
 def _with_one_moved(meeting: Meeting, shown: list[int], moved: int) -> list[int]:
     """Return the stored order with one item after the one that it follows on a page."""
-    stored = [item.id for item in agenda_queries.items(db.session(), meeting.id)]
+    stored = [item.id for item in item_queries.items(db.session(), meeting.id)]
     if moved not in shown or sorted(shown) != sorted(stored):
         return shown
     stored.remove(moved)
@@ -139,25 +139,25 @@ def new_item(day: date) -> ViewResponse:
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     once = request.form.get("once", "")
     # Sent before when it is there already, but the answer never came.
-    return _edit(meeting, agenda_queries.item_of_form(db.session(), meeting, once))
+    return _edit(meeting, item_queries.item_of_form(db.session(), meeting, once))
 
 
 def _item_page(meeting: Meeting, form: forms.ItemForm, item: AgendaItem | None) -> ViewResponse:
     session = db.session()
-    items = agenda_queries.agenda(session, meeting.id)
+    items = item_queries.agenda(session, meeting.id)
     at = next((n for n, row in enumerate(items) if item and row.id == item.id), None)
-    ids = agenda_queries.author_ids(session, item.id) if item else ()
-    known = agenda_queries.possible_authors(session) if ids else {}
+    ids = item_queries.author_ids(session, item.id) if item else ()
+    known = item_queries.possible_authors(session) if ids else {}
     return form.render(
         "meetings/agenda/item.html",
         meeting=meeting,
         item=items[at] if at is not None else None,
         previous=items[at - 1] if at else None,
         following=items[at + 1] if at is not None and at + 1 < len(items) else None,
-        lead=association_queries.charter(session).proposal_words,
+        lead=organisation_queries.charter(session).proposal_words,
         authors=[name for person_id, name in known.items() if person_id in ids],
         notified=queries.matters_of_item(session, item.id) if item else (),
-        entries=agenda_queries.item_events(session, item) if item else (),
+        entries=item_queries.item_events(session, item) if item else (),
         beside=register.beside(session, item.case_id if item else None, require_actor()),
     )
 
@@ -167,7 +167,7 @@ def _item_page(meeting: Meeting, form: forms.ItemForm, item: AgendaItem | None) 
 def item(day: date, item_id: int) -> ViewResponse:
     """Change one item; answers autosave with the version that the next save builds on."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
-    found = agenda_queries.item(db.session(), meeting_id=meeting.id, item_id=item_id)
+    found = item_queries.item(db.session(), meeting_id=meeting.id, item_id=item_id)
     if meeting.state not in domain.AGENDA_OPEN and request.method == "GET":
         raise NotFound
     return _edit(meeting, found)
@@ -235,7 +235,7 @@ def remove_item(day: date, item_id: int) -> ViewResponse:
 
 
 def _row(meeting: Meeting, item_id: int) -> queries.ItemRow:
-    rows = agenda_queries.agenda(db.session(), meeting.id)
+    rows = item_queries.agenda(db.session(), meeting.id)
     return db.or_404(next((row for row in rows if row.id == item_id), None))
 
 
@@ -285,16 +285,14 @@ def annex(day: date, number: int) -> ViewResponse:
 
 
 def _numbered(meeting: Meeting, number: int) -> queries.AnnexRow:
-    return db.or_404(
-        agenda_queries.numbered(agenda_queries.annexes(db.session(), meeting.id), number)
-    )
+    return db.or_404(item_queries.numbered(item_queries.annexes(db.session(), meeting.id), number))
 
 
 def _readable(day: date, number: int, version: int | None) -> queries.AnnexRow:
     """Return an annex; whoever signs the minutes reads it although the seat has ended since."""
     session = db.session()
     meeting = queries.meeting_on(session, day)
-    found = agenda_queries.numbered(agenda_queries.annexes(session, meeting.id), number)
+    found = item_queries.numbered(item_queries.annexes(session, meeting.id), number)
     if version or found is None or not signs_with_annex(session, require_actor(), found):
         written = require_actor().may(PLAN_MEETINGS, routes.meeting_for(day, READ_AGENDA))
         found = queries.annex_read(session, meeting, number, written=written, version=version)
@@ -344,9 +342,9 @@ def authors(day: date, item_id: int) -> ViewResponse:
     """Name those who may write the item with the office."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     session = db.session()
-    item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
-    form = forms.AuthorsForm(data={"people": agenda_queries.author_ids(session, item.id)})
-    known = agenda_queries.possible_authors(session)
+    item = item_queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    form = forms.AuthorsForm(data={"people": item_queries.author_ids(session, item.id)})
+    known = item_queries.possible_authors(session)
     form.people.choices = {str(person_id): name for person_id, name in known.items()}
     if form.validate_on_submit() and form.run_service(
         waiting.set_authors,
@@ -365,8 +363,8 @@ def _item_to_write(day: date, item_id: int) -> tuple[Meeting, AgendaItem]:
     """Return an item for one who may write it; for everybody else it does not exist."""
     session = db.session()
     meeting = queries.meeting_on(session, day)
-    item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
-    access = ItemAccess(frozenset(agenda_queries.author_ids(session, item.id)))
+    item = item_queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    access = ItemAccess(frozenset(item_queries.author_ids(session, item.id)))
     if meeting.state not in domain.AGENDA_OPEN or not require_actor().may(WRITE_ITEM, access):
         raise NotFound
     return meeting, item
@@ -397,9 +395,9 @@ def write_item(day: date, item_id: int) -> ViewResponse:
         "meetings/agenda/write_item.html",
         meeting=meeting,
         item=item,
-        lead=association_queries.charter(session).proposal_words,
-        annexes=[p for p in agenda_queries.annexes(session, meeting.id) if p.item_id == item.id],
-        entries=agenda_queries.item_events(session, item),
+        lead=organisation_queries.charter(session).proposal_words,
+        annexes=[p for p in item_queries.annexes(session, meeting.id) if p.item_id == item.id],
+        entries=item_queries.item_events(session, item),
     )
 
 
@@ -432,13 +430,13 @@ def copy_item(day: date) -> ViewResponse:
     """Choose another meeting, and one of its items to copy to this agenda."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     session = db.session()
-    others = agenda_queries.meetings_to_copy_from(session, meeting)
+    others = item_queries.meetings_to_copy_from(session, meeting)
     wanted = request.args.get("fran", "")
     source = next((one for one in others if one.day.slug == wanted), None)
     source = source or next((one for one in others if one.held_on < day), None)
     source = source or next(iter(others), None)
     form = forms.CopyForm()
-    rows = agenda_queries.agenda(session, source.id) if source else ()
+    rows = item_queries.agenda(session, source.id) if source else ()
     form.item_id.choices = {str(row.id): f"{row.label}. {row.heading}" for row in rows}
     if form.validate_on_submit() and (
         made := form.run_for_result(
@@ -457,7 +455,7 @@ def copy_item(day: date) -> ViewResponse:
 def copy_agenda(day: date) -> ViewResponse:
     """Begin the agenda with that of the last meeting; every item is ticked."""
     meeting, session = routes.meeting_for(day, PLAN_MEETINGS), db.session()
-    others = agenda_queries.meetings_to_copy_from(session, meeting)
+    others = item_queries.meetings_to_copy_from(session, meeting)
     held = (one for one in others if one.state is not domain.MeetingState.CANCELLED)
     source = next((one for one in held if one.hours.begins < meeting.hours.begins), None)
     if source is None:
@@ -492,9 +490,9 @@ def author_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
             f"{ui.short_date(item.meeting.day)}",
             href=url_for("meetings.write_item", day=item.meeting.day, item_id=item.id),
             due=domain.last_summons_day(
-                item.meeting.day, association_queries.charter(session).summons_days + 1
+                item.meeting.day, organisation_queries.charter(session).summons_days + 1
             ),
             mine=True,
         )
-        for item in agenda_queries.items_written_by(session, actor.person_id, today)
+        for item in item_queries.items_written_by(session, actor.person_id, today)
     ]

@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 
 from flask import url_for
 
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.mail import statuses
@@ -50,7 +50,7 @@ def _since_summons(whole: MeetingWhole) -> tuple[bool, list[str]]:
 def facts_of(whole: MeetingWhole, days: int | None) -> journey.AgendaFacts:
     """Return what the domain looks at to tell what is missing in a meeting."""
     meeting, called = whole.meeting, whole.convened
-    charter = association_queries.charter(db.session())
+    charter = organisation_queries.charter(db.session())
     fixed = {one.heading for one in agenda.standing_items(charter.fixed_items, "")}
     changed, unsummoned = _since_summons(whole)
     return journey.AgendaFacts(

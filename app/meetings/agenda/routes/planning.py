@@ -9,7 +9,7 @@ from flask import flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts_queries
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import MEETS, BodyKind
 from app.association.register import services as register
 from app.kernel.core import clock, settings
@@ -24,7 +24,7 @@ from app.meetings.agenda.domain import ItemKind, MeetingState, WaitingReason, ag
 from app.meetings.agenda.forms import CancelForm, DropForm, InviteesForm, MeetingForm, WishForm
 from app.meetings.agenda.models import Meeting, WaitingMatter
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS, WISH_MATTER
-from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.meetings import latest_meeting, year_and_next, years
 from app.meetings.agenda.routes.parts import listed, listed_meetings
@@ -65,10 +65,10 @@ def index() -> ViewResponse:
 def new() -> ViewResponse:
     """Plan a meeting of the board, or of another body that meets."""
     session = db.session()
-    found = association_queries.bodies(session, clock.today())
+    found = organisation_queries.bodies(session, clock.today())
     bodies = [body for body in found if body.kind in MEETS]  # the board first
     form = MeetingForm.for_meeting(None, accounts_queries.people(session), bodies)
-    board = association_queries.board(session)
+    board = organisation_queries.board(session)
     if not form.is_submitted():
         form.suggest(require_actor().person_id, latest_meeting(session, body_id=board.id))
     values = {"body_id": board.id} | form.service_kwargs
@@ -151,7 +151,7 @@ def invitees(day: date) -> ViewResponse:
         meeting=meeting,
         convened=convened,
         people=sorted(people, key=lambda p: p.id not in chosen),
-        assignments=association_queries.assignments(session, meeting.day),
+        assignments=organisation_queries.assignments(session, meeting.day),
     )
 
 
@@ -220,7 +220,7 @@ def take_up(day: date) -> ViewResponse:
 def drop_matter(day: date, waiting_id: int) -> ViewResponse:
     """Strike a waiting matter, with the reason."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
-    found = agenda_queries.waiting_matter(db.session(), waiting_id)
+    found = item_queries.waiting_matter(db.session(), waiting_id)
     if found.body_id != meeting.body_id:
         raise NotFound
     form = DropForm()
@@ -262,15 +262,15 @@ def removed(day: date) -> ViewResponse:
     rows = [
         {
             "id": entry.id,
-            "heading": agenda_queries.heading_of(entry),
-            "what": "Paragraf" if entry.action == agenda_queries.PARAGRAPH_REMOVED else "Ärende",
+            "heading": item_queries.heading_of(entry),
+            "what": "Paragraf" if entry.action == item_queries.PARAGRAPH_REMOVED else "Ärende",
             "at": entry.at,
             "by": entry.actor_name,
             "texts": [entry.details.get(key) for key in ("background", "notes", "dispatch_to")],
             "clauses": entry.details.get("clauses", ()),
             "annexes": entry.details.get("annexes", ()),
         }
-        for entry in agenda_queries.removed(db.session(), meeting.id)
+        for entry in item_queries.removed(db.session(), meeting.id)
     ]
     return render_template("meetings/agenda/removed.html", meeting=meeting, rows=rows)
 

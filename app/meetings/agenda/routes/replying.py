@@ -7,7 +7,7 @@ from typing import Any
 from flask import make_response, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -40,7 +40,7 @@ _COLUMNS = ("Ledamöter", "Ersättare", "Övriga kallade")  # the fourth is not 
 def foreseen(meeting: Meeting, convened: Convened, rows: Sequence[ReplyRow]) -> Forecast:
     """Return the forecast of the quorum as the answers stand (rule F13/K11)."""
     board = meeting.body.kind is BodyKind.BOARD
-    seats = association_queries.charter(db.session()).board_seats if board else 0
+    seats = organisation_queries.charter(db.session()).board_seats if board else 0
     return forecast(called_by_column(convened, rows), seats)
 
 

@@ -6,7 +6,7 @@ from typing import Any
 
 from flask import render_template, request, url_for
 
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.documents.files.domain import DOCX
 from app.documents.screening import queries as screening
 from app.kernel.core import clock
@@ -86,7 +86,7 @@ def _opened(row: RecipientRow) -> Marked:
 
 def reminder(meeting: Meeting) -> dict[str, Any]:
     """Return whether a reminder is wanted, and on which day it is sent."""
-    days = association_queries.charter(db.session()).summons_reminder_days
+    days = organisation_queries.charter(db.session()).summons_reminder_days
     return {
         "wanted": meeting.remind_unopened,
         "day": meeting.day - timedelta(days=days),
@@ -125,7 +125,7 @@ def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     before = queries.last_document(session, meeting.id)
     context = papers.summons_context(session, meeting, before)
     changed = before is None or bool(context["andringar"])
-    days = association_queries.charter(session).summons_days
+    days = organisation_queries.charter(session).summons_days
     whole = sending.meeting_whole(session, meeting)
     if not form.is_submitted():
         form.after_version.data = newest.version if newest else 0

@@ -7,7 +7,7 @@ from itertools import groupby
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind, in_text
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Task
@@ -25,7 +25,7 @@ def summons_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Return the summonses that the office has to send soon, late ones too, or anew (rule SUM)."""
     if not actor.may(PLAN_MEETINGS):
         return []
-    days = association_queries.charter(session).summons_days
+    days = organisation_queries.charter(session).summons_days
     until = today + AHEAD + timedelta(days=days)
     found = []
     for row in meetings_to_summon(session, today, until):
@@ -79,9 +79,9 @@ def _short(session: Session, rows: list[AheadRow], today: date) -> Iterator[Task
     for _, found in groupby(rows, key=lambda row: row.meeting_id):
         asked = list(found)
         held_on, body_id = asked[0].held_on, asked[0].body_id
-        seats = association_queries.seats_at(session, body_id=body_id, day=held_on)
+        seats = organisation_queries.seats_at(session, body_id=body_id, day=held_on)
         own = asked[0].body_kind is BodyKind.BOARD
-        least = association_queries.charter(session).board_seats if own else 0
+        least = organisation_queries.charter(session).board_seats if own else 0
         foreseen = replying.forecast(called_by_seats(seats, asked), least)
         if replying.worries(foreseen, held_on, today):
             body = in_text(asked[0].body_name)

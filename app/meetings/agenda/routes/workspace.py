@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from flask import current_app, render_template, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.association.register.domain import READ_REGISTER, CasePanel
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -47,7 +47,7 @@ def _called(session: Session, meeting: Meeting, actor: Actor) -> ViewResponse:
         meeting=meeting,
         own=[*own, *replying.way_to_answer(meeting, actor.person_id)],
         papers=by_link.links(session, meeting).get(actor.person_id),
-        term=association_queries.term_words(session, actor.person_id, clock.today()),
+        term=organisation_queries.term_words(session, actor.person_id, clock.today()),
     )
 
 
@@ -66,7 +66,7 @@ def workspace(day: date) -> ViewResponse:
     reads = actor.may(READ_AGENDA, meeting)
     whole = sending.meeting_whole(session, meeting, written=office)
     days = (
-        association_queries.charter(session).summons_days
+        organisation_queries.charter(session).summons_days
         if meeting.state in domain.UNSENT
         else None
     )

@@ -10,7 +10,7 @@ from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind
 from app.association.register import services as register
 from app.documents.word import has_markup
@@ -22,7 +22,7 @@ from app.kernel.text.cleaning import split_att_clauses
 from app.meetings.agenda import domain, models, queries
 from app.meetings.agenda.domain import agenda
 from app.meetings.agenda.domain.agenda import StandingItem
-from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries.meetings import meetings_of_body
 
 previous_changed: Hook[[Session, int, Callable[[str], str]], None] = Hook()
@@ -60,7 +60,7 @@ def previous(session: Session, body_id: int) -> dict[models.Meeting, str]:
 def _follow(
     session: Session, actor: Actor | None, meeting: models.Meeting, anew: Callable[[str], str]
 ) -> None:
-    for item in agenda_queries.items(session, meeting.id):
+    for item in item_queries.items(session, meeting.id):
         wrong = [one for one in item.clauses if anew(one.text) != one.text]
         if item.standing is not domain.StandingPart.PREVIOUS_MINUTES or not wrong:
             continue
@@ -74,8 +74,8 @@ def _follow(
 
 def _add_previous(session: Session, actor: Actor | None, meeting: models.Meeting, now: str) -> None:
     """Lay the previous minutes to the files at what was planned as a committee's first meeting."""
-    items = agenda_queries.items(session, meeting.id)
-    charter = association_queries.charter(session)
+    items = item_queries.items(session, meeting.id)
+    charter = organisation_queries.charter(session)
     fixed = agenda.standing_items(charter.fixed_items, now)
     place = next(
         (n for n, x in enumerate(fixed) if x.standing is domain.StandingPart.PREVIOUS_MINUTES), None
@@ -111,7 +111,7 @@ def renumber(session: Session, meeting: models.Meeting) -> None:
     if meeting.state not in domain.UNSENT:
         return
     session.flush()
-    papers = agenda_queries.annex_entities(session, meeting.id)
+    papers = item_queries.annex_entities(session, meeting.id)
     wanted = {paper.id: number for number, paper in enumerate(papers, start=1)}
     wrong = [paper for paper in papers if paper.number != wanted[paper.id]]
     for sign in (-1, 1):  # by way of negative numbers, since each number is taken only once
@@ -126,7 +126,7 @@ def renumber(session: Session, meeting: models.Meeting) -> None:
 def next_number(session: Session, meeting: models.Meeting) -> int:
     """Return the number of an annex that is added now; a number that was sent is not used again."""
     queries.lock_meeting(session, meeting.id)
-    present = [paper.number for paper in agenda_queries.annex_entities(session, meeting.id)]
+    present = [paper.number for paper in item_queries.annex_entities(session, meeting.id)]
     sent = queries.last_document(session, meeting.id)
     items = sent.data.get("arenden", ()) if sent else ()
     frozen = [int(paper["nr"]) for item in items for paper in item["bilagor"]]
@@ -146,7 +146,7 @@ def case_left(
     session.flush()
     if case_id is not None and not any(
         item.meeting.state in _MAY_DECIDE and item.meeting_id != but_for
-        for item in agenda_queries.items_about(session, case_id)
+        for item in item_queries.items_about(session, case_id)
     ):
         register.matter_lost(session, actor, case_id)
 
@@ -183,7 +183,7 @@ def add_standing_items(session: Session, meeting: models.Meeting) -> None:
 
     The board met before it had Klubba; a committee without an earlier meeting has no minutes.
     """
-    charter = association_queries.charter(session)
+    charter = organisation_queries.charter(session)
     before = previous(session, meeting.body_id)[meeting]
     fixed_items = agenda.standing_items(charter.fixed_items, before)
     if not before and meeting.body.kind is not BodyKind.BOARD:
@@ -268,8 +268,8 @@ def _clauses(texts: Iterable[str]) -> list[models.ProposalClause]:
 def _place(
     session: Session, meeting: models.Meeting, item: models.AgendaItem, *, last: bool
 ) -> None:
-    present = list(agenda_queries.items(session, meeting.id))
-    charter = association_queries.charter(session)
+    present = list(item_queries.items(session, meeting.id))
+    charter = organisation_queries.charter(session)
     closing = [line.strip() for line in charter.closing_items.splitlines()]
     at = len(present) if last else agenda.place_of_new([i.heading for i in present], closing)
     session.add(item)
@@ -329,7 +329,7 @@ def edit_item(
             details.
         EditConflict: with both texts, when somebody else saved other ones since ``version``.
     """
-    item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    item = item_queries.item(session, meeting_id=meeting.id, item_id=item_id)
     wanted = _kept({**{name: getattr(item, name) for name in _FIELDS}, **values})
     open_agenda(session, actor, meeting)
     before = {name: getattr(item, name) for name in wanted}
@@ -365,7 +365,7 @@ def move_item(
     session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int, step: int
 ) -> None:
     """Move an item ``step`` places (-1 up, 1 down); at the end it stays where it is."""
-    order = [item.id for item in agenda_queries.items(session, meeting.id)]
+    order = [item.id for item in item_queries.items(session, meeting.id)]
     if item_id not in order:
         raise DomainError("agenda.item_unknown")
     order_items(session, actor=actor, meeting=meeting, order=agenda.moved(order, item_id, step))
@@ -380,7 +380,7 @@ def order_items(
         DomainError: ``agenda.order_unknown`` unless ``order`` names every item exactly once.
     """
     open_agenda(session, actor, meeting)
-    present = [item.id for item in agenda_queries.items(session, meeting.id)]
+    present = [item.id for item in item_queries.items(session, meeting.id)]
     if sorted(order) != sorted(present):
         raise DomainError("agenda.order_unknown")
     if list(order) == present:
@@ -404,9 +404,9 @@ def remove_item(
     session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int
 ) -> None:
     """Take an item with its proposal and annexes off the agenda; its words stay in the log."""
-    item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    item = item_queries.item(session, meeting_id=meeting.id, item_id=item_id)
     open_agenda(session, actor, meeting)
-    papers = agenda_queries.papers_of(session, item)
+    papers = item_queries.papers_of(session, item)
     matters = queries.matters_of_item(session, item.id)
     _note(
         session,
@@ -417,7 +417,7 @@ def remove_item(
         **{name: getattr(item, name) for name in (*_FIELDS, "marked_up", "standing")},
         more=asdict(details_of(item)),
         item_id=item.id,
-        order=[one.id for one in agenda_queries.items(session, meeting.id)],
+        order=[one.id for one in item_queries.items(session, meeting.id)],
         clauses=[clause.text for clause in item.clauses],
         annexes=[paper.title for paper in papers],
         matters=[matter.id for matter in matters],

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 
 from sqlalchemy.orm import Session
 
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import choose_annex_title, strip_annex_number
 from app.kernel.core.actor import Actor
 from app.kernel.database import audit_log
@@ -36,9 +36,9 @@ def add_annex(
     open_agenda(session, actor, meeting)
     if item_id is not None:
         agenda.item(session, meeting_id=meeting.id, item_id=item_id)
-    media_type = documents.validate_upload(filename, content)
+    media_type = files.validate_upload(filename, content)
     named = choose_annex_title(title, filename)
-    version = documents.store(
+    version = files.store(
         session,
         actor=actor,
         kind="bilaga",

@@ -8,7 +8,7 @@ from typing import Any, Required, TypedDict, Unpack
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import whose
 from app.association.register import services as register
 from app.kernel.core.actor import Actor, Role
@@ -48,7 +48,7 @@ def create_meeting(
         DomainError: on ``held_on``, ``ends_at``, ``ends_on``, ``place`` or ``digital_link``.
     """
     wanted = _checked(session, body_id, values)
-    body = association_queries.body(session, body_id)
+    body = organisation_queries.body(session, body_id)
     day = queries.free_occasion(session, body, values["held_on"])
     heading = _case_heading(body.name, day)
     case = register.open_case(session, actor=actor, heading=heading)
@@ -108,7 +108,7 @@ def check_free(session: Session, *, body_id: int, hours: Hours, own_id: int | No
 def _call_the_office(session: Session, meeting: Meeting) -> None:
     """Invite the director, and let the administrators have the summons for information."""
     parts: dict[int, InviteePart] = {}
-    for seat in association_queries.office_at(session, meeting.held_on):
+    for seat in organisation_queries.office_at(session, meeting.held_on):
         part = InviteePart.OTHER if seat.role is Role.DIRECTOR else InviteePart.FOR_INFORMATION
         parts.setdefault(seat.person_id, part)
     session.add_all(Invitee(meeting_id=meeting.id, person_id=n, part=parts[n]) for n in parts)

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts_queries
 from app.association.accounts.domain import FAILURE_WINDOW, FAILURES_PER_ADDRESS, hash_token
 from app.association.accounts.services import strong
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import in_text, whose
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -186,7 +186,7 @@ def _settle(
 ) -> None:
     """Ask and release substitutes as the answers stand, and tell those it concerns (rule SUB)."""
     rows = reply_rows(session, meeting.id)
-    seats = association_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
+    seats = organisation_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
     called = called_by_seats(seats, rows)
     found = replying.shift(called)
     regulars = {one.person_id for one in called if one.regular}
@@ -258,7 +258,7 @@ class _Post:
             "whose": whose(in_text(body)),
             "when": f"{long_date(meeting.day)} kl. {clock_time(meeting.starts_at)}",
             "place": meeting.place,
-            "association": association_queries.get_association(self.session).name,
+            "association": organisation_queries.get_association(self.session).name,
         }
         queue_mail(
             self.session,

@@ -12,7 +12,7 @@ from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import ItemDetails, ItemKind, StandingPart
 from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
-from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda, annexes
 from app.meetings.minutes.services import writing
 
@@ -24,15 +24,15 @@ def put_back(session: Session, *, actor: Actor, meeting: Meeting, entry_id: int)
         NotFound: it was not removed from this meeting, or has been put back.
         DomainError: the agenda, or the minutes, can no longer be written.
     """
-    rows = agenda_queries.removed(session, meeting.id)
+    rows = item_queries.removed(session, meeting.id)
     found = db.or_404(next((row for row in rows if row.id == entry_id), None))
-    if found.action == agenda_queries.ITEM_REMOVED:
+    if found.action == item_queries.ITEM_REMOVED:
         _put_back_item(session, actor, meeting, found)
     else:
         writing.put_back_paragraph(session, actor, meeting, found)
     if (case_id := found.details.get("case_id")) and found.details.get("kind") == ItemKind.DECISION:
         register.matter_regained(session, actor, case_id, meeting.held_on)
-    heading = agenda_queries.heading_of(found)
+    heading = item_queries.heading_of(found)
     sentence = f"lade tillbaka ”{heading}”"
     audit_log.Recorder("meeting")(session, actor, meeting, "put_back", sentence, entry=found.id)
     return heading
@@ -44,7 +44,7 @@ def _put_back_item(session: Session, actor: Actor, meeting: Meeting, entry: Audi
         session,
         actor=actor,
         meeting=meeting,
-        heading=agenda_queries.heading_of(entry),
+        heading=item_queries.heading_of(entry),
         kind=ItemKind(kept.get("kind", ItemKind.DECISION)),
         background=kept.get("background", ""),
         marked_up=kept.get("marked_up", False),
@@ -63,7 +63,7 @@ def _put_back_item(session: Session, actor: Actor, meeting: Meeting, entry: Audi
     papers = kept.get("papers", ())
     annexes.add_stored(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
     if "order" in kept:
-        order = [one.id for one in agenda_queries.items(session, meeting.id) if one is not item]
+        order = [one.id for one in item_queries.items(session, meeting.id) if one is not item]
         above = kept["order"][: kept["order"].index(kept["item_id"])]
         order.insert(max((order.index(n) + 1 for n in above if n in order), default=0), item.id)
         agenda.order_items(session, actor=actor, meeting=meeting, order=order)
@@ -77,5 +77,5 @@ def _number_as_sent(session: Session, meeting: Meeting, item: AgendaItem, former
         if was["id"] == item.id == former_id:
             item.sent_as = was["nr"]
             numbers = {(one["titel"], one.get("sha256")): int(one["nr"]) for one in was["bilagor"]}
-            for paper in agenda_queries.papers_of(session, item):
+            for paper in item_queries.papers_of(session, item):
                 paper.number = numbers.pop((paper.title, paper.file_version.sha256), paper.number)

@@ -13,10 +13,10 @@ from sqlalchemy import update
 from sqlalchemy.exc import IntegrityError, OperationalError
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.services import RenderedFile
 from app.documents.kinds import KALLELSE
 from app.documents.screening import queries as screening_queries
@@ -152,7 +152,7 @@ def send_summons(
     who = whom_it_concerns(called.everybody, newest, context)
     version = (newest.version if newest else 0) + 1
     _advance(session, actor, meeting, context, who, late=late)
-    file = documents.render_and_store(
+    file = files.render_and_store(
         session,
         KALLELSE,
         context,
@@ -203,7 +203,7 @@ def _stays_inside(
 
 def _check_late(session: Session, meeting: Meeting, *, accepted: bool) -> bool:
     """Say whether the sending is late; refuse unless somebody has accepted that (rule SUM)."""
-    days = association_queries.charter(session).summons_days
+    days = organisation_queries.charter(session).summons_days
     late = domain.summons_is_late(meeting.held_on, clock.today(), days)
     if late and not accepted:
         last_day = domain.last_summons_day(meeting.held_on, days).isoformat()
@@ -284,7 +284,7 @@ def _record(
 def _letter(
     session: Session, meeting: Meeting, kind: SummonsKind, link: str, before: Summons | None
 ) -> Letter:
-    association = association_queries.get_association(session)
+    association = organisation_queries.get_association(session)
     # The organiser stays through all versions, or calendars take a later one for another's.
     known = notifications.organiser_of(sending.last_invitation(session, meeting.id))
     called_by = meeting.convener.email if meeting.convener else ""
@@ -334,9 +334,7 @@ def draft_summons(session: Session, meeting: Meeting) -> Rendered:
     """Return the summons as Word, as it would be sent today; nothing is kept."""
     context = summons_data(session, meeting)
     begun = datetime.combine(clock.today(), time(), clock.STOCKHOLM)  # it is dated, but not sent
-    return documents.render_document(
-        session, KALLELSE, context, KALLELSE.properties(context, begun)
-    )
+    return files.render_document(session, KALLELSE, context, KALLELSE.properties(context, begun))
 
 
 def render_summons(session: Session, day: date, _paragraph: int | None) -> RenderedFile:
@@ -346,7 +344,7 @@ def render_summons(session: Session, day: date, _paragraph: int | None) -> Rende
     if sent is None or sent.file_version is None:
         return RenderedFile(papers.summons_filename(meeting, 1), draft_summons(session, meeting))
     file = sent.file_version
-    return RenderedFile(file.filename, Rendered(documents.read_content(file), file.sha256, ()))
+    return RenderedFile(file.filename, Rendered(files.read_content(file), file.sha256, ()))
 
 
 def cancel_meeting(
@@ -409,7 +407,7 @@ def remind_unopened(session: Session) -> None:
     if clock.local_now().hour < MORNING:
         return
     today = clock.today()
-    days = association_queries.charter(session).summons_reminder_days
+    days = organisation_queries.charter(session).summons_reminder_days
     tomorrow, last = today + timedelta(days=1), today + timedelta(days=days)
     for meeting in sending.to_remind(session, first=tomorrow, last=last):
         _remind(session, meeting)

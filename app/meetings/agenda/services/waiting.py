@@ -20,7 +20,7 @@ from app.meetings.agenda import domain, queries
 from app.meetings.agenda.domain import ItemDetails, ItemKind, WaitingReason
 from app.meetings.agenda.models import AgendaItem, Annex, ItemAuthor, Meeting, WaitingMatter
 from app.meetings.agenda.queries import ItemRow
-from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda, annexes
 from app.meetings.legacy_minutes import queries as legacy_queries
 
@@ -59,7 +59,7 @@ def take_case_off_agenda(session: Session, actor: Actor, case_id: int) -> bool:
     """Take a case off every agenda that can still be written; say whether it stood on any."""
     open_items = [
         item
-        for item in agenda_queries.items_about(session, case_id)
+        for item in item_queries.items_about(session, case_id)
         if item.meeting.state in domain.AGENDA_OPEN
     ]
     for item in open_items:
@@ -81,14 +81,14 @@ def set_authors(
         NotFound: when the item is not on this meeting's agenda.
         DomainError: ``agenda.author_without_login`` on ``people``; ``meeting.agenda_closed``.
     """
-    item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    item = item_queries.item(session, meeting_id=meeting.id, item_id=item_id)
     if meeting.state not in domain.AGENDA_OPEN:
         raise DomainError("meeting.agenda_closed")
-    known = agenda_queries.possible_authors(session)
+    known = item_queries.possible_authors(session)
     wanted = set(person_ids)
     if wanted - known.keys():
         raise DomainError("agenda.author_without_login", field="people")
-    present = set(agenda_queries.author_ids(session, item.id))
+    present = set(item_queries.author_ids(session, item.id))
     if wanted == present:
         return
     session.execute(delete(ItemAuthor).where(ItemAuthor.agenda_item_id == item.id))
@@ -116,9 +116,9 @@ def copy_item(
         NotFound: when there is no such item in the meetings of the body.
         DomainError: ``meeting.agenda_closed``.
     """
-    source = agenda_queries.item_of_body(session, body_id=meeting.body_id, item_id=item_id)
+    source = item_queries.item_of_body(session, body_id=meeting.body_id, item_id=item_id)
     clauses = [clause.text for clause in source.clauses]
-    papers = agenda_queries.papers_of(session, source) if with_annexes else ()
+    papers = item_queries.papers_of(session, source) if with_annexes else ()
     return _made_of(session, actor, meeting, source, clauses, agenda.details_of(source), papers)
 
 
@@ -229,7 +229,7 @@ def take_up(
     else:
         earlier = matter.earlier_item
         details = agenda.details_of(earlier) if earlier else ItemDetails()
-        papers = agenda_queries.papers_of(session, earlier) if earlier else ()
+        papers = item_queries.papers_of(session, earlier) if earlier else ()
         item = _made_of(session, actor, meeting, matter, matter.clauses, details, papers)
     matter.agenda_item_id = item.id
     day = meeting.day.text
@@ -258,7 +258,7 @@ def _notify_in_one(
             background=point,
             clauses=NOTIFY_CLAUSES,
         )
-    item = agenda_queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    item = item_queries.item(session, meeting_id=meeting.id, item_id=item_id)
     return agenda.edit_item(
         session,
         actor=actor,
@@ -289,7 +289,7 @@ def drop(session: Session, *, actor: Actor | None, waiting_id: int, reason: str)
 
 
 def _still_waiting(session: Session, waiting_id: int) -> WaitingMatter:
-    matter = agenda_queries.waiting_matter(session, waiting_id)
+    matter = item_queries.waiting_matter(session, waiting_id)
     if not matter.waits:
         raise DomainError("waiting.gone")
     return matter
@@ -308,13 +308,13 @@ def _same(row: ItemRow, present: Collection[AgendaItem]) -> int | None:
 
 def missing(session: Session, meeting: Meeting, source: Meeting) -> list[ItemRow]:
     """Return the items of the ``source`` that the meeting's agenda does not have."""
-    present = agenda_queries.items(session, meeting.id)
-    return [row for row in agenda_queries.agenda(session, source.id) if _same(row, present) is None]
+    present = item_queries.items(session, meeting.id)
+    return [row for row in item_queries.agenda(session, source.id) if _same(row, present) is None]
 
 
 def missing_from_earlier(session: Session, meeting: Meeting) -> tuple[date | None, dict[int, str]]:
     """Return the day of the last moved-in minutes, and by § the headings that the agenda lacks."""
-    there = {one.heading.casefold() for one in agenda_queries.items(session, meeting.id)}
+    there = {one.heading.casefold() for one in item_queries.items(session, meeting.id)}
     last = legacy_queries.find_last_headings(session, meeting.body_id, meeting.held_on)
     held_on, headings = last or (None, {})
     return held_on, {
@@ -349,9 +349,9 @@ def copy_agenda(
         DomainError: ``meeting.agenda_closed``.
     """
     queries.lock_meeting(session, meeting.id)
-    present = agenda_queries.items(session, meeting.id)
+    present = item_queries.items(session, meeting.id)
     order, at = [one.id for one in present], 0
-    for row in agenda_queries.agenda(session, source.id):
+    for row in item_queries.agenda(session, source.id):
         if same := _same(row, present):
             at = order.index(same) + 1
         elif row.id in items:

@@ -9,7 +9,7 @@ from sqlalchemy import ColumnElement, Select, and_, case, false, func, or_, sele
 from sqlalchemy import extract as part_of
 from sqlalchemy.orm import Session, joinedload, selectinload
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.models import Body
 from app.association.register.models import Case, RecordFile
 from app.documents.files.models import FileVersion
@@ -110,7 +110,7 @@ def attestation(session: Session, meeting_id: int) -> AttestationDates:
     """Return when the meeting's signers are reminded, and the last day (rule K7)."""
     minutes = select(over_on()).outerjoin_from(Meeting, Minutes, Minutes.meeting_id == Meeting.id)
     day = session.scalars(minutes.where(Meeting.id == meeting_id)).one()
-    return attestation_dates(day, association.charter(session))
+    return attestation_dates(day, organisation.charter(session))
 
 
 def _given() -> ColumnElement[bool]:

@@ -7,7 +7,7 @@ from sqlalchemy import literal, select, union, union_all
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.accounts.models import Person
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind, Charter
 from app.association.organisation.models import MemberOrganisation
 from app.association.register.models import Case
@@ -125,7 +125,7 @@ def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
     items were taken out of order, one if a § is attested at once, some if there were motions,
     ballots, dissents or statements.
     """
-    charter = association_queries.charter(session)
+    charter = organisation_queries.charter(session)
     asked = select(models.Minutes).where(models.Minutes.meeting_id == meeting_id)
     whole = joinedload(models.Minutes.meeting).options(
         joinedload(Meeting.body), joinedload(Meeting.case)

@@ -13,7 +13,7 @@ from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import authorize, current_actor, require_actor
 from app.kernel.http.web import ViewResponse, flash_and_redirect, redirect_to
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.policies import READ_AGENDA, READ_MEETINGS
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
@@ -34,7 +34,7 @@ def meeting_with_minutes(day: date, needed: Permission) -> Meeting:
 
     403 for somebody outside the body, 404 for whoever may not read the draft (rule O5).
     """
-    meeting = meetings.meeting_on(db.session(), day)
+    meeting = agenda_queries.meeting_on(db.session(), day)
     if not READ_MINUTES.allows(current_actor(), meeting):
         authorize(READ_MEETINGS, meeting)
         raise NotFound

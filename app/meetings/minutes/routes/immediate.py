@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import Charter
 from app.association.register import services as register
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
@@ -22,7 +22,7 @@ from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.ui import long_date, short_date
 from app.kernel.http.web import ViewResponse, download, flash_and_redirect
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import Panel
 from app.meetings.minutes import policies, queries, services
 from app.meetings.minutes.documents import signed_context
@@ -144,7 +144,7 @@ def _found(
     404 when nobody has declared it attested at once, and for whoever may not read it (rule O5).
     """
     session, actor = db.session(), require_actor()
-    meeting = meetings.meeting_on(session, day)
+    meeting = agenda_queries.meeting_on(session, day)
     facts = queries.minutes_whole(session, meeting.id)
     one = next((p for p in facts.paragraphs if p.numbered and p.number == number), None)
     if one is None or not one.at_once:
@@ -314,6 +314,4 @@ def _voided(day: date, version_id: int) -> MinutesVersion:
 
 
 def _file(file: FileVersion, prefix: str = "") -> ViewResponse:
-    return download(
-        documents.read_content(file), filename=f"{prefix}{file.filename}", media_type=DOCX
-    )
+    return download(files.read_content(file), filename=f"{prefix}{file.filename}", media_type=DOCX)

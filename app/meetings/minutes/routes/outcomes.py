@@ -13,7 +13,7 @@ from app.association.register.domain import RecusalHint
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.minutes import queries, routes, services
 from app.meetings.minutes.domain.attending import SILENT
@@ -80,7 +80,7 @@ def outcome(day: date, place: int) -> ViewResponse:
 
 def _coming(meeting: Meeting) -> Sequence[date]:
     """Return the days of the body's coming meetings, the nearest first."""
-    rows = meetings.meetings_with_open_agenda(db.session(), meeting.day)
+    rows = agenda_queries.meetings_with_open_agenda(db.session(), meeting.day)
     return [
         row.held_on for row in rows if row.body_id == meeting.body_id and row.held_on > meeting.day
     ]

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
 from app.association.register.domain import CasePanel, DecisionCited
 from app.kernel.core import clock
@@ -108,7 +108,7 @@ def _lacks(session: Session, meeting: Meeting, rows: Sequence[SigningRow]) -> li
     waiting = [row for row in rows if not row.signed]
     if not waiting:
         return []
-    late = attestation_dates(waiting[0].over_on, association.charter(session)).late(clock.today())
+    late = attestation_dates(waiting[0].over_on, organisation.charter(session)).late(clock.today())
     href = url_for("signing.attestation", day=meeting.day)
     kind = "late" if late else "warning"
     return [PanelLack(f"{row.name} har inte justerat", href, kind) for row in waiting]
@@ -130,7 +130,7 @@ def minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     rows = waiting_signatures(session)
     office = actor.may(policies.FREEZE_MINUTES)
     days = writing.unfinished(session, None if office else actor.person_id)
-    charter = association.charter(session) if rows or days else Charter()
+    charter = organisation.charter(session) if rows or days else Charter()
     found = [_write(day, attestation_dates(over, charter)) for day, over in days.items()]
     for row in rows:
         dates = attestation_dates(row.over_on, charter)
@@ -198,7 +198,7 @@ def treatment_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     ]
     if not rows:
         return CasePanel()
-    charter = association.charter(session)
+    charter = organisation.charter(session)
     immediate = _immediate(session, rows, actor)
     met = any(row.meeting.state in _HELD for row in rows)
     heading = "Behandlat vid" if met else "Tas upp vid"

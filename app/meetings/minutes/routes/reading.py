@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
 from flask import render_template, url_for
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
 from app.documents.files import domain
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
@@ -103,9 +103,7 @@ def word(day: date) -> ViewResponse:
     session = db.session()
     if version := queries.current_version(session, meeting.id):
         file = access.file_to_read(session, version)
-        return download(
-            documents.read_content(file), filename=file.filename, media_type=domain.DOCX
-        )
+        return download(files.read_content(file), filename=file.filename, media_type=domain.DOCX)
     made = freezing.render_minutes(session, meeting.day, None)
     return download(made.rendered.content, filename=made.filename, media_type=domain.DOCX)
 
@@ -142,7 +140,7 @@ def decisions(year: int) -> ViewResponse:
         number=len(rows) + len(before),
         several=len({row.body_id for row in rows} | {row.body_id for row in before}) > 1,
         register=whole,
-        rows=_listed(rows, before, [*filter(may, missing)], association.charter(session), year),
+        rows=_listed(rows, before, [*filter(may, missing)], organisation.charter(session), year),
     )
 
 

@@ -16,7 +16,7 @@ from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import ViewResponse, autosave_failed, autosave_ok, redirect_to, wants_json
 from app.kernel.text.swedish import format_time
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import AGENDA_OPEN, MeetingState, StandingPart
 from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.minutes import documents, queries, routes
@@ -324,7 +324,7 @@ _FRESH = 20  # seconds that an answer may at most be given as unchanged, whateve
 
 
 def _meeting(day: date) -> Meeting:
-    meeting = meetings.meeting_on(db.session(), day)
+    meeting = agenda_queries.meeting_on(db.session(), day)
     authorize(READ_MEETINGS, meeting)
     return meeting
 

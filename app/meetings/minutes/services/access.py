@@ -9,13 +9,13 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import former_names
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.corrections import services as corrections
 from app.meetings.minutes import documents, queries
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
@@ -52,8 +52,8 @@ def writable(session: Session, meeting: Meeting) -> Minutes:
 
 def locked_meeting(session: Session, meeting_id: int) -> Meeting:
     """Return a meeting as it stands now; nobody else freezes or signs it until the commit."""
-    meetings.lock_meeting(session, meeting_id)
-    found = meetings.meeting(session, meeting_id)
+    agenda_queries.lock_meeting(session, meeting_id)
+    found = agenda_queries.meeting(session, meeting_id)
     session.refresh(found)
     return found
 
@@ -70,7 +70,7 @@ def _compared(
 
     In such a § people keep the names that they had when it was frozen.
     """
-    head, found = association.get_association(session), {}
+    head, found = organisation.get_association(session), {}
     now: dict[str, Any] = documents.minutes_context(facts, head)
     immediate = any(one.immediate_version for one in facts.paragraphs)
     for version in queries.immediate_versions(session, facts.meeting_id) if immediate else ():
@@ -108,7 +108,7 @@ def go_to(session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_
         DomainError: ``minutes.not_open``. NotFound: for a § of another meeting.
     """
     del actor  # may write the minutes, as the page has made sure; see above about the log
-    meetings.lock_meeting(session, meeting.id)  # two who begin at once make one row
+    agenda_queries.lock_meeting(session, meeting.id)  # two who begin at once make one row
     writable(session, meeting)
     paragraph = own_paragraph(session, meeting, paragraph_id)
     room = session.get(Room, meeting.id, populate_existing=True)

@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation import domain
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.register import services as register
 from app.documents import kinds
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.word import Value
 from app.kernel.core import clock, days
 from app.kernel.core.actor import Actor, Role
@@ -22,8 +22,8 @@ from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda import queries as meetings
-from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingEvent
 from app.meetings.minutes import queries
 from app.meetings.minutes.documents import Context, extract_context
@@ -186,10 +186,10 @@ def _finish_when_all_have_signed(session: Session, actor: Actor | None, version_
         attested_immediately(session, actor, told)
         return
     facts = queries.minutes_whole(session, version.meeting_id)
-    meeting_services.step(
+    agenda_services.step(
         session,
         actor=actor,
-        meeting=meetings.meeting(session, version.meeting_id),
+        meeting=agenda_queries.meeting(session, version.meeting_id),
         event=MeetingEvent.ATTEST,
         sentence=f"justerade som den sista, och protokollet {facts.span} är därmed justerat",
     )
@@ -199,7 +199,7 @@ def _finish_when_all_have_signed(session: Session, actor: Actor | None, version_
 
 def attested_version(session: Session, version: MinutesVersion) -> AttestedMinutes:
     """Return what others need to know of what everybody has signed, whole or one § alone."""
-    held = meetings.meeting(session, version.meeting_id)
+    held = agenda_queries.meeting(session, version.meeting_id)
     frozen = version.data
     return AttestedMinutes(
         version_id=version.id,
@@ -272,7 +272,7 @@ def _release_undecided(
     """Say of every case that the meeting had and nothing was decided about that it goes on."""
     treated = {one.case_id for one in facts.paragraphs if one.case_id is not None}
     for case_id in sorted(treated - decided):
-        meeting_services.case_left(session, actor=actor, case_id=case_id)
+        agenda_services.case_left(session, actor=actor, case_id=case_id)
 
 
 notice_sentence: Hook[[Session, int], str] = Hook()
@@ -290,16 +290,16 @@ def extract_data(
     Raises:
         DomainError: ``extract.not_attested``; on ``numbers`` when none or an unknown is chosen.
     """
-    held = meetings.meeting(session, meeting.id)
+    held = agenda_queries.meeting(session, meeting.id)
     version = _version_of(session, held, numbers)
     frozen = _as_minutes(version)
     _check_numbers(numbers, [row["tal"] for row in frozen["paragrafer"]])
     days = [one.attested_on for one in version.signatures if one]
-    town = association.get_association(session).town
+    town = organisation.get_association(session).town
     context = extract_context(
         frozen,
         numbers=sorted(set(numbers)),
-        pattern=association.charter(session).pattern_of(held.body_id, held.held_on.year),
+        pattern=organisation.charter(session).pattern_of(held.body_id, held.held_on.year),
         year=held.held_on.year,
         attested=days,
         posted=" ".join(filter(None, notice_sentence(session, version.id))),
@@ -354,7 +354,7 @@ def make_extract(
         DomainError: as :func:`extract_data`.
     """
     version, context = extract_data(session, actor=actor, meeting=meeting, numbers=numbers)
-    held = meetings.meeting(session, meeting.id)
+    held = agenda_queries.meeting(session, meeting.id)
     span = str(context["paragrafspann"])
     file_version = register.register_document(
         session,
@@ -378,20 +378,20 @@ def make_extract(
     return made
 
 
-def render_extract(session: Session, day: date, paragraph: int | None) -> documents.RenderedFile:
+def render_extract(session: Session, day: date, paragraph: int | None) -> files.RenderedFile:
     """Return an extract for the command line, of one § or of all; nothing is kept.
 
     Raises:
         DomainError: as :func:`extract_data`.
         NotFound: when there is no meeting that day.
     """
-    meeting = meetings.meeting_on(session, day)
+    meeting = agenda_queries.meeting_on(session, day)
     versions = extractable(session, meeting)
     rows = versions[0].data["paragrafer"] if versions else []
     numbers = [paragraph] if paragraph is not None else [row["tal"] for row in rows]
     _, context = extract_data(session, actor=None, meeting=meeting, numbers=numbers)
-    rendered = documents.render_document(session, kinds.PROTOKOLLSUTDRAG, context)
-    return documents.RenderedFile(extract_filename(day, numbers), rendered)
+    rendered = files.render_document(session, kinds.PROTOKOLLSUTDRAG, context)
+    return files.RenderedFile(extract_filename(day, numbers), rendered)
 
 
 def extract_filename(day: date, numbers: Sequence[int]) -> str:
@@ -446,7 +446,7 @@ def _wrong_versions(
             in_log = by_paragraph.get(one.paragraph_id, one.sha256)
         if in_log != one.sha256:
             yield Finding(place, f"{what} har en annan kontrollsumma än den som loggen har.")
-        if documents.describe_file_damage(one.sha256):
+        if files.describe_file_damage(one.sha256):
             yield Finding(place, f"{what}: filen är inte längre den som undertecknades.")
         lacking = len(one.signers) - sum(each.minutes_version_id == one.id for each in given)
         if holds and not one.paragraph_id and one.meeting.state in ATTESTED and lacking > 0:

@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy import update
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.register import services as register
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.kinds import OMEDELBAR_JUSTERING, PROTOKOLL, DocumentKind
 from app.documents.word import Rendered
 from app.kernel.core import clock, days
@@ -23,8 +23,8 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, counters
 from app.kernel.database.audit_log import HasIdentity
-from app.meetings.agenda import queries as meetings
-from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingEvent, MeetingState
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import attending, freezing
@@ -65,7 +65,7 @@ def to_freeze_first(session: Session, facts: MinutesFacts) -> list[Problem]:
 
 def without_seat(session: Session, facts: MinutesFacts) -> list[Problem]:
     """Return those present whose seat has been ended since the meeting was opened (rule F11)."""
-    seats = association.seats_at(session, body_id=facts.body_id, day=facts.held_on)
+    seats = organisation.seats_at(session, body_id=facts.body_id, day=facts.held_on)
     return list(attending.unseated(facts, {seat.person_id for seat in seats}))
 
 
@@ -82,7 +82,7 @@ def fingerprint_of(context: Mapping[str, Any]) -> str:
 def not_in_word(session: Session, facts: MinutesFacts) -> list[str]:
     """Return what stands in the §§ on the page, and not in the Word document that is signed."""
     context = access.whole_context(session, facts)
-    return documents.list_omitted_texts(session, PROTOKOLL, context, among=context["paragrafer"])
+    return files.list_omitted_texts(session, PROTOKOLL, context, among=context["paragrafer"])
 
 
 def freeze(
@@ -125,7 +125,7 @@ def freeze(
     made = _add_whole(session, actor, facts)
     content = f"Protokoll {facts.span}, låst för justering"
     _register(session, actor, facts.case_id, made, content)
-    meeting_services.step(
+    agenda_services.step(
         session,
         actor=actor,
         meeting=held,
@@ -196,7 +196,7 @@ def _add_version(
     """Make the document to sign, as the next version of the whole minutes or of one §."""
     earlier = versions(session, meeting_id, paragraph_id)
     after = earlier[-1].file_version if earlier else None
-    file_version = documents.render_and_store(
+    file_version = files.render_and_store(
         session, kind, context, actor=actor, filename=filename, after=after
     )
     made = MinutesVersion(
@@ -251,7 +251,7 @@ def unlock(
     if held.state is not MeetingState.FROZEN:
         raise DomainError("unlock.attested")
     _void(frozen, reason)
-    meeting_services.step(
+    agenda_services.step(
         session,
         actor=actor,
         meeting=held,
@@ -263,22 +263,22 @@ def unlock(
     return frozen
 
 
-def render_minutes(session: Session, day: date, _paragraph: int | None) -> documents.RenderedFile:
+def render_minutes(session: Session, day: date, _paragraph: int | None) -> files.RenderedFile:
     """Return the minutes of a day for the command line: as frozen, or as they would be now."""
-    meeting = meetings.meeting_on(session, day)
+    meeting = agenda_queries.meeting_on(session, day)
     frozen = queries.current_version(session, meeting.id)
     filename = f"protokoll-{day.isoformat()}.docx"
     if frozen is not None:
-        content = documents.read_content(frozen.file_version)
-        return documents.RenderedFile(filename, Rendered(content, frozen.sha256, ()))
+        content = files.read_content(frozen.file_version)
+        return files.RenderedFile(filename, Rendered(content, frozen.sha256, ()))
     facts = queries.minutes_whole(session, meeting.id)
-    rendered = documents.render_document(session, PROTOKOLL, access.whole_context(session, facts))
-    return documents.RenderedFile(f"utkast-{filename}", rendered)
+    rendered = files.render_document(session, PROTOKOLL, access.whole_context(session, facts))
+    return files.RenderedFile(f"utkast-{filename}", rendered)
 
 
 def paragraph_series(session: Session, year: int) -> list[NumberSeries]:
     """Return the series of §§ of every body that exists in a year (rule NUM)."""
-    charter = association.charter(session)
+    charter = organisation.charter(session)
     return [
         NumberSeries(
             counter_name(series_of(body.id, year)),
@@ -286,7 +286,7 @@ def paragraph_series(session: Session, year: int) -> list[NumberSeries]:
             f"Nästa § för {body.name}",
             partial(label, charter.pattern_of(body.id, year), year=year),
         )
-        for body in association.bodies(session, date(year, 1, 1))
+        for body in organisation.bodies(session, date(year, 1, 1))
     ]
 
 
@@ -312,7 +312,7 @@ def freeze_immediate(
         DomainError: ``immediate.incomplete`` with every reason, ``immediate.changed``;
             ``minutes.not_open``.
     """
-    meetings.lock_meeting(session, meeting.id)
+    agenda_queries.lock_meeting(session, meeting.id)
     access.writable(session, meeting)
     paragraph = access.own_paragraph(session, meeting, paragraph_id)
     frozen = queries.current_version(session, meeting.id, paragraph.id)
@@ -348,7 +348,7 @@ def unlock_immediate(
         DomainError: ``unlock.no_reason`` on ``reason``, ``immediate.not_frozen``,
             ``immediate.attested`` when everybody has signed.
     """
-    meetings.lock_meeting(session, meeting.id)
+    agenda_queries.lock_meeting(session, meeting.id)
     frozen = queries.current_version(session, meeting.id, paragraph_id)
     if frozen is None:
         raise DomainError("immediate.not_frozen")
@@ -391,7 +391,7 @@ def declare_immediate(
         DomainError: ``immediate.no_decision``, ``immediate.no_quorum`` (rule F13);
             ``minutes.not_open``.
     """
-    meetings.lock_meeting(session, meeting.id)  # of two who number at the same time one waits
+    agenda_queries.lock_meeting(session, meeting.id)  # of two who number at the same time one waits
     access.writable(session, meeting)
     paragraph = access.open_paragraph(session, meeting, paragraph_id)
     session.refresh(paragraph)

@@ -13,8 +13,8 @@ from app.association.register import services as register
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda import queries as meetings
-from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import WaitingReason
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import leading, outcomes
@@ -136,7 +136,7 @@ def _ending(
         return outcomes.Ending(outcome, reason=reason.strip())
     if outcome is not Outcome.TABLED or until is None:
         return outcomes.Ending(outcome)
-    met = meetings.meeting_that_day(session, body_id=meeting.body_id, day=until)
+    met = agenda_queries.meeting_that_day(session, body_id=meeting.body_id, day=until)
     return outcomes.Ending(outcome, until=until, at_meeting=met is not None)
 
 
@@ -211,7 +211,7 @@ def _returns_itself(session: Session, one: ParagraphFacts) -> bool:
     points = [line for line in one.background.splitlines() if line.strip()]
     notified = [
         matter.heading
-        for matter in meetings.matters_of_item(session, one.agenda_item_id or 0)
+        for matter in agenda_queries.matters_of_item(session, one.agenda_item_id or 0)
         if matter.reason is WaitingReason.NOTIFICATION
     ]
     return bool(notified) and all(any(name in point for name in notified) for point in points)
@@ -220,7 +220,7 @@ def _returns_itself(session: Session, one: ParagraphFacts) -> bool:
 def _wait(
     session: Session, facts: MinutesFacts, one: ParagraphFacts, back: outcomes.Returning, which: str
 ) -> None:
-    meeting_services.wait(
+    agenda_services.wait(
         session,
         actor=None,
         body_id=facts.body_id,

@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING, NamedTuple
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.text.swedish import format_time
-from app.meetings.agenda import queries as meeting_queries
-from app.meetings.agenda import services as meetings
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import Hours, ItemKind, MeetingEvent, StandingPart, agenda
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import outcomes, sentences
@@ -52,7 +52,7 @@ def open_meeting(
     Raises:
         DomainError: ``transition.not_allowed`` unless the summons has been sent.
     """
-    meetings.step(
+    agenda_services.step(
         session,
         actor=actor,
         meeting=meeting,
@@ -70,10 +70,10 @@ def open_meeting(
 def _roster(session: Session, meeting: Meeting) -> list[Attendance]:
     """Return the body's seats, the office and the invited, each person once."""
     found: dict[int, Attendance] = {}
-    seats = association_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
+    seats = organisation_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
     for seat in seats:
         found.setdefault(seat.person_id, _seated(seat))
-    for seat in association_queries.office_at(session, meeting.held_on):
+    for seat in organisation_queries.office_at(session, meeting.held_on):
         found.setdefault(seat.person_id, _official(seat))
     for person in writing.invited_guests(session, meeting.id):
         guest = Attendance(person_id=person.id, capacity=Capacity.GUEST, present=False)
@@ -82,12 +82,12 @@ def _roster(session: Session, meeting: Meeting) -> list[Attendance]:
     people = list(found.values())
     for position, row in enumerate(people, start=1):
         row.meeting_id, row.position = meeting.id, position
-    begin_from_replies(people, meeting_queries.replies(session, meeting.id))
+    begin_from_replies(people, agenda_queries.replies(session, meeting.id))
     _give_duties(people)
     return people
 
 
-def _seated(seat: association_queries.SeatRow) -> Attendance:
+def _seated(seat: organisation_queries.SeatRow) -> Attendance:
     capacity = _CAPACITIES[seat.role]
     return Attendance(
         person_id=seat.person_id,
@@ -97,7 +97,7 @@ def _seated(seat: association_queries.SeatRow) -> Attendance:
     )
 
 
-def seats_differ(seats: Sequence[association_queries.SeatRow], facts: MinutesFacts) -> bool:
+def seats_differ(seats: Sequence[organisation_queries.SeatRow], facts: MinutesFacts) -> bool:
     """Say whether the roster has others in the body than the seats of its day give now."""
     given = {seat.person_id: _CAPACITIES[seat.role] for seat in reversed(seats)}
     return given != {p.person_id: p.capacity for p in facts.attendees if p.capacity not in OUTSIDE}
@@ -112,7 +112,7 @@ def follow_seats(session: Session, *, actor: Actor | None, meeting: Meeting) -> 
         DomainError: ``attendance.still_serves``; ``minutes.not_open``.
     """
     writable(session, meeting)
-    seats = association_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
+    seats = organisation_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
     wanted = {seat.person_id: _seated(seat) for seat in reversed(seats)}
     rows = writing.attendances_of(session, meeting.id)
     served = [(row.id, row.replaces_id) for row in rows]
@@ -133,7 +133,7 @@ def follow_seats(session: Session, *, actor: Actor | None, meeting: Meeting) -> 
     note_roster(session, actor, meeting, "attendance", "rättade närvarolistan efter uppdragen")
 
 
-def _official(seat: association_queries.SeatRow) -> Attendance:
+def _official(seat: organisation_queries.SeatRow) -> Attendance:
     return Attendance(
         person_id=seat.person_id,
         capacity=Capacity.OFFICIAL,
@@ -212,7 +212,7 @@ def close_meeting(
     """
     minutes = writable(session, meeting)
     ended = check_closing(meeting, minutes.opened_at, closed_at, closed_on)
-    meetings.step(
+    agenda_services.step(
         session,
         actor=actor,
         meeting=meeting,

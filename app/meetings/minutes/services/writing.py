@@ -16,8 +16,8 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, editing
 from app.kernel.text.cleaning import split_att_clauses
-from app.meetings.agenda import queries as meeting_queries
-from app.meetings.agenda import services as meetings
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.agenda.domain.agenda import clean_heading, moved
 from app.meetings.minutes import queries
@@ -94,7 +94,7 @@ def decide(
     return save_paragraph(
         session,
         actor=actor,
-        meeting=meeting_queries.meeting(session, paragraph.meeting_id),
+        meeting=agenda_queries.meeting(session, paragraph.meeting_id),
         paragraph_id=paragraph.id,
         version=paragraph.version_id,
         clauses=clauses,
@@ -269,7 +269,7 @@ def remove_paragraph(
     rows = queries.paragraphs_of(session, meeting.id)
     _write_order(session, [row.id for row in rows])
     if case_id is not None and all(row.case_id != case_id for row in rows):
-        meetings.case_left(session, actor=actor, case_id=case_id, but_for=meeting.id)
+        agenda_services.case_left(session, actor=actor, case_id=case_id, but_for=meeting.id)
 
 
 def put_back_paragraph(

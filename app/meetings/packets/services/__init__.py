@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.kernel.core import clock, state_machine
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
-from app.meetings.agenda import queries as meetings
-from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
 from app.meetings.packets import queries
 from app.meetings.packets.domain import FRONT, Contents, PacketChapter, Paper
 from app.meetings.packets.models import Packet
@@ -28,17 +28,17 @@ WITHOUT_ITEM = "Bilagor utan ärende"
 
 def summons_as_word(session: Session, meeting: Meeting) -> bytes:
     """Return the summons as a Word document: as it was sent, or a draft."""
-    sent = meetings.last_document(session, meeting.id)
+    sent = agenda_queries.last_document(session, meeting.id)
     if sent and sent.file_version:
-        return documents.read_content(sent.file_version)
-    return meeting_services.draft_summons(session, meeting).content
+        return files.read_content(sent.file_version)
+    return agenda_services.draft_summons(session, meeting).content
 
 
 def contents_of(session: Session, meeting: Meeting) -> Contents:
     """Return what a packet made now would hold."""
-    sent = meetings.last_document(session, meeting.id)
-    papers = meetings.papers(session, meeting, written=sent is None)
-    context = sent.data if sent else meeting_services.summons_data(session, meeting)
+    sent = agenda_queries.last_document(session, meeting.id)
+    papers = agenda_queries.papers(session, meeting, written=sent is None)
+    context = sent.data if sent else agenda_services.summons_data(session, meeting)
     if sent and sent.file_version:
         key = sent.file_version.sha256
     else:
@@ -57,7 +57,7 @@ def contents_of(session: Session, meeting: Meeting) -> Contents:
     )
 
 
-def _chapters(papers: meetings.Papers) -> Iterable[PacketChapter]:
+def _chapters(papers: agenda_queries.Papers) -> Iterable[PacketChapter]:
     for item in papers.items:
         yield PacketChapter(
             item.label, item.heading, tuple(db.from_row(Paper, row) for row in item.annexes)
@@ -73,7 +73,7 @@ def ask(session: Session, *, actor: Actor | None, meeting: Meeting) -> Packet:
     Raises:
         DomainError: ``packets.nothing_to_make`` when the agenda is empty.
     """
-    meetings.lock_meeting(session, meeting.id)
+    agenda_queries.lock_meeting(session, meeting.id)
     waiting = queries.newest(session, meeting.id, states=state_machine.ACTIVE_JOB_STATES)
     if waiting is not None:
         return waiting

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, BinaryIO
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import PDF, get_extension
 from app.documents.pdf import ConversionError, ConverterUnavailableError, to_pdf
 from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
@@ -28,7 +28,7 @@ from app.kernel.database import db
 from app.kernel.database.storage import get_storage
 from app.kernel.database.storage import temp_directory as folder_for
 from app.kernel.jobs.job_queue import JobQueue, Lease
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.queries.by_link import waiting_for_packet
 from app.meetings.agenda.services import by_link
 from app.meetings.packets import documents as pdf
@@ -96,7 +96,7 @@ def _pdf(paper: Paper) -> bytes:
     way = way_of(paper.media_type)
     if way is Way.NONE:
         raise _CannotShow(_UNKNOWN)
-    content = documents.read_content(paper)
+    content = files.read_content(paper)
     if way is Way.OFFICE:
         return flatten_pdf(office_pdf(content, f".{get_extension(paper.filename)}"))
     if way is Way.TEXT:
@@ -137,7 +137,7 @@ def make_next() -> bool:
 def _make(turn: Lease) -> None:
     with db.new_session(read_only=True) as session:
         meeting_id = session.get_one(Packet, turn.row_id).meeting_id
-        meeting = meetings.meeting(session, meeting_id)
+        meeting = agenda_queries.meeting(session, meeting_id)
         contents, word = contents_of(session, meeting), summons_as_word(session, meeting)
     with packets.locked(turn) as (session, packet):
         awaited = bool(waiting_for_packet(session, meeting_id))
@@ -168,7 +168,7 @@ def _finish(turn: Lease, contents: Contents, file: BinaryIO, *, pages: int, left
     """Store the packet as the next version of the meeting's packet, in the same commit as DONE."""
     with packets.locked(turn) as (session, packet):
         before = queries.newest(session, packet.meeting_id, states={JobState.DONE})
-        stored = documents.store(
+        stored = files.store(
             session,
             actor=None,
             kind="handlingspaket",
@@ -210,7 +210,7 @@ def copy_next() -> None:
         if found is None:
             return
         sha256, suffix = found.sha256, f".{get_extension(found.filename)}"
-        content = documents.read_content(found)
+        content = files.read_content(found)
     try:
         office_pdf(content, suffix)
     except ConversionError as error:

@@ -26,7 +26,7 @@ from app.kernel.http.web import (
     redirect_to,
 )
 from app.kernel.text.swedish import pluralize
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
@@ -74,7 +74,7 @@ def frozen_version(day: date, number: int | None) -> MinutesVersion:
     who are to sign it come in although their seat has ended since.
     """
     session, actor = db.session(), current_actor()
-    meeting = meetings.meeting_on(session, day)
+    meeting = agenda_queries.meeting_on(session, day)
     if number is None:
         found = minutes.current_version(session, meeting.id)
         if found is None:

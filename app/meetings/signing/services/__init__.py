@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.services.strong import confirm_strongly
 from app.documents.files import queries as files
-from app.documents.files import services as documents
+from app.documents.files import services as file_services
 from app.documents.kinds import KINDS
 from app.documents.sealing import queries as sealing_queries
 from app.documents.sealing import services as sealing
@@ -142,7 +142,7 @@ def _keep_evidence(
     """Store the file that shows a signature; None when the way leaves no file."""
     if proven.evidence is None:
         return None
-    return documents.store(
+    return file_services.store(
         session,
         actor=actor,
         kind="skanning" if method is AttestationMethod.ON_PAPER else "underskrift",
@@ -251,7 +251,7 @@ def replace_scan(
         raise DomainError("signing.replace_reason", field="reason")
     version = minutes.version(session, version_id)
     earlier = scans(session, version, person_id)
-    kept = documents.store(
+    kept = file_services.store(
         session,
         actor=actor,
         kind=earlier[0].document.kind,
@@ -291,7 +291,7 @@ def _make(session: Session, actor: Actor | None, version_id: int) -> FileVersion
     properties = attested_properties(context, title=source.document.title, created=last)
     name = PurePosixPath(source.filename)
     filename = f"{name.stem}-justerat{name.suffix}"
-    made = documents.render_and_store(
+    made = file_services.render_and_store(
         session, kind, context, properties, actor=actor, filename=filename
     )
     session.add(AttestedDocument(minutes_version_id=version.id, file_version_id=made.id))

@@ -17,7 +17,7 @@ from sqlalchemy import and_
 from sqlalchemy.orm import Session
 
 from app.documents.files import queries as files
-from app.documents.files import services as documents
+from app.documents.files import services as file_services
 from app.documents.sealing import queries as sealing_queries
 from app.documents.sealing import services as sealing
 from app.kernel.core import clock, errors
@@ -106,7 +106,7 @@ def _order_of(
         title=version.file_version.document.title,
         filename=file.filename,
         sha256=file.sha256,
-        content=documents.read_content(file),
+        content=file_services.read_content(file),
         file_id=file.id,
         signers=tuple(ToSign(one.person_id, one.name, one.person.email or "") for one in wanted),
         return_to=return_to,

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.documents.files import queries as files
-from app.documents.files import services as documents
+from app.documents.files import services as file_services
 from app.documents.files.domain import PDF
 from app.documents.pdf.comparison import PdfComparison, UnreadablePdf, compare_pdfs
 from app.documents.sealing import queries as sealing
@@ -46,12 +46,12 @@ def receive_signed(
     made = sealing.find_export(session, version.file_version_id, sealed=False)
     if made is None or made.file_version is None:
         raise DomainError("signing.no_pdf")
-    if documents.validate_upload(filename, content) != PDF:
+    if file_services.validate_upload(filename, content) != PDF:
         raise DomainError("signing.returned_kind", field="file")
-    compared = _compared(documents.read_content(made.file_version), content)
+    compared = _compared(file_services.read_content(made.file_version), content)
     people = {one.person_id: one.name for one in version.waiting}
     found = as_returned(compared.pages, compared.added, _seals(content), people)
-    kept = documents.store(
+    kept = file_services.store(
         session,
         actor=actor,
         kind="underskrift",
@@ -168,7 +168,7 @@ def _frozen(version: MinutesVersion) -> Iterator[Finding]:
 def _changed(file: FileVersion) -> list[str]:
     return (
         [f"Filen {file.filename} är ändrad eller borta."]
-        if documents.describe_file_damage(file.sha256)
+        if file_services.describe_file_damage(file.sha256)
         else []
     )
 
@@ -177,10 +177,10 @@ def _evidence(one: Evidenced) -> Iterator[str]:
     if faults := _changed(one.file):
         yield from faults
     elif one.sent is not None:
-        begun = hashlib.sha256(documents.read_content(one.file)[: one.sent.size]).hexdigest()
+        begun = hashlib.sha256(file_services.read_content(one.file)[: one.sent.size]).hexdigest()
         if begun != one.sent.sha256:
             yield "Den undertecknade filen är inte det protokoll som skickades till tjänsten."
-    elif one.by_digest and _digest(documents.read_content(one.file)) != one.sha256:
+    elif one.by_digest and _digest(file_services.read_content(one.file)) != one.sha256:
         yield "Underskriften gäller en annan fil än den låsta."
 
 

@@ -16,7 +16,7 @@ from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
 from app.config import Settings, SettingsError
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import JPEG, PDF, PNG
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
@@ -37,7 +37,7 @@ SCANS = frozenset({PDF, JPEG, PNG})
 
 def check_scan(filename: str, content: bytes) -> str:
     """Return the media type of a scan; raises DomainError on ``file`` for other files."""
-    media_type = documents.validate_upload(filename, content)
+    media_type = files.validate_upload(filename, content)
     if media_type not in SCANS:
         raise DomainError("attest.scan_kind", field="file")
     return media_type

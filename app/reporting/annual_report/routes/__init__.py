@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from flask import Blueprint, abort, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.register.domain import CasePanel, DecisionCited
 from app.association.register.services import places_of
 from app.documents.files.domain import DOCX
@@ -108,7 +108,7 @@ def index() -> ViewResponse:
             (now, PaperKind.ANNUAL),
             (now + 1, PaperKind.PLAN),
         ]
-        due += [(now, PaperKind.INTERIM)] if association.charter(session).interim_report else []
+        due += [(now, PaperKind.INTERIM)] if organisation.charter(session).interim_report else []
         rows = {key: {"state": "Inte påbörjad"} for key in due} | rows
     years: dict[int, list[dict[str, str]]] = {}
     for year, kind in sorted(rows, key=lambda key: (-key[0], list(PaperKind).index(key[1]))):

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.register import services as register
 from app.association.register.domain import AgendaMatter, DecisionRecorded, MatterPaper
 from app.association.reminders.services import queue_letter
@@ -22,8 +22,8 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda import queries as meetings
-from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.services.annexes import add_stored, edit_annex
 from app.reporting.annual_report import documents, domain, notifications, queries
 from app.reporting.annual_report.domain import DocumentEvent, DocumentState, Meaning, PaperKind
@@ -69,7 +69,7 @@ def _renew_annex(session: Session, actor: Actor, found: YearDocument) -> None:
     """Change the file of an item that is there already, and leave what is written in it."""
     for ahead in board_meetings(session):
         at = {"meeting_id": ahead.meeting_id, "case_id": db.or_404(found.case_id)}
-        if item := meetings.item_about(session, **at):
+        if item := agenda_queries.item_about(session, **at):
             _exchange(session, actor, found, item, summoned=ahead.summoned)
             _stands_on(found, ahead.held_on)
 
@@ -79,7 +79,7 @@ def _exchange(
 ) -> None:
     """Exchange the annex; after the kallelse its title says so, and the board is told."""
     frozen = db.or_404(found.frozen)
-    annex = meetings.annex_of_document(session, item_id=item.id, file_version_id=frozen.id)
+    annex = agenda_queries.annex_of_document(session, item_id=item.id, file_version_id=frozen.id)
     if annex and summoned and annex.file_version_id != frozen.id:
         title = f"{found.title} (version {frozen.number}, utbytt den {format_day(clock.today())})"
         edit_annex(
@@ -126,11 +126,11 @@ def place(session: Session, *, actor: Actor, document_id: int, meeting_id: int) 
     if meeting is None:
         raise DomainError("year_document.no_meeting", field="meeting_id")
     matter = _matter(session, found)
-    if meetings.item_about(session, meeting_id=meeting_id, case_id=matter.case_id):
+    if agenda_queries.item_about(session, meeting_id=meeting_id, case_id=matter.case_id):
         _renew_annex(session, actor, found)
     else:
-        meeting_services.take_case_off_agenda(session, actor, matter.case_id)
-        meeting_services.put_case_on_agenda(session, actor, meeting_id, matter)
+        agenda_services.take_case_off_agenda(session, actor, matter.case_id)
+        agenda_services.put_case_on_agenda(session, actor, meeting_id, matter)
     _stands_on(found, meeting.held_on)
     sentence = f"satte upp ärendet på dagordningen den {format_day(meeting.held_on)}"
     note(session, actor, found, "placed", sentence)
@@ -209,7 +209,7 @@ def record(session: Session, _actor: Actor | None, came: DecisionRecorded) -> No
     A § in other words, or about an earlier version, waits for the office to say what it means.
     """
     found = queries.of_case(session, came.case_id)
-    if found is None or found.replaced_on or came.body_name != association.board(session).name:
+    if found is None or found.replaced_on or came.body_name != organisation.board(session).name:
         return
     found = queries.document(session, found.id, locked=True)
     if found.adopted_on is not None:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from flask import request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.documents.kinds.year import ENKAT
@@ -114,7 +114,7 @@ def paper(year: int, survey_id: int, link_id: int) -> ViewResponse:
         page["say"],
         about=f"{one.survey.title}: {one.label}",
         intro=one.survey.intro,
-        association=association.get_association(session),
+        association=organisation.get_association(session),
         today=clock.today(),
     )
     language = page["say"].language

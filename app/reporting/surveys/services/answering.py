@@ -7,7 +7,7 @@ from typing import Any
 from sqlalchemy import bindparam, exists, or_, select, update
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.funding.figures.domain import GENDERS, Gender
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -74,7 +74,7 @@ def _check(link: SurveyInvitation, counts: Counts) -> int:
 
 def _refuse_few(session: Session, survey: Survey, before: Counts, after: Counts) -> None:
     """Refuse what the difference between two results would give away (rules ANON, SMALL)."""
-    least = association.charter(session).smallest_answers
+    least = organisation.charter(session).smallest_answers
     if survey.state is SurveyState.CLOSED and counting.gives_away(before, after, least):
         raise DomainError("survey.few_late", least=least)
 

@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy import ColumnElement, and_, func, or_, select, union
 from sqlalchemy.orm import InstrumentedAttribute, Session, joinedload, selectinload
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.finance.books.domain import BookState
 from app.finance.books.models import Book
 from app.finance.budget import queries as budget
@@ -18,14 +18,14 @@ from app.funding.payments.models import Payment, PaymentPart, PaymentRequest
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.calendar import queries as calendar
 from app.meetings.calendar.domain import DutyKind
 from app.meetings.calendar.models import DutyDone
 from app.meetings.legacy_minutes.models import EarlierMinutes
-from app.reporting.annual_report import queries as documents
+from app.reporting.annual_report import queries as annual_report_queries
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.year_end.domain import Facts, Written, duty_year
 
@@ -52,7 +52,7 @@ def _denied(document: YearDocument) -> bool:
 
 def of_year(session: Session, year: int) -> Year:
     """Return how far a year has come, without computing its tables."""
-    written, budgets = documents.of_year(session, year), budget.versions(session, year)
+    written, budgets = annual_report_queries.of_year(session, year), budget.versions(session, year)
     consultation = budget.consultation(session, year)
     in_use = _during(Book.ends_on, year), Book.state == BookState.IN_USE
     facts = Facts(
@@ -68,7 +68,7 @@ def of_year(session: Session, year: int) -> Year:
             kind: Written(one.state, one.adopted_on, one.signed_on, one.audited_on, _denied(one))
             for kind, one in written.items()
         },
-        wants_interim=association.charter(session).interim_report,
+        wants_interim=organisation.charter(session).interim_report,
         has_budget=bool(budgets),
         budget_adopted_on=min((one.decided_on for one in budgets if one.decided_on), default=None),
         began_on=calendar.began(session),
@@ -141,7 +141,7 @@ def _payments(*, year: int, first: date, last: date) -> db.Statement:
 
 def meetings_of(session: Session, year: int, *, also: date | None) -> Sequence[Meeting]:
     """Return the meetings that have been held in a year, and those of one more day."""
-    return meetings.meetings(
+    return agenda_queries.meetings(
         session,
         _during(Meeting.held_on, year) | (Meeting.held_on == also),
         Meeting.held_on <= clock.today(),

@@ -9,7 +9,7 @@ from zlib import crc32
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.finance.books import queries as books
 from app.finance.books.domain.lines import member_key
 from app.finance.books.domain.outcome import BookOutcome
@@ -73,7 +73,7 @@ def value(session: Session, name: str, year: int, key: str) -> exports.Value:
 def export(session: Session, name: str, year: int) -> Export:
     """Return a tool's page. It is the office's alone, and hides no small group."""
     tool, outcome = TOOLS[name], books.outcome(session, year)
-    members = association.members(session, date(year, 1, 1))
+    members = organisation.members(session, date(year, 1, 1))
     parties = {member_key(one.id): one.party_type for one in members}
     lacks, initiatives = list(_lacks_of_books(outcome)), []
     if INITIATIVE in tool.blocks:

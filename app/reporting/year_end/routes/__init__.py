@@ -24,7 +24,7 @@ from app.kernel.text.swedish import format_day, join_words
 from app.meetings.calendar import services as calendar
 from app.meetings.calendar.domain import NOT_OURS
 from app.reporting.annual_report import domain as life
-from app.reporting.annual_report import queries as documents
+from app.reporting.annual_report import queries as annual_report_queries
 from app.reporting.annual_report.domain import journey
 from app.reporting.year_end import domain, queries
 from app.reporting.year_end.domain import AUDIT_YEAR, HANDLE_YEAR, SEE_YEAR, Facts, Stage, Want
@@ -126,10 +126,13 @@ def _of_document(found: Year, stage: Stage) -> Iterator[Want]:
     if document is None:
         return
     if document.state is life.DocumentState.DRAFTING:
-        text = f"{document.title} är ett utkast. {documents.sent_back(db.session(), document)}"
+        text = (
+            f"{document.title} är ett utkast. "
+            f"{annual_report_queries.sent_back(db.session(), document)}"
+        )
         yield Want(text.strip(), document.path, "Fortsätt skriva")
         return
-    step = journey.next_step(documents.standing(db.session(), document))
+    step = journey.next_step(annual_report_queries.standing(db.session(), document))
     if step.stage and step.page:
         yield Want(step.text, f"{document.path}/{step.page}", step.label)
     elif step.stage:

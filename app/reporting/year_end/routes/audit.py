@@ -18,7 +18,7 @@ from app.kernel.http.authz import require_actor, requires, url_if_allowed
 from app.kernel.http.web import ViewResponse, download_xlsx, year_tabs
 from app.kernel.text.swedish import format_day
 from app.meetings.minutes.domain.terms import ATTESTED
-from app.reporting.annual_report import queries as documents
+from app.reporting.annual_report import queries as annual_report_queries
 from app.reporting.annual_report.domain import DocumentState
 from app.reporting.year_end import domain, queries, routes
 
@@ -39,7 +39,7 @@ def _minutes(year: int, adopted_on: date | None) -> Iterator[tuple[date, str, st
 def show(year: int) -> ViewResponse:
     """Show the frozen report, the balances, the payments with both persons, and the minutes."""
     session = db.session()
-    written = documents.of_year(session, known_year(year))
+    written = annual_report_queries.of_year(session, known_year(year))
     frozen = {kind: one for kind, one in written.items() if one.state is not DocumentState.DRAFTING}
     report = frozen.get(PaperKind.ANNUAL)
     booked, payments = statements.booked(session, year), queries.payments(session, year)
@@ -50,7 +50,7 @@ def show(year: int) -> ViewResponse:
         year=year,
         years=year_tabs(queries.years(session, year), year, ".show"),
         report=report,
-        withdrawn=documents.withdrawn(session, written.get(PaperKind.ANNUAL)),
+        withdrawn=annual_report_queries.withdrawn(session, written.get(PaperKind.ANNUAL)),
         papers=[routes.document_link(frozen[kind]) for kind in PaperKind if kind in frozen],
         found=statements.closing(session, year, overview=False) if booked or report else None,
         balances=showing.balances(booked) if booked else None,

@@ -12,8 +12,8 @@ from typing import Any
 from lxml import etree
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
-from app.documents.files import services as documents
+from app.association.organisation import queries as organisation
+from app.documents.files import services as files
 from app.documents.sealing import services as sealing
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -193,7 +193,7 @@ def note_export(session: Session, *, actor: Actor | None, exported: Exported) ->
         session,
         actor=actor,
         action="archive.exported",
-        subject=association.get_association(session),
+        subject=organisation.get_association(session),
         sentence=f"gjorde arkivpaketet {package.name}",
         year=package.year,
         sha256=_digest(exported.path / "METS.xml"),
@@ -242,7 +242,7 @@ def _write(root: Path, package: PackageFacts) -> None:
 
 def _copy(file: FileFacts, target: Path) -> texts.MetsFile:
     target.parent.mkdir(parents=True, exist_ok=True)
-    with documents.open_content(file) as kept, target.open("wb") as copy:
+    with files.open_content(file) as kept, target.open("wb") as copy:
         shutil.copyfileobj(kept, copy)
     return texts.MetsFile(file.path, file.sha256, file.size, file.media_type, written(file.created))
 

@@ -11,12 +11,12 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.register import queries as register
 from app.decisions.delegated import queries as delegated
 from app.decisions.notice_board import queries as notice_board
 from app.decisions.per_capsulam import queries as per_capsulam
-from app.documents.files import queries as documents
+from app.documents.files import queries as file_queries
 from app.documents.sealing import queries as sealing
 from app.kernel.core import clock, days
 from app.kernel.database import db
@@ -176,7 +176,7 @@ def _year_document(session: Session, one: YearDocument) -> Bundle:
         Other(final, "faststalld", "Med beslut och underskrifter (Word)"),
     ]
     scans = dict.fromkeys(row.paper_id for row in one.signatures if row.paper_id)
-    others += _scanned(documents.get_file_version(session, file_id) for file_id in scans)
+    others += _scanned(file_queries.get_file_version(session, file_id) for file_id in scans)
     if one.audit:
         others.append(Other(one.audit, "revisionsberattelse", "Revisionsberättelse"))
     for number, file in enumerate(filter(None, (row.extract for row in one.discharges)), start=1):
@@ -199,7 +199,7 @@ def _year_document(session: Session, one: YearDocument) -> Bundle:
         e_signed=any(row.way is SignatureAnswer.LOGIN for row in signed),
         sha256=frozen.sha256,
     )
-    return _bundle(paper, association.board(session).name, one.case, f"{one.title} {one.id}")
+    return _bundle(paper, organisation.board(session).name, one.case, f"{one.title} {one.id}")
 
 
 def _earlier(session: Session, year: int) -> Iterator[Bundle]:
@@ -215,7 +215,7 @@ def _earlier(session: Session, year: int) -> Iterator[Bundle]:
             if row.provision
         ]
         files = [
-            documents.get_file_version(session, file.id) for row in records for file in row.files
+            file_queries.get_file_version(session, file.id) for row in records for file in row.files
         ]
         yield Bundle(
             key=f"earlier case {one.case_id}",
@@ -314,18 +314,18 @@ def _scanned(pages: Iterable[FileVersion]) -> Iterator[Other]:
 def _evidence(session: Session, signed: Sequence[Attestation]) -> Iterator[Other]:
     """Give the scanned pages and the outside signatures, each file once."""
     first = dict.fromkeys(one.scan_id for one in signed if one.scan_id)
-    scans = [documents.get_file_version(session, file_id).document_id for file_id in first]
+    scans = [file_queries.get_file_version(session, file_id).document_id for file_id in first]
     # A wrong scan that has been replaced is kept too.
-    yield from _scanned(page for one in scans for page in documents.list_versions(session, one))
+    yield from _scanned(page for one in scans for page in file_queries.list_versions(session, one))
     proofs = dict.fromkeys(one.evidence_id for one in signed if one.evidence_id)
     for number, file_id in enumerate(proofs, start=1):
-        proof = documents.get_file_version(session, file_id)
+        proof = file_queries.get_file_version(session, file_id)
         yield Other(proof, f"underskrift-{number}", f"Underskrift {number}, från en tjänst")
 
 
 def _corrections(session: Session, meeting_id: int) -> Iterator[Paper]:
     for one in corrections.of_meeting(session, meeting_id):
-        file = documents.get_file_version(session, one.file_version_id)
+        file = file_queries.get_file_version(session, one.file_version_id)
         day = clock.local_date(one.made_at)
         yield Paper(
             key=f"correction {one.id}",
@@ -379,7 +379,7 @@ ARCHIVAL = "arkivexemplar"
 
 def gather(session: Session, year: int, bundles: Iterable[Bundle]) -> domain.PackageFacts:
     """Return the facts of a year's package; what lacks its PDF stands in ``missing``."""
-    head = association.get_association(session)
+    head = organisation.get_association(session)
     made = [_aggregation(session, head.organisation_number, one) for one in bundles]
     missing = tuple(
         f"{record.title} saknar arkivexemplar"

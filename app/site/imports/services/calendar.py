@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.meetings.calendar import queries as plans
 from app.meetings.calendar import services as calendar_services
 from app.meetings.legacy_minutes import queries as legacy_minutes
@@ -15,7 +15,7 @@ from app.site.imports.services.kind import Kind, Made, Saving
 
 def _known(saving: Saving, row: ImportRow) -> str:
     session, year = saving.session, row["held_on"].year
-    board = association.board(session).id
+    board = organisation.board(session).id
     if any(
         (one.body_id, one.held_on) == (board, row["held_on"])
         for one in legacy_minutes.listed(session)
@@ -33,7 +33,7 @@ def _known(saving: Saving, row: ImportRow) -> str:
 
 
 def _save(saving: Saving, row: ImportRow) -> None:
-    board = association.board(saving.session).id
+    board = organisation.board(saving.session).id
     facts = calendar_services.DayFacts(**row.values)
     calendar_services.bring_day(saving.session, actor=saving.actor, body_id=board, facts=facts)
 

@@ -4,13 +4,13 @@ from functools import partial
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import counters
 from app.meetings.legacy_minutes import queries as legacy_minutes
-from app.meetings.legacy_minutes import services as keeping
-from app.meetings.minutes import queries as own
+from app.meetings.legacy_minutes import services as legacy_services
+from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes.domain.terms import counter_name, series_of
 from app.site.imports.domain import minutes, source
 from app.site.imports.domain.rows import ImportRow
@@ -18,7 +18,7 @@ from app.site.imports.services.kind import Kind, Made, Saving
 
 
 def _body_id(session: Session, row: ImportRow) -> int:
-    bodies = association.bodies(session)
+    bodies = organisation.bodies(session)
     for body in bodies:
         if source.key(body.name) == source.key(row["body"]):
             return body.id
@@ -37,11 +37,11 @@ def _save(saving: Saving, row: ImportRow) -> None:
     series = counter_name(series_of(body_id, year))
     counters.lock(session, series)  # no § is given between the question and the answer
     numbers = {one.number for one in facts.paragraphs}
-    if given := numbers & own.numbers_in(session, body_id, year):
+    if given := numbers & minutes_queries.numbers_in(session, body_id, year):
         raise DomainError(
             "moving_in.minutes_number", number=min(given), body=row["body"], year=year
         )
-    keeping.keep(
+    legacy_services.keep(
         session,
         actor=saving.actor,
         body_id=body_id,
@@ -53,7 +53,9 @@ def _save(saving: Saving, row: ImportRow) -> None:
 
 
 def _highest(session: Session, body_id: int, year: int) -> int:
-    borne = legacy_minutes.numbers(session, body_id, year) | own.numbers_in(session, body_id, year)
+    borne = legacy_minutes.numbers(session, body_id, year) | minutes_queries.numbers_in(
+        session, body_id, year
+    )
     return max(borne, default=0)
 
 

@@ -6,8 +6,8 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.accounts.services import PersonFacts
-from app.association.organisation import queries as association
-from app.association.organisation import services as associations
+from app.association.organisation import queries as organisation
+from app.association.organisation import services as organisation_services
 from app.association.organisation.domain import BodyKind
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
@@ -39,7 +39,7 @@ def _known(saving: Saving, row: ImportRow) -> str:
         return f"{person.name} finns redan i personregistret."
     body, first = _body_name(session, row), row["valid_from"] or clock.today()
     first = min(first, row["valid_to"] or first)
-    for seat in association.every_seat_of(session, person.id):
+    for seat in organisation.every_seat_of(session, person.id):
         meets = first <= (seat.valid_to or first) and seat.valid_from <= (
             row["valid_to"] or seat.valid_from
         )
@@ -50,19 +50,19 @@ def _known(saving: Saving, row: ImportRow) -> str:
 
 def _save(saving: Saving, row: ImportRow) -> None:
     session, actor = saving.session, saving.actor
-    person_id = associations.person_for(session, actor=actor, facts=_facts(row))
+    person_id = organisation_services.person_for(session, actor=actor, facts=_facts(row))
     if not row["role"]:
         return
     role, body_id = Role(row["role"]), None
     if name := _body_name(session, row):
-        there = (body for body in association.bodies(session) if body.name == name)
-        body = next(there, None) or associations.add_body(
+        there = (body for body in organisation.bodies(session) if body.name == name)
+        body = next(there, None) or organisation_services.add_body(
             session, actor=actor, name=name, kind=people.body_kind(name)
         )
         body_id = body.id
         if body.kind is BodyKind.PREPARATORY and role is Role.REGULAR:
             role = Role.MEMBER
-    values = associations.SeatValues(
+    values = organisation_services.SeatValues(
         person_id,
         role,
         valid_from=row["valid_from"] or clock.today(),
@@ -72,7 +72,7 @@ def _save(saving: Saving, row: ImportRow) -> None:
         order_of_call=max(row["order_of_call"] or 0, 0),
     )
     try:
-        associations.add_seat(session, actor=actor, values=values)
+        organisation_services.add_seat(session, actor=actor, values=values)
     except DomainError as error:
         error.field = error.field and error.field.removesuffix("_id")
         raise
@@ -82,19 +82,19 @@ def _member(saving: Saving, written: str) -> int | None:
     if not written:
         return None
     name = mentions.member_named(written, context(saving.session))
-    for member in association.members(saving.session):
+    for member in organisation.members(saving.session):
         if member.name == name:
             return member.id
     party = people.party_type(name)
     if party is None:
         raise DomainError("moving_in.no_such_member", field="member_organisation", name=name)
-    return associations.add_member(
+    return organisation_services.add_member(
         saving.session, actor=saving.actor, name=name, party_type=party
     ).id
 
 
 def _in_the_way(session: Session, made: Made) -> Iterator[str]:
-    for name in associations.used_seats(session, made.get("seat", ())):
+    for name in organisation_services.used_seats(session, made.get("seat", ())):
         yield f"{name} har kallats, deltagit eller arbetat med stöd av sitt uppdrag."
 
 

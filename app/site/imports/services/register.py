@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
-from app.association.organisation import services as associations
+from app.association.organisation import queries as organisation
+from app.association.organisation import services as organisation_services
 from app.association.organisation.domain import Charter, pattern_as_kept, pattern_as_written
 from app.association.register import queries as cases
 from app.association.register import services as register_services
@@ -76,7 +76,7 @@ def _is_made_up(session: Session, case: Case) -> bool:
 
 def _known(saving: Saving, row: ImportRow) -> str:
     if row.group == "numbering":
-        pattern = association.charter(saving.session).case_pattern
+        pattern = organisation.charter(saving.session).case_pattern
         if pattern not in (Charter().case_pattern, pattern_as_kept(row["pattern"], "serial")):
             return (
                 f"Förbundet har redan valt mönstret {pattern_as_written(pattern)}. Det ändras inte."
@@ -101,8 +101,8 @@ def _save(saving: Saving, row: ImportRow) -> None:
     session, actor = saving.session, saving.actor
     if row.group == "numbering":
         pattern = pattern_as_kept(row["pattern"], "serial")
-        charter = replace(association.charter(session), case_pattern=pattern)
-        associations.change_settings(session, actor=actor, charter=charter)
+        charter = replace(organisation.charter(session), case_pattern=pattern)
+        organisation_services.change_settings(session, actor=actor, charter=charter)
         return
     found = _same_case(session, row)
     case = found or _open(saving, row)
@@ -133,7 +133,7 @@ def _save(saving: Saving, row: ImportRow) -> None:
         )
     if (row["confidential"] or row["provision"]) and not case.confidentiality_provision:
         provision = row["provision"] or register.UNKNOWN_PROVISION
-        mark = Confidentiality(provision, association.get_association(session).name, clock.today())
+        mark = Confidentiality(provision, organisation.get_association(session).name, clock.today())
         register_services.mark_case(session, actor=actor, case_id=case.id, mark=mark)
 
 
@@ -161,8 +161,8 @@ def _open(saving: Saving, row: ImportRow) -> Case:
 
 def _take_back(session: Session, actor: Actor | None, made: Made) -> None:
     if "setting" in made:  # by the service, so that the log tells it
-        charter = replace(association.charter(session), case_pattern=Charter().case_pattern)
-        associations.change_settings(session, actor=actor, charter=charter)
+        charter = replace(organisation.charter(session), case_pattern=Charter().case_pattern)
+        organisation_services.change_settings(session, actor=actor, charter=charter)
 
 
 KIND = Kind(

@@ -7,7 +7,7 @@ from typing import Any
 from flask import Blueprint, redirect, render_template, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain import PartyType
 from app.association.register.domain import DecisionCited
 from app.decisions.notice_board import queries as notice_board
@@ -94,7 +94,7 @@ def _year(
 
 def _beside(session: Session, today: date) -> dict[str, Any]:
     """Return what stands beside the decisions: the board's notices, who may appeal, by mail."""
-    members = association.members(session, today)
+    members = organisation.members(session, today)
     return {
         "notices": [
             (one.title, url_for("notices.show", posting_id=one.id), one.last_day)
@@ -108,7 +108,7 @@ def _beside(session: Session, today: date) -> dict[str, Any]:
             for one in members
             if one.party_type is kind
         ],
-        "by_mail": association.charter(session).decisions_by_mail,
+        "by_mail": organisation.charter(session).decisions_by_mail,
     }
 
 
@@ -179,7 +179,7 @@ def _page(
         appeal=appeal_of(ends, met.meeting_id, number, today),
         last_day=last_day_of(ends, met.meeting_id, number),
         today=today,
-        how=association.charter(session).how_to_appeal,
+        how=organisation.charter(session).how_to_appeal,
     )
 
 

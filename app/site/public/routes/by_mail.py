@@ -5,7 +5,7 @@ from http import HTTPStatus
 
 from flask import render_template, request
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, requires
@@ -24,7 +24,7 @@ class AskForm(Form):
 @requires(PUBLIC)
 def ask() -> ViewResponse:
     """Take an address; the answer is the same whoever has asked before."""
-    if not association.charter(db.session()).decisions_by_mail:
+    if not organisation.charter(db.session()).decisions_by_mail:
         raise NotFound
     form, refused = AskForm(), HTTPStatus.UNPROCESSABLE_ENTITY
     if form.validate_on_submit():

@@ -8,7 +8,7 @@ from sqlalchemy import Select, func, literal_column, select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.association.accounts.models import Person
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain import whose
 from app.association.organisation.models import Body
 from app.association.register.models import Case, Record
@@ -86,7 +86,7 @@ _MEETING = (Meeting.day.label("day"), Meeting.held_on, Body.name.label("body"))
 
 
 def _paragraphs(session: Session, ids: Ids) -> Iterator[Told]:
-    charter = association.charter(session)
+    charter = organisation.charter(session)
     clauses = _clauses(session, DecisionClause.paragraph_id, DecisionClause.text, ids)
     rows = (
         select(Paragraph, Meeting.state, Meeting.body_id, *_MEETING, Case.number)

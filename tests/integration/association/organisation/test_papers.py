@@ -10,7 +10,7 @@ import pytest
 from PIL import Image
 
 from app.association.organisation.queries import get_association
-from app.documents.files import services as documents
+from app.documents.files import services as file_services
 from app.documents.kinds import PROTOKOLL
 from app.documents.pdf import to_archival_pdf
 from app.meetings.agenda.services.summoning import render_summons
@@ -26,7 +26,7 @@ MINUTES = f"{PAGE}/protokoll"
 LOGOTYPE = ("logga.png", made.LOGOTYPE.read_bytes())
 LETTERHEAD = ("Brevmall.dotx", made.as_dotx(made.WITH_TABLE.read_bytes()))
 OWN = made.replaced(
-    documents.read_disk_template(PROTOKOLL), "word/document.xml", b"Plats och", b"Rum och"
+    file_services.read_disk_template(PROTOKOLL), "word/document.xml", b"Plats och", b"Rum och"
 )
 
 
@@ -81,7 +81,7 @@ def test_documents_made_before_do_not_change_and_new_ones_do(db_session, world, 
 
     assert both() == before
     _meeting, later = cycle.frozen(db_session, world, cycle.date(2016, 12, 9))
-    assert "Garamond" in inside(documents.read_content(later.file_version))
+    assert "Garamond" in inside(file_services.read_content(later.file_version))
 
 
 def test_a_file_that_cannot_be_used_is_told_and_nothing_is_kept(world, client, sign_in):
@@ -126,7 +126,7 @@ def test_a_template_in_the_folder_holds_until_the_office_gives_it_up(
     world, client, sign_in, tmp_path, monkeypatch
 ):
     monkeypatch.setenv("KLUBBA_HOME", str(tmp_path))
-    in_folder = documents.copy_template_to_folder(PROTOKOLL)
+    in_folder = file_services.copy_template_to_folder(PROTOKOLL)
     in_folder.write_bytes(OWN)
     sign_in(client, world.director)
     assert "Rum och tid" in example(client)

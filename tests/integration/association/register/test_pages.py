@@ -156,9 +156,9 @@ def test_lists_and_cases_cost_the_same_however_long_they_are(office, db_session,
 
 
 def office_person(session) -> int:
-    from app.association.organisation import queries as association
+    from app.association.organisation import queries as organisation
 
-    return association.office_at(session, date(2017, 2, 15))[0].person_id
+    return organisation.office_at(session, date(2017, 2, 15))[0].person_id
 
 
 def test_a_case_is_opened_from_the_page(office, db_session):

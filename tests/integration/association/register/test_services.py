@@ -251,10 +251,10 @@ def test_a_record_of_a_case_that_does_not_exist_is_refused(db_session, actor):
 
 
 def stored(session, actor, name: str = "a.pdf") -> int:
-    from app.documents.files import services as documents
+    from app.documents.files import services as files
 
     values = {"kind": "handling", "title": name, "filename": name, "media_type": "application/pdf"}
-    version = documents.store(session, actor=actor, content=PDF, **values)
+    version = files.store(session, actor=actor, content=PDF, **values)
     session.flush()
     return version.id
 

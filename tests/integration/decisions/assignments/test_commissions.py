@@ -17,7 +17,7 @@ from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log
-from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.services import waiting
@@ -302,7 +302,7 @@ def test_a_report_comes_up_again_after_it_was_due_at_a_meeting(given, later, wor
     later()
     services.bring_up_due(given.session)
     [due] = queue(given.session)
-    meeting = meeting_services.create_meeting(
+    meeting = agenda_services.create_meeting(
         given.session,
         actor=given.actor,
         body_id=world.board.id,

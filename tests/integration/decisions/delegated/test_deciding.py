@@ -12,8 +12,8 @@ from app.association.register import queries as register
 from app.decisions.delegated import queries
 from app.decisions.delegated.domain import DecisionKind
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda import queries as meetings
-from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.services import waiting as waiting_services
 from app.meetings.minutes.domain.terms import Outcome
@@ -25,7 +25,7 @@ URGENT = {"kind": DecisionKind.URGENT, "urgency": "Kursen börjar i morgon.", "g
 
 
 def waiting(db_session, world):
-    rows = meetings.waiting(db_session, body_id=world.board.id, day=date(2017, 2, 24))
+    rows = agenda_queries.waiting(db_session, body_id=world.board.id, day=date(2017, 2, 24))
     return [row.heading for row in rows]
 
 
@@ -113,7 +113,7 @@ def test_a_registered_decision_is_never_changed(db_session, decide):
 
 
 def take_up(db_session, director, meeting, decision):
-    matter = meetings.matter_from(db_session, f"delegated_decision:{decision.id}")
+    matter = agenda_queries.matter_from(db_session, f"delegated_decision:{decision.id}")
     return waiting_services.take_up(
         db_session, actor=director, meeting=meeting, waiting_id=matter.id
     )
@@ -126,7 +126,7 @@ def test_rule_f17_k16_a_decision_is_unreported_until_its_paragraph_is_attested(
     meeting = make.create_meeting(db_session, world)
     one, other = (take_up(db_session, director, meeting, made) for made in (first, second))
     assert one.id == other.id
-    meeting_services.wait(
+    agenda_services.wait(
         db_session,
         actor=director,
         body_id=world.board.id,
@@ -134,7 +134,7 @@ def test_rule_f17_k16_a_decision_is_unreported_until_its_paragraph_is_attested(
         kind="decision",
         heading="Annat",
     )
-    wished = meetings.waiting(db_session, body_id=world.board.id, day=meeting.held_on)[-1]
+    wished = agenda_queries.waiting(db_session, body_id=world.board.id, day=meeting.held_on)[-1]
     waiting_services.take_up(db_session, actor=director, meeting=meeting, waiting_id=wished.id)
     board.opened(db_session, world, meeting)
     assert len(queries.unreported(db_session)) == 3
@@ -171,7 +171,7 @@ def test_what_the_meeting_did_not_treat_waits_again(db_session, world, director,
 
 @pytest.mark.parametrize("outcome", [Outcome.NONE, Outcome.TABLED])
 def test_a_committees_minutes_are_notified_once_or_wait_again(db_session, world, director, outcome):
-    told = meeting_services.wait(
+    told = agenda_services.wait(
         db_session,
         actor=director,
         body_id=world.board.id,

@@ -7,7 +7,7 @@ from sqlalchemy import select
 
 from app.decisions.extracts import queries
 from app.decisions.extracts.models import Dispatch
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.hooks import tasks
@@ -50,7 +50,7 @@ def test_the_office_sends_what_the_register_suggests(db_session, decided, world,
     assert len(outbox()) == 1
     made = db_session.scalars(select(Dispatch).order_by(Dispatch.id)).first()
     file = office.get(f"{PAGE}/{made.id}/utdrag.docx")
-    assert file.data == documents.read_content(made.extract.file_version)
+    assert file.data == files.read_content(made.extract.file_version)
     again = office.get(SEND)
     assert again.location.endswith(PAGE)
     assert "har redan fått sitt utdrag" in office.get(PAGE).words

@@ -15,7 +15,7 @@ from app.decisions.extracts import queries, services
 from app.decisions.extracts.domain import State, Way, state_of
 from app.decisions.extracts.models import Dispatch, DispatchRecipient
 from app.decisions.extracts.services import Choice
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log
 from app.kernel.jobs import worker
@@ -319,7 +319,7 @@ def test_the_mailed_attachment_is_the_extract_byte_by_byte(
 ):
     send(db_session, world, decided, TO_ASA)
     extract = db_session.scalars(select(Extract)).one()
-    content = documents.read_content(extract.file_version)
+    content = files.read_content(extract.file_version)
     db_session.commit()
     with smtp.serving(tmp_path, security="starttls") as box:
         settings = replace(

@@ -11,7 +11,7 @@ from app.association.register.models import Record
 from app.decisions.notice_board import queries, services
 from app.decisions.notice_board.models import BoardWatch, Posting
 from app.decisions.notice_board.services import proving
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from tests.factories import cycle
 from tests.integration.decisions.notice_board.test_posting_kept import refused
 
@@ -144,7 +144,7 @@ def test_the_office_and_the_auditor_see_how_the_notice_has_been_shown_and_the_pr
     assert read.heading == "Bevis om anslagstid, Digital anslagstavla"
     assert "Visad 22 dagar av 22" in read.words
     word = auditor.get(f"{DAY}/anslag/{posting.id}/anslagstid.docx")
-    assert word.data == documents.read_content(digital(db_session, meeting).closing_proof)
+    assert word.data == files.read_content(digital(db_session, meeting).closing_proof)
 
 
 def test_rule_k20_the_database_refuses_to_take_a_whole_notice_down_early(

@@ -8,7 +8,7 @@ import pytest
 from sqlalchemy import select
 
 from app.decisions.notice_board import queries, services
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.meetings.agenda.services.planning import edit_meeting
 from app.meetings.agenda.services.summoning import cancel_meeting
 from app.meetings.minutes import services as minutes_services
@@ -243,7 +243,7 @@ def test_the_office_registers_a_physical_notice_and_gets_its_proof(db_session, w
     assert proof.heading == "Bevis om anslag, Kansliets anslagstavla"
     assert "Inga Stolt" in proof.words
     word = office.get(f"{DAY}/anslag/{physical.id}/bevis.docx")
-    assert word.data == documents.read_content(physical.proof)
+    assert word.data == files.read_content(physical.proof)
 
 
 def test_a_wrong_day_is_said_beside_its_field_and_what_was_typed_is_kept(

@@ -18,8 +18,8 @@ from app.decisions.per_capsulam.services import QuestionFacts
 from app.documents.sealing import queries as sealing
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_chain
-from app.meetings.agenda import queries as meetings
-from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.services import waiting
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
@@ -132,7 +132,7 @@ def test_rule_pc_all_answers_decide_and_the_votes_are_printed(
     (record,) = register.records(db_session, found.case_id)
     assert record.content == "Per capsulam 1/2017, Medfinansiering av föräldrakurs"
     assert sealing.find_export(db_session, found.file_version_id, sealed=True) is not None
-    rows = meetings.waiting(db_session, body_id=world.board.id, day=date(2017, 2, 24))
+    rows = agenda_queries.waiting(db_session, body_id=world.board.id, day=date(2017, 2, 24))
     assert [row.heading for row in rows] == [f"{found.label}, {found.heading}"]
     assert "4 ja och 1 nej" in outbox()[-1].body
     assert [one.id for one in queries.of_case(db_session, found.case_id)] == [found.id]
@@ -282,9 +282,9 @@ def decided(world, asked, say):
 
 def take_up(db_session, director, world):
     meeting = make.create_meeting(db_session, world)
-    (row,) = meetings.waiting(db_session, body_id=world.board.id, day=meeting.held_on)
+    (row,) = agenda_queries.waiting(db_session, body_id=world.board.id, day=meeting.held_on)
     item = waiting.take_up(db_session, actor=director, meeting=meeting, waiting_id=row.id)
-    meeting_services.wait(
+    agenda_services.wait(
         db_session,
         actor=director,
         body_id=world.board.id,
@@ -292,7 +292,7 @@ def take_up(db_session, director, world):
         kind="decision",
         heading="Annat",
     )
-    wished = meetings.waiting(db_session, body_id=world.board.id, day=meeting.held_on)[-1]
+    wished = agenda_queries.waiting(db_session, body_id=world.board.id, day=meeting.held_on)[-1]
     waiting.take_up(db_session, actor=director, meeting=meeting, waiting_id=wished.id)
     board.opened(db_session, world, meeting)
     return meeting, item

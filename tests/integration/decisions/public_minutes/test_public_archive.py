@@ -15,7 +15,7 @@ from app.decisions.notice_board.services.proving import Look, look
 from app.decisions.public_minutes import queries, services
 from app.decisions.public_minutes.domain import Kind
 from app.decisions.public_minutes.routes import minutes_markup
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.documents.sealing import queries as sealing
 from app.kernel.core import clock as kernel_clock
@@ -100,7 +100,7 @@ def test_word_and_pdf_are_fetched_when_they_are_there(client, db_session, publis
     assert word.data[:2] == b"PK"
 
     export = sealing.find_export(db_session, made.word_id, sealed=True)
-    file = documents.store(
+    file = files.store(
         db_session,
         actor=None,
         kind="pdf",

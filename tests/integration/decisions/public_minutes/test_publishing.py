@@ -15,7 +15,7 @@ from app.association.register.domain import Confidentiality
 from app.decisions.public_minutes import queries, services
 from app.decisions.public_minutes.domain import Kind, Verdict
 from app.decisions.public_minutes.models import Masking
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.kernel.core.errors import DomainError
 from app.kernel.database.audit_log import AuditEntry
 from tests.factories import cycle
@@ -124,7 +124,7 @@ def test_rule_gdpr_no_masked_word_is_left_in_what_is_published_nor_in_the_log(
     made = publish(meeting)
 
     secret = [SECRET, "070-123 45 67", "anna.persson@post.example", "Strandvägen"]
-    word = documents.read_content(made.word)
+    word = files.read_content(made.word)
     with zipfile.ZipFile(BytesIO(word)) as package:
         parts = "".join(
             package.read(name).decode("utf-8", "replace") for name in package.namelist()
@@ -148,7 +148,7 @@ def test_rule_gdpr_the_word_file_says_its_title_and_language_and_nothing_else(
 ):
     made = publish(minutes("Ingenting."))
 
-    with zipfile.ZipFile(BytesIO(documents.read_content(made.word))) as package:
+    with zipfile.ZipFile(BytesIO(files.read_content(made.word))) as package:
         names = package.namelist()
         core = package.read("docProps/core.xml").decode()
         app = package.read("docProps/app.xml").decode()

@@ -16,7 +16,7 @@ import pikepdf
 import pytest
 
 from app.documents import letterhead as branding
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.kinds import ANSLAGSBEVIS, KINDS, PROTOKOLL, DocumentKind
 from app.documents.letterhead.cleaning import clean_letterhead
 from app.documents.letterhead.images import clean_logotype
@@ -34,8 +34,8 @@ CREATED = datetime(2016, 11, 28, 13, 5, 0, tzinfo=UTC)
 
 def word(kind: DocumentKind, data=None, template=None) -> bytes:
     properties = Properties("Räksmörgås på kansliet", "Ämne", "ord", "Förbundet", CREATED)
-    template = template or documents.read_disk_template(kind)
-    data = documents.load_sample(kind) if data is None else data
+    template = template or files.read_disk_template(kind)
+    data = files.load_sample(kind) if data is None else data
     return render(template, data, properties=properties, vocabulary=kind.vocabulary).content
 
 
@@ -57,7 +57,7 @@ def faults(content: bytes) -> list[str]:
 def test_the_offices_look_holds_for_the_archive_and_for_screen_readers(app, letterhead):
     kind, emblem = KINDS["kallelse"], clean_logotype(letterheads.LOGOTYPE.read_bytes())
     kept = clean_letterhead(letterhead())[0] if letterhead else None
-    plain = documents.read_disk_template(kind)
+    plain = files.read_disk_template(kind)
     dressed = branding.apply_branding(plain, plain, branding.Branding("Förbundet", emblem, kept))
 
     made = to_archival_pdf(word(kind, template=dressed))
@@ -102,7 +102,7 @@ def test_minutes_of_twenty_paragraphs_hold_with_headings_as_bookmarks(app):
 
 
 def minutes(number: int) -> dict[str, Any]:
-    data = documents.load_sample(PROTOKOLL)
+    data = files.load_sample(PROTOKOLL)
     whole = list(itertools.islice(itertools.cycle(data["paragrafer"]), number))
     return {**data, "paragrafer": whole}
 

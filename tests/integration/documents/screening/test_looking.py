@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import TXT
 from app.documents.screening import queries, services
 from app.documents.screening.services.scanning import scan_next_file
@@ -14,7 +14,7 @@ from tests.support import tampering
 
 
 def store(session, content: bytes):
-    return documents.store(
+    return files.store(
         session,
         actor=None,
         kind="bilaga",

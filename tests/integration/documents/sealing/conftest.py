@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.serialization import pkcs12
 
 from app.config import SealSettings
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.documents.kinds import ANSLAGSBEVIS, DocumentKind
 from app.documents.sealing.services import keys, pades
@@ -27,7 +27,7 @@ NAME = "Samordningsförbundet Älvdalen"
 def word(kind: DocumentKind = ANSLAGSBEVIS, title: str = "Bevis om anslag") -> bytes:
     """Return a document of the kind, filled with its sample."""
     properties = Properties(title, "Anslag", "anslag", NAME, NOW)
-    template, data = documents.read_disk_template(kind), documents.load_sample(kind)
+    template, data = files.read_disk_template(kind), files.load_sample(kind)
     return render(template, data, properties=properties, vocabulary=kind.vocabulary).content
 
 
@@ -41,7 +41,7 @@ def store(db_session, world):
     """``store(content)`` keeps a Word document."""
 
     def one(content: bytes | None = None, filename: str = "Bevis om anslag.docx"):
-        stored = documents.store(
+        stored = files.store(
             db_session,
             actor=None,
             kind="anslagsbevis",

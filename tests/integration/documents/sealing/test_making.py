@@ -10,7 +10,7 @@ import page
 import pytest
 from sqlalchemy import func, select
 
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.models import FileVersion
 from app.documents.pdf.libreoffice import ConversionTimeoutError
 from app.documents.sealing import queries, services
@@ -47,7 +47,7 @@ def test_a_document_becomes_a_sealed_pdf_that_everybody_can_check(db_session, st
     stored = export.file_version
     assert stored.filename == "Bevis om anslag.pdf"
     assert stored.data["source_sha256"] == source.sha256
-    content = documents.read_content(stored)
+    content = files.read_content(stored)
     for profile in ("2b", "ua1"):
         report = page.validate_pdf_bytes(content, profile=profile)
         assert not report.failures
@@ -70,7 +70,7 @@ def test_a_document_becomes_a_sealed_pdf_that_everybody_can_check(db_session, st
 def test_without_a_seal_it_is_only_made(db_session, store):
     export = made(db_session, services.request_pdf(db_session, source=store(), sealed=False))
 
-    content = documents.read_content(export.file_version)
+    content = files.read_content(export.file_version)
     assert page.is_pdf_compliant_bytes(content, profile="2b")
     assert services.check_seal(content).fault == "Filen har inget sigill."
     db_session.commit()

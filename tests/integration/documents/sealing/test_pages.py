@@ -9,7 +9,7 @@ from io import BytesIO
 import pytest
 
 from app.config import SealSettings
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.sealing import services
 from app.documents.sealing.routes import sealing_tasks
 from app.documents.sealing.services import export_job, pades
@@ -64,7 +64,7 @@ class TestMaking:
         answer = member.get(f"{here}/fil.pdf")
         assert answer.headers["Content-Type"] == "application/pdf"
         db_session.refresh(export)
-        assert answer.data == documents.read_content(export.file_version)
+        assert answer.data == files.read_content(export.file_version)
 
         checked = member.post("/kontrollera", data=_chosen(member, answer.data))
         assert "Dokumentet är äkta" in checked.words

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy import update
 
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.documents.sealing import services
 from app.documents.sealing.models import PdfExport
@@ -38,7 +38,7 @@ def sealed(db_session, store, tagged):
         if seal:
             key = keys.get_seal_key("Förbundet")
             content = pades.seal(content, key=key, moment=kernel_clock.now())
-        stored = documents.store(
+        stored = files.store(
             db_session,
             actor=None,
             kind="anslagsbevis_pdf",

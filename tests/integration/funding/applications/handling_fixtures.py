@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import ApplicationFile
@@ -105,7 +105,7 @@ def attach(db_session, applicant_actor):
     """``attach(application, content)`` adds a file, as the applicant does."""
 
     def one(application, content):
-        stored = documents.store(
+        stored = files.store(
             db_session,
             actor=applicant_actor,
             kind="bilaga",

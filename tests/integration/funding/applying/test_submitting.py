@@ -9,7 +9,7 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import IntegrityError
 
 from app.association.register import queries as register
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application, Call
@@ -110,7 +110,7 @@ class TestSubmit:
     ):
         application = begun(db_session, fatima)
         made = submissions.submit(db_session, actor=applicant, application_id=application.id)
-        content = documents.read_content(made.file_version)
+        content = files.read_content(made.file_version)
         assert content.startswith(b"PK")
         assert made.file_version.data["inskickning"]["sha256"] == made.sha256
         assert made.file_version.data["dnr"] == "2017/0001"

@@ -15,7 +15,7 @@ from app.funding.preparation.queries import matters_by_meeting
 from app.funding.preparation.services import rounds
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from tests.factories import board
 from tests.factories.applications import create_application
 from tests.factories.people import create_login, create_person, create_seat
@@ -146,7 +146,7 @@ class TestWithdrawFromAnAgenda:
         meeting = board.placed(db_session, world, application)
         submissions.withdraw(db_session, actor=applicant, application_id=application.id)
         assert application.state is ApplicationState.WITHDRAWN
-        assert not meetings.item_about(
+        assert not agenda_queries.item_about(
             db_session, meeting_id=meeting.id, case_id=application.case_id
         )
 

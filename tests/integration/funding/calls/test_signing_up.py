@@ -10,7 +10,7 @@ from sqlalchemy import func, select, text
 from sqlalchemy.exc import IntegrityError
 
 from app.association.accounts.models import Invitation, Person, User
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.funding.applications.models import Application, Call, Collaborator
 from app.funding.calls.domain import SIGN_UPS_PER_ADDRESS, SIGN_UPS_PER_EMAIL
 from app.funding.calls.models import SignUp
@@ -117,7 +117,7 @@ class TestTheLink:
         assert application.call_id == call.id
         (member,) = db_session.scalars(select(Collaborator))
         assert member.person.name == "Fatima Hadad"
-        seats = association.seats_of_person(db_session, member.person_id, kernel_clock.today())
+        seats = organisation.seats_of_person(db_session, member.person_id, kernel_clock.today())
         assert seats == {(Role.APPLICANT, None)}
 
         chosen = client.get(gone_on.headers["Location"]).form()

@@ -12,7 +12,7 @@ import pypdf
 import pytest
 from docx.shared import RGBColor
 
-from app.documents.files import services as documents
+from app.documents.files import services as file_services
 from app.documents.kinds import RAPPORT
 from app.documents.pdf import to_archival_pdf
 from app.funding.figures.domain.exhibits import (
@@ -112,11 +112,11 @@ def test_one_chapter_has_no_front_page_and_a_chart_of_nothing_is_its_table(sessi
 
 
 def test_a_template_restyled_in_swedish_word_gives_tables_charts_and_contents_their_look(session):
-    file = docx.Document(BytesIO(documents.read_disk_template(RAPPORT)))
+    file = docx.Document(BytesIO(file_services.read_disk_template(RAPPORT)))
     file.styles["Diagram"].font.color.rgb = RGBColor(0x7A, 0x1F, 0x3D)
     file.styles["toc 1"].style_id, file.styles["Tabellsumma"].style_id = "Innehll1", "a3"
     upload = "rapport.docx", letterheads.saved(file)
-    documents.upload_template(session, actor=office(session), kind=RAPPORT, file=upload)
+    file_services.upload_template(session, actor=office(session), kind=RAPPORT, file=upload)
 
     made = as_word(session, PAPER)
 
@@ -131,7 +131,7 @@ def test_the_pdf_on_a_letterhead_has_the_right_pages_in_its_contents(session):
         "logotype": ("logga.png", letterheads.LOGOTYPE.read_bytes()),
         "letterhead": ("brev.docx", letterheads.WITH_TABLE.read_bytes()),
     }
-    documents.upload_branding(session, actor=office(session), files=files)
+    file_services.upload_branding(session, actor=office(session), files=files)
 
     made = to_archival_pdf(as_word(session, PAPER))
 

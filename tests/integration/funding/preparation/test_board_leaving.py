@@ -11,7 +11,7 @@ from app.funding.preparation.services import agenda as agenda_services
 from app.funding.rulings import queries
 from app.funding.rulings.services import proposals
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda import queries as meeting_queries
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.queries.agenda import removed
 from app.meetings.agenda.services import agenda, planning, restoring, summoning
 from app.meetings.minutes.services import writing
@@ -38,12 +38,12 @@ def _take_off(session, world, application, _meeting):
 
 
 def _remove_item(session, world, application, meeting):
-    item = meeting_queries.item_about(session, meeting_id=meeting.id, case_id=application.case_id)
+    item = agenda_queries.item_about(session, meeting_id=meeting.id, case_id=application.case_id)
     agenda.remove_item(session, actor=cycle.office(world), meeting=meeting, item_id=item.id)
 
 
 def _point_elsewhere(session, world, application, meeting):
-    item = meeting_queries.item_about(session, meeting_id=meeting.id, case_id=application.case_id)
+    item = agenda_queries.item_about(session, meeting_id=meeting.id, case_id=application.case_id)
     agenda.edit_item(
         session,
         actor=cycle.office(world),

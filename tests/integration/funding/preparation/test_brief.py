@@ -9,7 +9,7 @@ import docx
 import pytest
 
 from app.association.organisation.models import Body
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState, DecisionKind, Stance
 from app.funding.applications.models import Preparation
 from app.funding.preparation import queries
@@ -34,7 +34,7 @@ def world(db_session):
 
 
 def text_of(version):
-    found = docx.Document(BytesIO(documents.read_content(version)))
+    found = docx.Document(BytesIO(files.read_content(version)))
     cells = [cell.text for table in found.tables for row in table.rows for cell in row.cells]
     return "\n".join([paragraph.text for paragraph in found.paragraphs] + cells)
 

@@ -10,7 +10,7 @@ import pytest
 
 from app.association.organisation.domain import BodyKind
 from app.association.register import queries as register
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.funding.applications.domain import Stance
 from app.funding.applications.models import GroupMeeting
 from app.funding.preparation import queries
@@ -75,7 +75,7 @@ def treated(db_session, world, meeting):
 
 
 def text_of(version):
-    found = docx.Document(BytesIO(documents.read_content(version)))
+    found = docx.Document(BytesIO(files.read_content(version)))
     cells = [cell.text for table in found.tables for row in table.rows for cell in row.cells]
     return "\n".join([paragraph.text for paragraph in found.paragraphs] + cells)
 

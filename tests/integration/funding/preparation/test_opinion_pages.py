@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.association.organisation.domain import BodyKind
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState, OpinionState, Stance
 from app.funding.applications.models import ApplicationFile
 from app.funding.preparation.services import rounds
@@ -126,7 +126,7 @@ def test_an_opinion_that_is_late_or_too_late_says_so(
 def test_the_attachments_can_be_opened_from_the_page_of_the_opinion(
     client, sign_in, db_session, world, application
 ):
-    stored = documents.store(
+    stored = files.store(
         db_session,
         actor=office(world),
         kind="bilaga",

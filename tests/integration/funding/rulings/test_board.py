@@ -18,7 +18,7 @@ from app.funding.rulings.domain import Ruling
 from app.funding.rulings.models import RecordedDecision
 from app.funding.rulings.services import decisions, proposals
 from app.kernel.core.errors import DomainError, EditConflict
-from app.meetings.agenda import queries as meeting_queries
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.services import planning
 from app.meetings.minutes.services import freezing, session, writing
@@ -49,9 +49,7 @@ def test_one_click_puts_the_case_with_clauses_and_papers_on_the_agenda(
     db_session, world, application
 ):
     meeting = board.placed(db_session, world, application)
-    item = meeting_queries.item_about(
-        db_session, meeting_id=meeting.id, case_id=application.case_id
-    )
+    item = agenda_queries.item_about(db_session, meeting_id=meeting.id, case_id=application.case_id)
     assert application.state is ApplicationState.ON_AGENDA
     assert [clause.text for clause in item.clauses] == [GRANTED]
     assert item.heading == "Ansökan om medfinansiering, Vägen vidare"

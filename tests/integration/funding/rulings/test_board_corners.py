@@ -9,7 +9,7 @@ import pytest
 
 from app.association.register import services as register
 from app.association.register.domain import MatterPaper
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.funding.agreements import services
 from app.funding.agreements.domain import AgreementState, PlannedReport, SignedBy
 from app.funding.agreements.services import terms_of
@@ -234,7 +234,7 @@ def test_a_newer_version_of_a_paper_takes_the_place_of_the_older(db_session, wor
     meeting = create_meeting(db_session, world)
     file = None
     for number in (1, 2, 2):
-        file = documents.store(
+        file = files.store(
             db_session,
             actor=actor,
             kind="underlag",

@@ -9,7 +9,7 @@ from app.association.accounts.models import Person
 from app.association.register.models import Record
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
 from app.funding.rulings import queries
-from app.meetings.agenda import queries as meeting_queries
+from app.meetings.agenda import queries as agenda_queries
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting, send_summons
 from tests.factories.people import create_person, create_world
@@ -183,7 +183,7 @@ def test_item_and_minutes_show_the_application_and_who_may_be_recused(
     office, db_session, world, application
 ):
     meeting = board.placed(db_session, world, application)
-    row = meeting_queries.item_about(db_session, meeting_id=meeting.id, case_id=application.case_id)
+    row = agenda_queries.item_about(db_session, meeting_id=meeting.id, case_id=application.case_id)
     page = office.get(f"/sammantraden/{meeting.held_on}/dagordning/{row.id}").text
     assert "Ansökan om medfinansiering" in page
     assert "Vägen vidare, Medlefors folkhögskola" in page

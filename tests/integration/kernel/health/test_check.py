@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.kernel.core.settings import settings
 from app.kernel.database.storage import path_for
 from app.kernel.health import checks, conditions
@@ -137,7 +137,7 @@ def test_files_of_another_user_are_told_as_closed_and_not_as_lost(app, here):
 
 
 def test_files_that_rows_name_and_nobody_finds_are_named(app, db_session, here):
-    made = documents.store(
+    made = files.store(
         db_session,
         actor=None,
         kind="bilaga",

@@ -7,7 +7,7 @@ import pytest
 from app.kernel.core.errors import DomainError, NotFound
 from app.meetings.agenda import services
 from app.meetings.agenda.domain import MeetingEvent
-from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.services import agenda, annexes
 from tests.factories import meetings as make
@@ -38,7 +38,7 @@ def attach(db_session, director, meeting):
 
 
 def numbered(db_session, meeting):
-    return [f"{a.number} {a.title}" for a in agenda_queries.annexes(db_session, meeting.id)]
+    return [f"{a.number} {a.title}" for a in item_queries.annexes(db_session, meeting.id)]
 
 
 def test_annexes_are_numbered_in_the_order_of_the_agenda(db_session, meeting, items, attach):
@@ -121,7 +121,7 @@ def test_a_file_that_is_not_what_it_says_is_refused(
         attach(items[0], filename, content)
 
     assert refusal.value.field == "file"
-    assert agenda_queries.annexes(db_session, meeting.id) == ()
+    assert item_queries.annexes(db_session, meeting.id) == ()
 
 
 def test_an_annex_of_an_unknown_item_or_number_is_not_there(db_session, director, meeting, attach):
@@ -134,7 +134,7 @@ def test_an_annex_of_an_unknown_item_or_number_is_not_there(db_session, director
         with pytest.raises(NotFound):
             act(db_session, actor=director, meeting=meeting, number=7)
     with pytest.raises(NotFound):
-        agenda_queries.annex(db_session, meeting_id=meeting.id, number=7)
+        item_queries.annex(db_session, meeting_id=meeting.id, number=7)
 
 
 def test_when_the_meeting_has_begun_annexes_stand(

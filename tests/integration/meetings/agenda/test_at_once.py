@@ -12,7 +12,7 @@ from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda import queries
 from app.meetings.agenda.models import Summons
-from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda, annexes, summoning
 from tests.factories import meetings as make
 
@@ -80,7 +80,7 @@ def test_annexes_that_arrive_at_once_get_a_number_each(app, db_session, world, d
     errors = at_once(app, attach)
 
     assert errors == []
-    assert [a.number for a in agenda_queries.annexes(db_session, number)] == [1, 2, 3]
+    assert [a.number for a in item_queries.annexes(db_session, number)] == [1, 2, 3]
 
 
 def test_two_meetings_planned_at_once_on_the_same_day_become_one(app, db_session, world):

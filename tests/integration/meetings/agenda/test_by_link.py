@@ -12,12 +12,12 @@ import pytest
 from sqlalchemy import select
 
 from app.association.accounts import services as accounts
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.models import Seat
 from app.association.organisation.services import change_settings
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.screening.services.scanning import scan_next_file
 from app.kernel.core import clock as time
 from app.kernel.mail import outbox as mail_outbox
@@ -36,7 +36,7 @@ PROVISION = "28 kap. 12 § OSL"
 
 
 def turn(session, director, *, on):
-    charter = replace(association.charter(session), papers_by_link=on)
+    charter = replace(organisation.charter(session), papers_by_link=on)
     change_settings(session, actor=director, charter=charter)
 
 
@@ -260,7 +260,7 @@ def test_the_letters_go_without_a_packet_that_cannot_be_had(
         annex.secrecy = PROVISION * (since == "marked")
         content = b"%PDF" + b" " * LARGEST_PACKET * (since == "grown")
         names = {"kind": "handlingspaket", "title": "Paket", "filename": "paket.pdf"}
-        file = documents.store(
+        file = files.store(
             db_session, actor=None, media_type="application/pdf", content=content, **names
         )
         by_link.attach(db_session, meeting, file)

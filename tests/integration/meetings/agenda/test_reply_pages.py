@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from app.association.organisation import queries as association_queries
+from app.association.organisation import queries as organisation_queries
 from app.association.organisation.models import Seat
 from app.kernel.core.actor import Role
 from app.kernel.core.hooks import tasks
@@ -312,7 +312,7 @@ class TestWhoseSeatHasEnded:
     @pytest.fixture
     def former(self, db_session, world, summoned):
         user = world.board_users[2]
-        seats = association_queries.seats_at(
+        seats = organisation_queries.seats_at(
             db_session, body_id=summoned.body_id, day=summoned.held_on
         )
         (row,) = [seat for seat in seats if seat.person_id == user.person_id]

@@ -10,7 +10,7 @@ from app.association.register import queries as register_queries
 from app.kernel.core.days import MeetingDate
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries
-from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import list_meetings_ahead
 from app.meetings.agenda.services import agenda, planning
 from tests.factories import meetings as make
@@ -56,7 +56,7 @@ def test_their_files_and_letters_tell_them_apart(db_session, world, second, outb
 
 
 def test_the_second_one_names_the_first_as_the_one_before(db_session, world, meeting, second):
-    clauses = [item.clauses for item in agenda_queries.agenda(db_session, second.id)]
+    clauses = [item.clauses for item in item_queries.agenda(db_session, second.id)]
 
     assert ("lägga protokollet från den 24 februari 2017 kl. 09.00 till handlingarna",) in clauses
 
@@ -65,7 +65,7 @@ def test_the_next_one_says_which_meeting_of_the_day_came_before(db_session, worl
     march = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
 
     def said():
-        return agenda_queries.agenda(db_session, march.id)[2].clauses
+        return item_queries.agenda(db_session, march.id)[2].clauses
 
     assert said() == ("lägga protokollet från den 24 februari 2017 till handlingarna",)
     make.create_meeting(db_session, world, **LATER)

@@ -8,11 +8,11 @@ import pytest
 
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.meetings.agenda import queries, services
 from app.meetings.agenda.models import Summons
-from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda, annexes, planning
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
@@ -29,7 +29,7 @@ def sent(db_session, world, seed):
 @pytest.fixture
 def item(db_session, seed, sent):
     """An item with annexes, which is in the summons."""
-    return next(row for row in agenda_queries.agenda(db_session, seed.id) if row.annexes)
+    return next(row for row in item_queries.agenda(db_session, seed.id) if row.annexes)
 
 
 def write_on(db_session, director, meeting, item):
@@ -136,7 +136,7 @@ def test_every_link_to_an_annex_in_a_sent_summons_gives_the_file_that_was_sent(
 def test_a_file_that_is_replaced_under_the_same_title_is_a_change_to_send(
     as_user, db_session, world, director, seed, item
 ):
-    annex = agenda_queries.annex(db_session, meeting_id=seed.id, number=item.annexes[0].number)
+    annex = item_queries.annex(db_session, meeting_id=seed.id, number=item.annexes[0].number)
     member, address = as_user(world.board_users[2]), f"{DAY}/bilaga/{annex.number}"
     before = member.get(address).data
     new = annexes.add_annex(
@@ -167,15 +167,15 @@ def test_a_summons_of_the_first_release_is_read_with_its_annexes(db_session, dir
         del one["slag"], one["fast"]
         for annex in one["bilagor"]:
             del annex["sha256"]
-    rows = agenda_queries.annexes(db_session, seed.id)
-    file = documents.store(
+    rows = item_queries.annexes(db_session, seed.id)
+    file = files.store(
         db_session,
         actor=director,
         kind="kallelse",
         title="Kallelse",
         filename="Kallelse.docx",
         media_type=DOCX,
-        content=documents.read_content(sent.file_version),
+        content=files.read_content(sent.file_version),
         data=data,
     )
     register.register_record(
@@ -197,12 +197,12 @@ def test_a_summons_of_the_first_release_is_read_with_its_annexes(db_session, dir
     assert [(a.number, a.title, a.sha256) for a in read.annexes] == [
         (a.number, a.title, a.sha256) for a in rows
     ]
-    assert not services.since_sent(db_session, seed, agenda_queries.agenda(db_session, seed.id))
+    assert not services.since_sent(db_session, seed, item_queries.agenda(db_session, seed.id))
 
 
 def test_an_item_that_has_gone_is_named_to_the_office(office, db_session, world, seed):
     make.send_summons(db_session, world, seed)
-    item = agenda_queries.items(db_session, seed.id)[4]
+    item = item_queries.items(db_session, seed.id)[4]
     heading = item.heading
     agenda.remove_item(db_session, actor=None, meeting=seed, item_id=item.id)
 

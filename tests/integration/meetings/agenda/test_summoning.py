@@ -13,14 +13,14 @@ from sqlalchemy import func, select
 
 from app.association.register import queries as register_queries
 from app.association.register.models import Record
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.kernel.core.errors import DomainError
 from app.kernel.database.storage import get_storage
 from app.kernel.mail.message import build_message
 from app.meetings.agenda import services
 from app.meetings.agenda.domain import ItemKind, MeetingEvent, MeetingState, SummonsKind
 from app.meetings.agenda.models import Invitee, Summons
-from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.services import planning, summoning
 from app.meetings.agenda.services.agenda import add_item, edit_item, remove_item
@@ -36,7 +36,7 @@ def event_of(calendar):
 
 
 def test_the_seeds_meeting_has_thirteen_items_and_eight_annexes(db_session, seed):
-    items = agenda_queries.agenda(db_session, seed.id)
+    items = item_queries.agenda(db_session, seed.id)
 
     assert [item.label for item in items] == [str(n) for n in range(1, 14)]
     assert [a.number for item in items for a in item.annexes] == list(range(1, 9))
@@ -52,7 +52,7 @@ def test_the_summons_is_frozen_with_its_data_and_registered_with_the_annexes(
 
     assert seed.state is MeetingState.SUMMONED
     assert (sent.version, sent.kind, sent.late) == (1, SummonsKind.FIRST, False)
-    content = documents.read_content(sent.file_version)
+    content = files.read_content(sent.file_version)
     text = "\n".join(p.text for p in docx.Document(BytesIO(content)).paragraphs)
     assert "Kallelse till styrelsens sammanträde" in text
     assert sent.file_version.filename == "Kallelse 2017-02-24.docx"
@@ -68,10 +68,10 @@ def test_the_summons_is_frozen_with_its_data_and_registered_with_the_annexes(
 def test_the_document_has_every_item_with_its_proposal_and_annexes(db_session, world, seed):
     sent = make.send_summons(db_session, world, seed)
 
-    document = docx.Document(BytesIO(documents.read_content(sent.file_version)))
+    document = docx.Document(BytesIO(files.read_content(sent.file_version)))
     agenda = document.tables[-1]
     text = "\n".join(cell.text for row in agenda.rows for cell in row.cells)
-    for item in agenda_queries.agenda(db_session, seed.id):
+    for item in item_queries.agenda(db_session, seed.id):
         assert f"{item.label}. {item.heading}" in text
         assert all(clause in text for clause in item.clauses)
         assert all(f"Bilaga {a.number}" in text for a in item.annexes)
@@ -104,7 +104,7 @@ def test_the_command_line_writes_the_summons_to_a_folder(app, db_session, world,
     assert result.exit_code == 0, result.output
     (file,) = tmp_path.iterdir()
     assert file.name == "Kallelse 2017-02-24.docx"
-    assert file.read_bytes() == documents.read_content(sent.file_version)
+    assert file.read_bytes() == files.read_content(sent.file_version)
 
 
 def test_everybody_with_an_address_gets_one_mail_with_document_and_calendar(
@@ -231,7 +231,7 @@ def test_sending_again_without_a_change_is_refused(db_session, world, seed):
 def test_a_revised_summons_marks_what_changed(db_session, world, director, seed, clock, outbox):
     make.send_summons(db_session, world, seed)
     clock.move(days=1)
-    tenth = agenda_queries.agenda(db_session, seed.id)[9]
+    tenth = item_queries.agenda(db_session, seed.id)[9]
     edit_item(
         db_session,
         actor=director,
@@ -290,7 +290,7 @@ def test_rule_sum_the_last_day_is_in_time(db_session, world, seed, clock):
 def test_a_summons_to_nobody_or_about_nothing_is_refused_with_both_reasons(
     db_session, world, director, meeting
 ):
-    for item in agenda_queries.items(db_session, meeting.id):
+    for item in item_queries.items(db_session, meeting.id):
         remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
     for invitee in db_session.scalars(select(Invitee)):
         db_session.delete(invitee)

@@ -12,7 +12,7 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.meetings.agenda import queries, services
 from app.meetings.agenda.domain import ItemDetails, ItemKind, StandingPart, WaitingReason
-from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda, summoning, waiting
 from tests.factories import board
 from tests.factories import meetings as make
@@ -38,7 +38,7 @@ def queue(db_session, director, world):
 
 
 def headings(db_session, meeting):
-    return [f"{row.label} {row.heading}" for row in agenda_queries.agenda(db_session, meeting.id)]
+    return [f"{row.label} {row.heading}" for row in item_queries.agenda(db_session, meeting.id)]
 
 
 class TestQueue:
@@ -101,7 +101,7 @@ class TestQueue:
 
         (item,) = [
             row
-            for row in agenda_queries.agenda(db_session, meeting.id)
+            for row in item_queries.agenda(db_session, meeting.id)
             if row.kind is ItemKind.NOTIFICATION
         ]
         assert item.background == "- Beslut 1, DB 1/2017\n- Beslut 2"
@@ -220,7 +220,7 @@ class TestCopy:
         later = make.create_meeting(db_session, world, held_on=date(2017, 4, 28))
         source = next(
             row
-            for row in agenda_queries.agenda(db_session, seed.id)
+            for row in item_queries.agenda(db_session, seed.id)
             if row.annexes and row.standing is StandingPart.NONE
         )
         path = "/sammantraden/2017-04-28/dagordning/kopiera"
@@ -231,7 +231,7 @@ class TestCopy:
 
         with_annexes, without = [
             row
-            for row in agenda_queries.agenda(db_session, later.id)
+            for row in item_queries.agenda(db_session, later.id)
             if row.heading == source.heading
         ]
         assert [paper.title for paper in with_annexes.annexes] == [
@@ -279,7 +279,7 @@ class TestCoAuthors:
             data={"file": (BytesIO(make.PDF), "plan.pdf"), "title": "Plan"},
         )
 
-        item = agenda_queries.agenda(db_session, meeting.id)[2]
+        item = item_queries.agenda(db_session, meeting.id)[2]
         assert (item.background, item.clauses) == ("Skrivet av gruppen", ("anta planen",))
         assert item.heading == "Föregående protokoll"
         assert [paper.title for paper in item.annexes] == ["Plan"]
@@ -356,7 +356,7 @@ class TestCoAuthors:
 
         office.post(f"{path}/ta-bort")
 
-        assert agenda_queries.items_written_by(db_session, user.person_id, meeting.held_on) == []
+        assert item_queries.items_written_by(db_session, user.person_id, meeting.held_on) == []
 
     def test_nobody_is_named_once_the_agenda_is_closed(self, db_session, director, meeting):
         number = item_id(db_session, meeting, "3")

@@ -6,16 +6,16 @@ from datetime import date, time
 
 import pytest
 
-from app.association.organisation import queries as association
-from app.meetings.agenda import services as meetings
+from app.association.organisation import queries as organisation
+from app.meetings.agenda import services as agenda_services
 
 
 @pytest.fixture
 def earlier(db_session, world, director):
     """Two meetings in 2016, one of which was cancelled before anybody was called."""
-    board = association.board(db_session)
+    board = organisation.board(db_session)
     return [
-        meetings.create_meeting(
+        agenda_services.create_meeting(
             db_session,
             actor=director,
             body_id=board.id,

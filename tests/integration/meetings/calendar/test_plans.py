@@ -10,9 +10,9 @@ import pytest
 from sqlalchemy import func, select
 from sqlalchemy.exc import IntegrityError
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.kernel.core.errors import DomainError, NotFound
-from app.meetings.agenda import services as meetings
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.services import summoning
@@ -24,7 +24,7 @@ from app.meetings.calendar.services import DayFacts
 
 @pytest.fixture
 def board_id(db_session, world):
-    return association.board(db_session).id
+    return organisation.board(db_session).id
 
 
 @pytest.fixture
@@ -113,7 +113,7 @@ def test_adopting_makes_meetings_once(db_session, director, plan):
 def test_adopting_takes_a_meeting_that_somebody_planned_meanwhile(
     db_session, director, plan, board_id
 ):
-    own = meetings.create_meeting(
+    own = agenda_services.create_meeting(
         db_session,
         actor=director,
         body_id=board_id,
@@ -295,7 +295,7 @@ def test_adopting_leaves_a_meeting_at_other_hours_of_the_day_alone(
     db_session, director, plan, board_id
 ):
     evening = {"held_on": date(2017, 2, 24), "starts_at": time(18), "ends_at": time(20)}
-    own = meetings.create_meeting(
+    own = agenda_services.create_meeting(
         db_session, actor=director, body_id=board_id, place="Annan plats", **evening
     )
 

@@ -11,7 +11,7 @@ from sqlalchemy import delete, insert, select, update
 from sqlalchemy.exc import DBAPIError
 
 from app.association.register.models import Record
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.sealing.models import PdfExport
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
@@ -81,18 +81,18 @@ def refused(session, statement) -> bool:
 
 def test_rule_unl_a_rattelse_is_a_signed_note_and_the_attested_bytes_stay(db_session, world):
     meeting, version = cycle.attested(db_session, world)
-    before = documents.read_content(version.file_version)
+    before = files.read_content(version.file_version)
 
     made = correct(db_session, world, meeting)
 
     assert (made.number, made.was, made.should_be) == (1, WANTED.was, WANTED.should_be)
     assert made.made_by == f"{world.chair.person.name}, ordförande"
     assert made.assurance.startswith("password_")
-    content = documents.read_content(made.file_version)
+    content = files.read_content(made.file_version)
     assert hashlib.sha256(content).hexdigest() == made.sha256
     kept = minutes.current_version(db_session, meeting.id)
     assert (kept.id, kept.sha256) == (version.id, hashlib.sha256(before).hexdigest())
-    assert documents.read_content(kept.file_version) == before
+    assert files.read_content(kept.file_version) == before
     assert made.minutes_version_id == version.id
     label = immediately.the_paragraph(db_session, meeting).label
     told = [entry.sentence for entry in audit_log.list_entries(db_session, meeting)]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import time
 from typing import Any
 
-from app.association.organisation import services as association
+from app.association.organisation import services as organisation
 from app.association.organisation.domain import Charter
 from app.kernel.database import editing
 from app.meetings.minutes.domain.facts import (
@@ -72,7 +72,7 @@ def dissent(made: SeedMeeting, key: str, at: time = time(10), **values: Any) -> 
 def allow_qualified(made: SeedMeeting) -> None:
     """Let the charter name a decision that needs a qualified majority (rule F15)."""
     charter = Charter(qualified_majorities="Ändring av arbetsordningen: två tredjedelar")
-    association.change_settings(made.session, actor=made.actor, charter=charter)
+    organisation.change_settings(made.session, actor=made.actor, charter=charter)
 
 
 def seen(made: SeedMeeting, part: ActKind, at: int = 0) -> int:

@@ -9,7 +9,7 @@ from typing import Any
 from flask import Flask
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.models import Body, MemberOrganisation
 from app.kernel.database import db
 from app.kernel.text.json_files import ImportRefused
@@ -21,8 +21,8 @@ Document = dict[str, Any]
 
 def emptied(app: Flask, session: Session, database: TestDatabase) -> Session:
     """Empty the database and put back only the bodies and the members; returns the session."""
-    bodies = [(body.name, body.kind) for body in association.bodies(session)]
-    members = [(m.name, m.party_type, m.position) for m in association.members(session)]
+    bodies = [(body.name, body.kind) for body in organisation.bodies(session)]
+    members = [(m.name, m.party_type, m.position) for m in organisation.members(session)]
     session.close()
     app.extensions["engine"].dispose()
     database.clean()

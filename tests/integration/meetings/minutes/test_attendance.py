@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from sqlalchemy.orm import Session
 
-from app.association.organisation import services as association
+from app.association.organisation import services as organisation
 from app.association.organisation.models import Seat
 from app.kernel.core.errors import DomainError, NotFound
 from app.meetings.agenda.domain import MeetingState
@@ -372,7 +372,7 @@ def test_rule_sub_a_substitute_who_serves_elsewhere_or_for_one_who_keeps_the_sea
 def test_rule_sub_who_serves_in_a_vacant_seat_is_replaced_there_when_recused(
     opened: SeedMeeting,
 ) -> None:
-    association.change_settings(
+    organisation.change_settings(
         opened.session, actor=opened.actor, charter=replace(opened.facts.charter, board_seats=6)
     )
     for key in ("rolf", "ulla"):

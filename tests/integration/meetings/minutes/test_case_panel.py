@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from app.association.register import queries as register
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, MeetingState
 from app.meetings.agenda.services import agenda
@@ -86,7 +86,7 @@ def test_rule_o5_the_auditor_sees_no_draft_agenda_and_no_number_before_the_attes
 
 def draft_about_the_case(session, world):
     actor = cycle.office(world)
-    first = meetings.meeting_on(session, HELD)
+    first = agenda_queries.meeting_on(session, HELD)
     meeting = agenda_services.create_meeting(
         session,
         actor=actor,

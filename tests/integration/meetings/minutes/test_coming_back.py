@@ -7,7 +7,7 @@ from datetime import date, time
 from sqlalchemy import select
 
 from app.documents.files.models import FileVersion
-from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemDetails
 from app.meetings.agenda.models import AgendaItem, Annex, WaitingMatter
 from app.meetings.agenda.queries import agenda
@@ -60,7 +60,7 @@ def test_a_tabled_election_comes_back_with_whom_how_many_how_long_and_its_papers
     held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT)
     held.attested()
     [matter] = waiting(held.session)
-    coming = meeting_services.create_meeting(
+    coming = agenda_services.create_meeting(
         held.session,
         actor=held.actor,
         body_id=held.meeting.body_id,

@@ -7,11 +7,11 @@ from datetime import date
 
 import pytest
 
-from app.association.organisation import queries as association_queries
-from app.association.organisation import services as association
+from app.association.organisation import queries as organisation_queries
+from app.association.organisation import services as organisation
 from app.association.organisation.domain import BodyKind
 from app.kernel.core.actor import Role
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import WaitingReason
 from app.meetings.agenda.queries import agenda
 from app.meetings.minutes import queries
@@ -29,8 +29,10 @@ def committee(db_session, world, clock):
     made = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
     create_seat(db_session, world.chair.person, Role.CHAIR, body=made)
     create_seat(db_session, world.director.person, Role.REGULAR, body=made)
-    charter = replace(association_queries.charter(db_session), decision_words="Styrelsen beslutar:")
-    association.change_settings(db_session, actor=make.director(world), charter=charter)
+    charter = replace(
+        organisation_queries.charter(db_session), decision_words="Styrelsen beslutar:"
+    )
+    organisation.change_settings(db_session, actor=make.director(world), charter=charter)
     db_session.commit()
     return made
 
@@ -49,7 +51,7 @@ def test_a_committee_meets_with_a_quorum_words_and_numbers_of_its_own(
 
     answer = office.post("/sammantraden/nytt", data=NEW | {"body_id": str(committee.id)})
     assert answer.headers["Location"] == PAGE
-    meeting = meetings.meeting_on(db_session, date(2017, 2, 24), committee.id)
+    meeting = agenda_queries.meeting_on(db_session, date(2017, 2, 24), committee.id)
     make.send_summons(db_session, world, meeting)
     db_session.commit()
     office.post(f"{PAGE}/narvaro/oppna", data={"opened_at": "09.00"})
@@ -85,7 +87,7 @@ def test_its_decisions_wait_to_be_notified_to_the_board(db_session, world, commi
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)
 
-    (waiting,) = meetings.waiting(db_session, body_id=world.board.id, day=cycle.HELD)
+    (waiting,) = agenda_queries.waiting(db_session, body_id=world.board.id, day=cycle.HELD)
     assert waiting.heading.startswith("Arbetsutskottets protokoll den 18 november 2016, §§ ")
     assert waiting.reason is WaitingReason.NOTIFICATION
 

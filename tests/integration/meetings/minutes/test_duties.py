@@ -9,7 +9,7 @@ import pytest
 from docx import Document
 from sqlalchemy.orm import Session
 
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes.domain.terms import ChangeKind, Mode, Ruling, SignerRole
 from app.meetings.minutes.services import attendance, changes, freezing, writing
@@ -63,9 +63,7 @@ def test_rule_att_the_frozen_minutes_have_the_signers_of_each_paragraph(
     spans = {row["namn"]: row["paragrafer"] for row in data["underskrifter"]}
     assert "66" not in spans["Ingrid Sandahl"]
     assert "67" not in spans["Helena Rosvall"]
-    text = [
-        p.text for p in Document(BytesIO(documents.read_content(version.file_version))).paragraphs
-    ]
+    text = [p.text for p in Document(BytesIO(files.read_content(version.file_version))).paragraphs]
     for sentence in (
         "Karin Wallmark inträder som ordförande under § 66.",
         "Östen Forsmark för protokollet vid § 67.",

@@ -13,7 +13,7 @@ from app.config import ROOT
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_chain, audit_log, db
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes import exchange, queries, services
 from app.meetings.minutes.services import attestation, freezing
@@ -106,7 +106,7 @@ def test_an_attested_meeting_is_attested_where_it_arrives(app, db_session, share
 
     round_trip(app, db_session, shared_database)
 
-    there = meetings.meeting_on(db_session, HELD)
+    there = agenda_queries.meeting_on(db_session, HELD)
     assert there.state is MeetingState.ATTESTED
     frozen = queries.current_version(db_session, there.id)
     assert frozen is not None
@@ -117,7 +117,7 @@ def test_an_attested_meeting_is_attested_where_it_arrives(app, db_session, share
 
 
 def facts(session):
-    return queries.minutes_whole(session, meetings.meeting_on(session, HELD).id)
+    return queries.minutes_whole(session, agenda_queries.meeting_on(session, HELD).id)
 
 
 def test_rule_num_the_series_goes_on_after_what_arrived(app, db_session, shared_database, world):
@@ -137,7 +137,7 @@ def test_rule_o4_what_arrived_is_registered_and_in_the_log(app, db_session, shar
 
     round_trip(app, db_session, shared_database)
 
-    there = meetings.meeting_on(db_session, HELD)
+    there = agenda_queries.meeting_on(db_session, HELD)
     [record] = register.records(db_session, there.case_id)
     assert record.content == "Sammanträdet 2016-11-18, inläst från fil"
     assert {"protokoll-2016-11-18.docx"} <= {file.filename for file in record.files}

@@ -10,7 +10,7 @@ import pytest
 from sqlalchemy import func, select
 
 from app.association.register.models import Record
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes import services
@@ -138,9 +138,7 @@ def test_an_extract_is_kept_as_word_and_registered(db_session, world):
     db_session.flush()
 
     file = made.file_version
-    text = "\n".join(
-        p.text for p in docx.Document(BytesIO(documents.read_content(file))).paragraphs
-    )
+    text = "\n".join(p.text for p in docx.Document(BytesIO(files.read_content(file))).paragraphs)
     assert made.paragraphs == "§§ 4–5"
     assert file.filename == "protokollsutdrag-2016-11-18-p4-5.docx"
     assert "Förlängning av tre insatser" in text
@@ -211,7 +209,7 @@ def test_the_office_looks_at_an_extract_makes_it_and_gets_it_again(
     assert look.form(f"{DAY}/utdrag")["numbers"] == "5"
     assert (made.status_code, made.location) == (303, f"{DAY}/utdrag")
     assert "§ 5 mån 21 nov 2016 kl. 14.00 Inga Stolt" in page.words
-    assert file.data == documents.read_content(kept.file_version)
+    assert file.data == files.read_content(kept.file_version)
 
 
 def test_an_extract_without_paragraphs_is_refused_on_the_page(db_session, world, client, sign_in):

@@ -11,7 +11,7 @@ import pytest
 from sqlalchemy import select
 
 from app.association.register.models import Record
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.meetings.agenda.domain import MeetingState
@@ -57,7 +57,7 @@ def test_freezing_keeps_the_document_its_sha256_its_data_and_who_signs(db_sessio
     db_session.commit()
 
     kept = queries.current_version(db_session, meeting.id)
-    content = documents.read_content(kept.file_version)
+    content = files.read_content(kept.file_version)
     assert kept.id == version.id
     assert hashlib.sha256(content).hexdigest() == kept.sha256 == kept.file_version.sha256
     assert kept.file_version.data["paragrafspann"] == "§§ 1–8"

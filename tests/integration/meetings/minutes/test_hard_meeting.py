@@ -11,8 +11,8 @@ import docx
 import pytest
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as association
-from app.meetings.agenda import queries as meetings
+from app.association.organisation import queries as organisation
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import exchange, queries
 from app.meetings.minutes.documents import minutes_context
 from app.meetings.minutes.domain.facts import MinutesFacts
@@ -42,12 +42,12 @@ def imported(app, db_session, shared_database, clock) -> tuple[Session, MinutesF
     hard.settle_seats(session)
     exchange.import_meeting(session, actor=None, content=FILE.read_bytes())
     session.commit()
-    return session, queries.minutes_whole(session, meetings.meeting_on(session, hard.HELD).id)
+    return session, queries.minutes_whole(session, agenda_queries.meeting_on(session, hard.HELD).id)
 
 
 def said(session: Any, facts: MinutesFacts) -> dict[str, list[str]]:
     """Return everything that the minutes say about each §, by its heading, one line each."""
-    context = minutes_context(facts, association.get_association(session))
+    context = minutes_context(facts, organisation.get_association(session))
     return {str(one["rubrik"]): list(_lines(one)) for one in context["paragrafer"]}
 
 
@@ -93,7 +93,7 @@ def test_nothing_is_left_out_and_all_who_led_or_wrote_sign(db_session, play):
 
     play.do(freezing.freeze)
 
-    context = minutes_context(play.facts, association.get_association(db_session))
+    context = minutes_context(play.facts, organisation.get_association(db_session))
     assert [(one["namn"], one["roll"], one["paragrafer"]) for one in context["underskrifter"]] == [
         ("Bo Almqvist", "ordförande", "§§ 1–8, 10–12"),
         ("Maj Lindell", "sekreterare", ""),

@@ -9,7 +9,7 @@ import docx
 import pytest
 from icalendar import Calendar
 
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import exchange, queries
 from app.meetings.minutes.queries import writing
 from app.meetings.minutes.services.session import adjourn
@@ -39,7 +39,7 @@ def at(as_user, world, clock):
 def planned(office, session, **values):
     answer = office.post("/sammantraden/nytt", data=NEW | values)
     assert answer.status_code == 303
-    return meetings.meeting_on(session, date(2017, 2, 24))
+    return agenda_queries.meeting_on(session, date(2017, 2, 24))
 
 
 def opened(office, session, world, meeting):
@@ -119,7 +119,7 @@ def test_a_meeting_of_two_days_is_moved_as_long_as_it_was(office, db_session):
 
     office.post(f"{PAGE}/andra", data=form | {"held_on": "2017-03-03"})
 
-    moved = meetings.meeting_on(db_session, date(2017, 3, 3))
+    moved = agenda_queries.meeting_on(db_session, date(2017, 3, 3))
     assert moved.ends_on == date(2017, 3, 4)
 
 

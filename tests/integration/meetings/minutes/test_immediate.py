@@ -10,7 +10,7 @@ from sqlalchemy import select, update
 from sqlalchemy.exc import DBAPIError
 
 from app.association.register.models import Record
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.meetings.agenda.domain import MeetingState
@@ -75,7 +75,7 @@ def test_rule_imm_one_paragraph_is_frozen_by_itself_with_its_own_signers(db_sess
     assert queries.current_version(db_session, meeting.id) is None
     assert [v.id for v in queries.immediate_versions(db_session, meeting.id)] == [version.id]
     assert records(db_session, "Omedelbart") == [f"Omedelbart justerad {one.label}, låst"]
-    content = documents.read_content(version.file_version)
+    content = files.read_content(version.file_version)
     assert content[:2] == b"PK"
     data = version.file_version.data
     assert [row["nummer"] for row in data["paragrafer"]] == [one.label]

@@ -7,7 +7,7 @@ from io import BytesIO
 import docx
 import pytest
 
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.kinds import PROTOKOLL
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes import queries
@@ -28,7 +28,7 @@ def written(db_session, clock, tmp_path, monkeypatch):
 
 def leave_out(field):
     """Restyle the template of the minutes, and lose the paragraphs that name a field."""
-    path = documents.copy_template_to_folder(PROTOKOLL)
+    path = files.copy_template_to_folder(PROTOKOLL)
     file = docx.Document(BytesIO(path.read_bytes()))
     for paragraph in [one for one in file.paragraphs if field in one.text]:
         paragraph._p.getparent().remove(paragraph._p)
@@ -36,7 +36,7 @@ def leave_out(field):
 
 
 def test_a_template_that_only_looks_otherwise_leaves_nothing_out(db_session, written):
-    documents.copy_template_to_folder(PROTOKOLL)
+    files.copy_template_to_folder(PROTOKOLL)
     facts = queries.minutes_whole(db_session, written[1].id)
     assert freezing.not_in_word(db_session, facts) == []
 

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from app.meetings.agenda import services as meetings
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import AgendaItem
 from app.meetings.minutes.domain.terms import ChangeKind, Outcome
@@ -43,7 +43,7 @@ def send(browser: Any, address: str, **values: Any) -> Any:
 
 
 def test_tabling_until_a_coming_meeting_is_chosen_in_a_list(db_session, world, meeting, office):
-    meetings.create_meeting(
+    agenda_services.create_meeting(
         db_session,
         actor=cycle.office(world),
         body_id=world.board.id,

@@ -11,7 +11,7 @@ from sqlalchemy.exc import IntegrityError
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log
-from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.minutes import queries, services
@@ -32,7 +32,7 @@ def waiting(session):
 
 
 def test_tabling_until_a_meeting_writes_its_clause_and_its_day(held, world):
-    meeting_services.create_meeting(
+    agenda_services.create_meeting(
         held.session,
         actor=held.actor,
         body_id=world.board.id,

@@ -9,13 +9,13 @@ from datetime import date, time
 import pytest
 from sqlalchemy import select
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.models import MemberOrganisation
 from app.documents.word import parse_prose
 from app.documents.word.prose import parse_table
-from app.meetings.agenda import services as meeting_services
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.models import WaitingMatter
-from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda, restoring, waiting
 from app.meetings.minutes import exchange, queries
 from app.meetings.minutes.documents import minutes_context
@@ -43,7 +43,7 @@ OLD_READING = [
 def read(session, meeting) -> list[list[dict]]:
     """Return the backgrounds of the minutes as they are laid out now."""
     facts = queries.minutes_whole(session, meeting.id)
-    context = minutes_context(facts, association.get_association(session))
+    context = minutes_context(facts, organisation.get_association(session))
     return [one["bakgrund"] for one in context["paragrafer"]]
 
 
@@ -75,7 +75,7 @@ def store_before(held):
 
 def test_a_table_on_the_agenda_is_one_in_the_minutes(db_session, world):
     meeting, actor = cycle.summoned(db_session, world), cycle.office(world)
-    item = agenda_queries.items(db_session, meeting.id)[0]
+    item = item_queries.items(db_session, meeting.id)[0]
     item.background, item.marked_up = TABLE, True
     open_meeting(db_session, actor=actor, meeting=meeting)
 
@@ -106,7 +106,7 @@ def test_what_is_tabled_is_read_alike_at_the_next_meeting(held, before):
     assert (reading == OLD_READING) is before
     held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT)
     held.attested()
-    coming = meeting_services.create_meeting(
+    coming = agenda_services.create_meeting(
         held.session,
         actor=held.actor,
         body_id=held.meeting.body_id,
@@ -119,10 +119,10 @@ def test_what_is_tabled_is_read_alike_at_the_next_meeting(held, before):
     item = waiting.take_up(held.session, actor=held.actor, meeting=coming, waiting_id=matter.id)
     copy = waiting.copy_item(held.session, actor=held.actor, meeting=coming, item_id=item.id)
     agenda.remove_item(held.session, actor=held.actor, meeting=coming, item_id=item.id)
-    [entry] = agenda_queries.removed(held.session, coming.id)
+    [entry] = item_queries.removed(held.session, coming.id)
     restoring.put_back(held.session, actor=held.actor, meeting=coming, entry_id=entry.id)
 
-    rows = [row for row in agenda_queries.agenda(held.session, coming.id) if row.background == OLD]
+    rows = [row for row in item_queries.agenda(held.session, coming.id) if row.background == OLD]
     assert copy.id in {row.id for row in rows}
     assert [row.blocks for row in rows] == [reading, reading]
 
@@ -136,7 +136,7 @@ def test_the_minutes_that_release_1_froze_are_read_as_it_read_them(app, held, sh
     document["paragraphs"][0]["background"] = OLD
     session = emptied(app, held.session, shared_database)
     members = {one["member_organisation"] for one in document["attendance"]} - {None}
-    present = {member.name for member in association.members(session)}
+    present = {member.name for member in organisation.members(session)}
     session.add_all(
         MemberOrganisation(name=name, party_type="municipality", position=place)
         for place, name in enumerate(sorted(members - present), 100)
@@ -153,7 +153,7 @@ def test_the_minutes_that_release_1_froze_are_read_as_it_read_them(app, held, sh
 
 def notes_of(held):
     facts = queries.minutes_whole(held.session, held.meeting.id)
-    context = minutes_context(facts, association.get_association(held.session))
+    context = minutes_context(facts, organisation.get_association(held.session))
     return context["paragrafer"][held.about("Förlängning").place - 1]["anteckningar"]
 
 

@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import select
 
 from app.devtools.seed_minutes_play import one_page_pdf
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.kinds import KALLELSE
 from app.meetings.agenda.services import agenda, annexes
 from app.meetings.packets.models import PdfCopy
@@ -21,7 +21,7 @@ def test_an_office_file_becomes_pdf_once_when_its_summons_is_sent(db_session, cl
     meeting = make.create_meeting(db_session, world)
     item = agenda.add_item(db_session, actor=None, meeting=meeting, heading="Underlaget")
     for name, content in (
-        ("underlag.docx", documents.read_disk_template(KALLELSE)),
+        ("underlag.docx", files.read_disk_template(KALLELSE)),
         ("rapport.pdf", one_page_pdf("Rapport")),
     ):
         annexes.add_annex(
@@ -52,7 +52,7 @@ def made(session):
 def test_a_file_that_cannot_become_pdf_is_told_of_once(db_session, clock, monkeypatch, caplog):
     world = create_world(db_session)
     meeting = make.create_meeting(db_session, world)
-    file = {"filename": "underlag.docx", "content": documents.read_disk_template(KALLELSE)}
+    file = {"filename": "underlag.docx", "content": files.read_disk_template(KALLELSE)}
     annexes.add_annex(db_session, actor=make.director(world), meeting=meeting, item_id=None, **file)
     make.send_summons(db_session, world, meeting)
     db_session.commit()

@@ -11,7 +11,7 @@ import pytest
 from PIL import Image
 from sqlalchemy import func, select
 
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.kernel.core.state_machine import MAX_ATTEMPTS, RETRY_DELAY, JobState
 from app.kernel.database import db
 from app.kernel.database.storage import get_storage
@@ -33,7 +33,7 @@ pytestmark = [
 
 
 def texts(packet: Packet) -> list[str]:
-    content = documents.read_content(packet.file_version)
+    content = files.read_content(packet.file_version)
     return [page.extract_text() for page in pypdf.PdfReader(BytesIO(content)).pages]
 
 
@@ -92,7 +92,7 @@ def test_the_whole_packet_is_one_pdf(db_session, world, director, meeting, add):
         assert words in text
         assert f"Bilaga {number}" in text
         assert f"{number + 2} ({packet.pages})" in text
-    outline = pypdf.PdfReader(BytesIO(documents.read_content(packet.file_version))).outline
+    outline = pypdf.PdfReader(BytesIO(files.read_content(packet.file_version))).outline
     assert [mark.title for mark in outline if not isinstance(mark, list)][:3] == [
         "Innehåll",
         "Kallelse",

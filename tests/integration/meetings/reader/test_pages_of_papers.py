@@ -8,7 +8,7 @@ import pytest
 from PIL import Image
 
 from app.devtools.seed_minutes_play import one_page_pdf
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.kinds import KALLELSE
 from app.documents.pdf import page_images
 from app.kernel.database.storage import get_storage
@@ -61,7 +61,7 @@ def test_the_pages_of_a_pdf_stand_under_its_item(member, annex):
 
 
 def test_a_word_file_is_read_on_the_page_once_it_has_become_pdf(member, db_session, annex):
-    added = annex("underlag.docx", documents.read_disk_template(KALLELSE))
+    added = annex("underlag.docx", files.read_disk_template(KALLELSE))
     assert not pictures(member.get(PAGE), added.number)
 
     copy = get_storage().put(one_page_pdf("Underlag"))

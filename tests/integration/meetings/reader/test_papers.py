@@ -6,11 +6,11 @@ from functools import partial
 
 import pytest
 
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.kinds import KALLELSE
 from app.kernel.core.actor import Role
 from app.kernel.database.storage import get_storage
-from app.meetings.agenda import queries as meetings
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import ItemDetails, ItemKind
 from app.meetings.agenda.queries import agenda, sending
 from app.meetings.agenda.services import annexes, summoning
@@ -119,7 +119,7 @@ class TestWhatItHolds:
     def test_a_word_file_that_has_become_pdf_for_a_packet_is_read_in_the_browser(
         self, member, db_session, app, add, send
     ):
-        annex = add("underlag.docx", documents.read_disk_template(KALLELSE))
+        annex = add("underlag.docx", files.read_disk_template(KALLELSE))
         send()
         address = f"{PAGE}/bilaga/{annex.number}/pdf"
         assert member.get(address).status_code == 404
@@ -179,7 +179,7 @@ class TestWhatIsNew:
     def test_whoever_has_read_the_papers_has_opened_the_summons(
         self, member, db_session, world, meeting
     ):
-        sent = meetings.last_document(db_session, meeting.id)
+        sent = agenda_queries.last_document(db_session, meeting.id)
         person_id = world.board_users[2].person_id
         known = partial(sending.opened_at, db_session, person_id=person_id)
         assert known(summons_id=sent.id) is None

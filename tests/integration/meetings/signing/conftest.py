@@ -7,7 +7,7 @@ from itertools import count
 
 import pytest
 
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.sealing import queries as sealing
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.state_machine import JobState
@@ -85,7 +85,7 @@ def printed(db_session):
 
     def make(version):
         export = sealing.find_export(db_session, version.file_version_id, sealed=False)
-        stored = documents.store(
+        stored = files.store(
             db_session,
             actor=None,
             kind="protokoll",

@@ -10,7 +10,7 @@ from sqlalchemy import delete, func, insert, select, update
 from sqlalchemy.exc import DBAPIError
 
 from app.association.register.models import Record
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -187,7 +187,7 @@ def test_a_signature_on_paper_is_registered_with_its_day_its_scan_and_who_regist
     from app.documents.files.queries import get_file_version
 
     kept = get_file_version(db_session, scan)
-    assert documents.read_content(kept) == PDF
+    assert files.read_content(kept) == PDF
     assert audit_log.list_entries(db_session, meeting)[0].sentence == (
         "registrerade att Bo Almqvist har justerat protokollet på papper"
     )

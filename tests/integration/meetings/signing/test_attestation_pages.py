@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import select
 
 from app.association.organisation.models import Seat
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.kernel.core.hooks import tasks
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes import queries, services
@@ -324,7 +324,7 @@ def test_the_word_document_is_given_byte_by_byte_as_it_was_frozen(db_session, wo
 
     answer = as_user(world.chair).get(f"{DAY}/protokoll.docx")
 
-    assert answer.data == documents.read_content(version.file_version)
+    assert answer.data == files.read_content(version.file_version)
     assert 'filename="protokoll-2016-11-18.docx"' in answer.headers["Content-Disposition"]
 
 
@@ -335,11 +335,7 @@ def test_the_word_document_of_attested_minutes_has_the_signatures(db_session, wo
     answer = as_user(world.chair).get(f"{DAY}/protokoll.docx")
 
     assert signed is not None
-    assert (
-        answer.data
-        == documents.read_content(signed)
-        != documents.read_content(version.file_version)
-    )
+    assert answer.data == files.read_content(signed) != files.read_content(version.file_version)
 
 
 def test_the_page_shows_the_frozen_text_whatever_is_written_afterwards(db_session, world, as_user):

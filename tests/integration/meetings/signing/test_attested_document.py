@@ -9,7 +9,7 @@ from docx import Document
 from sqlalchemy import func, insert, select
 from sqlalchemy.exc import DBAPIError
 
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.sealing import queries as sealing
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
@@ -20,7 +20,7 @@ from tests.factories import cycle
 
 
 def words(file_version):
-    document = Document(BytesIO(documents.read_content(file_version)))
+    document = Document(BytesIO(files.read_content(file_version)))
     cells = [cell.text for table in document.tables for row in table.rows for cell in row.cells]
     return "\n".join(cells)
 
@@ -86,9 +86,9 @@ def test_the_register_hands_out_the_minutes_with_the_signatures_in(
     links = [link.get("href") for link in case.tree.iter("a") if "/fil/" in link.get("href", "")]
     link = next(link for link in links if link.endswith("/med-underskrifter"))
 
-    assert client.get(link).data == documents.read_content(made)
+    assert client.get(link).data == files.read_content(made)
     signed = client.get(link.removesuffix("/med-underskrifter")).data
-    assert signed == documents.read_content(version.file_version)
+    assert signed == files.read_content(version.file_version)
     assert f"{made.filename} (med underskrifterna)" in case.words
     unsigned = next(link for link in links if f"/fil/{version.file_version_id}" not in link)
     assert client.get(f"{unsigned}/med-underskrifter").status_code == 404

@@ -10,7 +10,7 @@ import pytest
 from sqlalchemy import func, select
 
 from app.documents.files import queries as files
-from app.documents.files import services as documents
+from app.documents.files import services as file_services
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError, NotFound
 from app.meetings.minutes import queries as minutes
@@ -72,7 +72,7 @@ def test_rule_att_a_signature_over_the_digest_is_kept_with_its_file(db_session, 
     [given] = minutes.current_version(db_session, meeting.id).attestations
     assert (given.method, given.sha256) == (AttestationMethod.REMOTE, version.sha256)
     assert (given.assurance, given.evidence_id) == ("certificate", made.evidence_id)
-    kept = documents.read_content(files.get_file_version(db_session, given.evidence_id))
+    kept = file_services.read_content(files.get_file_version(db_session, given.evidence_id))
     assert cms.signed_digest(kept) == version.sha256
 
 

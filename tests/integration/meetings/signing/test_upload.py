@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import func, select
 
 from app.documents.files import queries as files
-from app.documents.files import services as documents
+from app.documents.files import services as file_services
 from app.documents.sealing import queries as sealing
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError, NotFound
@@ -120,7 +120,7 @@ def test_rule_att_when_all_have_signed_there_the_minutes_are_attested(
     assert {one.method for one in given} == {AttestationMethod.UPLOADED}
     assert {one.evidence_id for one in given} == {made.evidence_id}
     assert {one.sha256 for one in given} == {version.sha256}
-    kept = documents.read_content(files.get_file_version(db_session, made.evidence_id))
+    kept = file_services.read_content(files.get_file_version(db_session, made.evidence_id))
     assert kept == upload.documents[made.reference]["signed"]
     assert db_session.get_one(Meeting, meeting.id).state is MeetingState.POSTED
     assert idle(db_session)

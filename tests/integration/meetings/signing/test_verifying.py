@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.documents.files import queries as files
-from app.documents.files import services as documents
+from app.documents.files import services as file_services
 from app.documents.sealing import queries as sealing
 from app.kernel.core import clock as kernel_clock
 from app.meetings.minutes.queries.frozen import frozen_versions
@@ -122,7 +122,7 @@ def test_who_may_see_the_signing_may_read_its_pdfs(db_session, world):
     made = attested_document(db_session, version.id)
     export = sealing.find_export(db_session, made.id, sealed=True)
     assert files.get_file_version(db_session, export.source_id).id == made.id
-    assert documents.read_content(made)[:2] == b"PK"
+    assert file_services.read_content(made)[:2] == b"PK"
 
     assert may_read_pdf(db_session, cycle.office(world), export)
     assert not may_read_pdf(db_session, None, export)

@@ -12,7 +12,7 @@ from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
 from app.finance.budget.domain.plan import BudgetItem
 from app.kernel.core import clock as kernel_clock
-from app.meetings.agenda import queries as meeting_queries
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.queries.agenda import papers_of
 from app.meetings.agenda.services import agenda
@@ -36,8 +36,8 @@ def proposal(db_session, world):
 
 
 def annexes(session, found):
-    (meeting,) = meeting_queries.meetings_about(session, found.case_id)
-    item = meeting_queries.item_about(session, meeting_id=meeting.id, case_id=found.case_id)
+    (meeting,) = agenda_queries.meetings_about(session, found.case_id)
+    item = agenda_queries.item_about(session, meeting_id=meeting.id, case_id=found.case_id)
     return [one.file_version_id for one in papers_of(session, item)]
 
 
@@ -86,14 +86,14 @@ def test_a_tabled_one_waits_for_the_next_meeting(db_session, world, director, pr
 
 def test_it_follows_its_item_and_the_item_its_file(db_session, director, proposal, refusal):
     at = {"actor": director, "document_id": proposal.id}
-    (meeting,) = meeting_queries.meetings_about(db_session, proposal.case_id)
+    (meeting,) = agenda_queries.meetings_about(db_session, proposal.case_id)
     adopting.reopen(db_session, **at)
     adopting.freeze(db_session, **at)
     adopting.place(db_session, **at, meeting_id=meeting.id)
     assert (proposal.frozen.number, annexes(db_session, proposal)) == (2, [proposal.frozen_id])
     register.matter_moved(db_session, proposal.case_id, date(2017, 3, 1))
     assert proposal.meeting_on == date(2017, 3, 1)
-    item = meeting_queries.item_about(db_session, meeting_id=meeting.id, case_id=proposal.case_id)
+    item = agenda_queries.item_about(db_session, meeting_id=meeting.id, case_id=proposal.case_id)
     agenda.remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
     register.matter_moved(db_session, proposal.case_id, date(2017, 3, 2))
     assert proposal.meeting_on is None
@@ -182,13 +182,13 @@ def test_a_file_that_is_exchanged_after_the_kallelse_says_so_and_the_board_is_to
     db_session, world, director, proposal, outbox
 ):
     at = {"actor": director, "document_id": proposal.id}
-    (meeting,) = meeting_queries.meetings_about(db_session, proposal.case_id)
+    (meeting,) = agenda_queries.meetings_about(db_session, proposal.case_id)
     meeting.state = MeetingState.SUMMONED
     adopting.reopen(db_session, **at)
     adopting.freeze(db_session, **at)
-    item = meeting_queries.item_about(db_session, meeting_id=meeting.id, case_id=proposal.case_id)
+    item = agenda_queries.item_about(db_session, meeting_id=meeting.id, case_id=proposal.case_id)
     ask = {"item_id": item.id, "file_version_id": proposal.frozen_id}
-    title = meeting_queries.annex_of_document(db_session, **ask).title
+    title = agenda_queries.annex_of_document(db_session, **ask).title
     assert title == "Årsredovisning 2016 (version 2, utbytt den 15 februari 2017)"
     told = {one.recipient for one in outbox() if one.heading == "Ny version: Årsredovisning 2016"}
     assert world.chair.email in told

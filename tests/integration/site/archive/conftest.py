@@ -8,7 +8,7 @@ import pytest
 
 from app.decisions.delegated import services as delegated
 from app.decisions.delegated.domain import DecisionKind
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.documents.sealing import services as sealing
 from app.kernel.core import clock as time
 from app.kernel.core.state_machine import JobState
@@ -43,7 +43,7 @@ def make_pdfs(session, bundles) -> None:
         export = sealing.request_pdf(session, source=paper.source, sealed=paper.sealed)
         if export.state is JobState.DONE:
             continue
-        stored = documents.store(
+        stored = files.store(
             session,
             actor=None,
             kind="protokoll_pdf",

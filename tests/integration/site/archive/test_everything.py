@@ -11,7 +11,7 @@ from app.association.organisation.models import Setting
 from app.decisions.per_capsulam import services as per_capsulam
 from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer
 from app.decisions.per_capsulam.services import QuestionFacts
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.meetings.corrections import services as corrections
@@ -145,7 +145,7 @@ def test_what_belongs_to_another_year_is_not_there(db_session, year):
 def test_an_outside_signature_goes_with_what_it_signs(db_session, world):
     _, version = cycle.frozen(db_session, world)
     for number, user in enumerate(cycle.signers(world)):
-        evidence = documents.store(
+        evidence = files.store(
             db_session,
             actor=None,
             kind="underskrift",

@@ -12,7 +12,7 @@ from sqlalchemy import event, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import settings
@@ -41,8 +41,8 @@ def test_the_board_is_seated_as_the_list_says_and_who_has_left_only_when_chosen(
 
     assert "9 nya." in press(office, review).words
 
-    board = association.board(db_session).id
-    seats = {seat.name: seat for seat in association.seats_in(db_session, body_id=board)}
+    board = organisation.board(db_session).id
+    seats = {seat.name: seat for seat in organisation.seats_in(db_session, body_id=board)}
     assert len(seats) == len(names(db_session)) == 9
     kjell = seats["Kjell Ahlqvist"]
     assert (kjell.role, kjell.member_organisation, kjell.order_of_call, kjell.valid_to) == (
@@ -81,7 +81,7 @@ def test_members_and_bodies_that_are_new_are_announced_and_added(db_session, off
 
     press(office, review)
 
-    seats = association.all_seats_at(db_session, date(2025, 11, 3))
+    seats = organisation.all_seats_at(db_session, date(2025, 11, 3))
     assert {(s.name, s.role, s.body_name, s.member_organisation) for s in seats[1:]} == {
         ("Åsa Ek", Role.MEMBER, "Beredningsgruppen", "Forsby kommun"),
         ("Bo Alm", Role.AUDITOR, None, None),
@@ -233,7 +233,7 @@ def test_everybody_with_a_seat_and_an_address_is_invited_at_once(db_session, off
 
 
 def test_one_form_a_person_suggests_the_seat_that_comes_next(db_session, office):
-    board = association.board(db_session).id
+    board = organisation.board(db_session).id
     page = office.get(f"/forbundet/organ/{board}/personer/ny")
     for name, changed in (
         ("Ek", {"valid_from": "2023-01-01"}),
@@ -244,7 +244,7 @@ def test_one_form_a_person_suggests_the_seat_that_comes_next(db_session, office)
         page = office.post(page.request.full_path, data=data, follow_redirects=True)
 
     assert page.heading == "Styrelsen"
-    seats = association.seats_in(db_session, body_id=board)
+    seats = organisation.seats_in(db_session, body_id=board)
     assert {(s.name, s.role, s.member_organisation, s.order_of_call) for s in seats} == {
         ("Bo Ek", Role.REGULAR, "Arbetsförmedlingen", 0),
         ("Bo Alm", Role.SUBSTITUTE, "Arbetsförmedlingen", 1),

@@ -9,7 +9,7 @@ import pytest
 from PIL import Image
 from sqlalchemy import select
 
-from app.association.organisation import queries as association
+from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
 from app.association.register import queries as register
 from app.association.register import services as register_services
@@ -45,7 +45,8 @@ def take_back(client, saved):
 
 def next_paragraph(session) -> int:
     return (
-        counters.get_last(session, counter_name(series_of(association.board(session).id, 2025))) + 1
+        counters.get_last(session, counter_name(series_of(organisation.board(session).id, 2025)))
+        + 1
     )
 
 
@@ -95,7 +96,7 @@ def test_the_same_file_is_kept_once_and_a_signed_copy_beside_it(db_session, offi
 def test_only_those_who_read_the_bodys_minutes_find_them(db_session, office, new_client, sign_in):
     people.create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
     move_in(office, text="Protokoll, arbetsutskottet 2025-03-03\n§ 1 Lokalfrågan")
-    address, board = page_of(db_session), association.board(db_session)
+    address, board = page_of(db_session), organisation.board(db_session)
     person = people.create_person(db_session)
     people.create_seat(db_session, person, Role.REGULAR, body=board)
     member, auditor, anybody = new_client(), new_client(), new_client()
@@ -119,7 +120,7 @@ def test_rule_o3_a_secret_paragraph_stays_in_the_file_which_the_board_does_not_g
     text = "Protokoll 2025-03-03\n§ 8 Klagomål, Eva (sekretess)\n§ 9 Lön\nFör 19121212-1212."
     move_in(office, text=text)
     person = people.create_person(db_session)
-    people.create_seat(db_session, person, Role.REGULAR, body=association.board(db_session))
+    people.create_seat(db_session, person, Role.REGULAR, body=organisation.board(db_session))
     member = new_client()
     sign_in(member, people.create_login(db_session, person, password=None))
 
@@ -240,7 +241,7 @@ def test_rule_o7_what_is_taken_back_is_struck_and_can_come_again(db_session, off
     assert "makulerade det inflyttade ärendet 2025-02" in office.get("/diarium/logg-2025.csv").text
     assert "Remiss" not in office.get("/sok?q=översyn").words + office.get("/diarium").words
     assert (next_paragraph(db_session), counters.get_last(db_session, "case:2025")) == (1, 0)
-    assert association.charter(db_session).case_pattern == "{year}/{serial:04d}"
+    assert organisation.charter(db_session).case_pattern == "{year}/{serial:04d}"
     assert "från {år}-{nummer:2} till {år}/{nummer:4}" in office.get("/forbundet").words
 
     move_in(office, PRINTED, MINUTES)

@@ -6,7 +6,7 @@ import pytest
 
 from app.association.register import queries as register
 from app.association.register.domain import RecordDirection
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState, CompletionState
 from app.funding.applications.queries import attached_files, open_request
@@ -42,7 +42,7 @@ class TestRequest:
         assert mail.attachments[0]["sha256"] == made.file_version.sha256
         assert "Målgrupp\nAntalet män saknas." in mail.body
         assert f"/ansokningar/{found.id}/komplettering/1" in mail.body
-        assert documents.read_content(made.file_version).startswith(b"PK")
+        assert files.read_content(made.file_version).startswith(b"PK")
 
     def test_the_document_says_it_in_the_association_s_words(self, db_session, make, ask):
         found = make()

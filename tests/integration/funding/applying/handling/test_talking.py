@@ -10,7 +10,7 @@ import pytest
 from app.association.register import queries as register
 from app.association.register.domain import RecordDirection
 from app.documents.files import queries as stored
-from app.documents.files import services as documents
+from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState, CompletionState
 from app.funding.applying.services import questions, submissions
 from app.kernel.core.actor import Role
@@ -55,7 +55,7 @@ def texts(session, found):
 
 def content_of(session, file):
     """Return what stands in a text file."""
-    return documents.read_content(stored.get_file_version(session, file.id)).decode()
+    return files.read_content(stored.get_file_version(session, file.id)).decode()
 
 
 def test_a_request_is_answered_with_words_alone(applicant, browser, db_session, make, ask):
