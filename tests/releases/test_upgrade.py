@@ -202,6 +202,35 @@ def test_no_copy_is_taken_of_a_new_database(installation: Flask, database: Path)
     assert list_copies(database) == []
 
 
+def test_the_guides_copy_from_a_checkout_never_overwrites_a_database(tmp_path: Path):
+    guide = (ROOT / "docs" / "production.md").read_text("utf-8")
+    steps = re.findall(r"### Moving to an installed.*?```sh\n(.*?)```", guide, re.DOTALL)[0]
+    old, home = tmp_path / "CHECKOUT/var/klubba.sqlite3", tmp_path / "home"
+    old.parent.mkdir(parents=True)
+    old.write_text("old")
+    command = ["sh", "-c", steps.replace("/var/lib/klubba", "home")]
+
+    first = subprocess.run(command, cwd=tmp_path, check=False)
+    copied = (home / old.name).read_text()
+    (home / old.name).write_text("in use")
+    second = subprocess.run(command, cwd=tmp_path, check=False)
+
+    assert (first.returncode, copied) == (0, "old")
+    assert (second.returncode, (home / old.name).read_text()) == (1, "in use")
+
+
+def test_a_damaged_database_is_not_blamed_on_the_disk(tmp_path: Path):
+    file = tmp_path / "klubba.sqlite3"
+    with closing(sqlite3.connect(file)) as connection:
+        connection.execute("CREATE TABLE person (name)")
+    file.write_bytes(file.read_bytes()[:100].ljust(8192, b"\xff"))
+
+    with closing(sqlite3.connect(file)) as connection, pytest.raises(sqlite3.Error) as raised:
+        connection.execute("SELECT * FROM person")
+
+    assert storage.diagnose_error(raised.value, file) is storage.DiskProblem.CORRUPT
+
+
 def test_the_preparation_for_run_takes_the_copy_too(database: Path):
     env = os.environ | {"KLUBBA_HOME": str(database.parent), "DATABASE_URL": ""}
 

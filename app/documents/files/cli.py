@@ -17,6 +17,12 @@ from app.kernel.text import parsing
 commands = AppGroup("documents", help="The Word documents and their templates.")
 _MEETING_SLUG = re.compile(r"(\d{4}-\d\d-\d\d)-[a-z0-9-]+")
 
+_AFTER_IMPORT = (
+    "Mallar från version 0.1.0 kan ha inaktuell text, som Klubba inte kan upptäcka. Gå igenom "
+    "avsnittet ”Mallar från en tidigare version” i docs/mallar.md. Ta bort en importerad fil om du "
+    "vill använda standardmallen."
+)
+
 
 class MeetingDay(click.ParamType[dt.date]):
     """A date on the command line, with the same error messages as in a form.
@@ -84,7 +90,9 @@ def import_templates(checkout: Path) -> None:
         raise click.ClickException(f"Mallarna kan inte importeras: {error}.") from None
     if not outcomes:
         click.echo(f"Ingen mall i {folder} är ändrad. Det finns inget att importera.")
-    elif not all(outcomes):
+    if any(outcomes):
+        click.echo(_AFTER_IMPORT)
+    if not all(outcomes):
         raise click.ClickException("Alla ändrade mallar har inte importerats. Se orsakerna ovan.")
 
 

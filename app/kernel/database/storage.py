@@ -103,6 +103,10 @@ class DiskProblem(Enum):
     NO_FOLDER = "Där ligger en fil, inte en mapp.", "Ange en mapp."
     TOO_LARGE = "Disken tar inte emot så stora filer.", "Välj en disk med ett annat filsystem."
     BROKEN = "Disken svarar med fel.", "Läs systemets logg. Byt disken om den är trasig."
+    CORRUPT = (
+        "Databasfilen är skadad.",
+        "Återställ den från en säkerhetskopia. Kontrollera i systemets logg om disken är orsaken.",
+    )
 
     @property
     def sentence(self) -> str:
@@ -129,7 +133,8 @@ _SQLITE_CODES = {
     DiskProblem.FULL: (sqlite3.SQLITE_FULL,),
     DiskProblem.CLOSED: (sqlite3.SQLITE_PERM, sqlite3.SQLITE_READONLY),
     DiskProblem.GONE: (sqlite3.SQLITE_CANTOPEN,),
-    DiskProblem.BROKEN: (sqlite3.SQLITE_IOERR, sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB),
+    DiskProblem.BROKEN: (sqlite3.SQLITE_IOERR,),
+    DiskProblem.CORRUPT: (sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB),
 }
 _SQLSTATES = {
     DiskProblem.FULL: ("53100",),
