@@ -268,7 +268,7 @@ def test_what_cannot_be_sealed_is_told(own, tagged, fault):
 def test_the_worst_fault_is_told_first(status, words):
     found = {"intact": True, "valid": True, "trusted": True, "bottom_line": True, **status}
 
-    told = pades._describe_fault(SimpleNamespace(**found), whole=True, own=True)
+    told = pades._describe_fault(SimpleNamespace(**found), covers_file=True, is_own_seal=True)
 
     assert words in told
     assert bool(told) is bool(words)
