@@ -36,6 +36,7 @@ def agreement_context(
     table = ruling_queries.comparison(session, application)
     nothing = dict.fromkeys(("ar", "kostnad", "dag"), "–")
     nothing_new = nothing | {"belopp": "Inga medel" if table else "Inga nya medel"}
+    correction = ruling_queries.get_correction(session, application.id)
     cancels = application.topic is Topic.CANCEL
     return {
         **top,
@@ -47,7 +48,7 @@ def agreement_context(
         "insats": application.name,
         "inriktning": application.direction_words,
         "period": "Genomförs inte" if cancels else format_period(application),
-        "beslutet": _decision(application),
+        "beslutet": _decision(application) + (f" ({correction})" if correction else ""),
         "beviljat": money.format_kronor(sum(granted.values())),
         "beviljat_per_ar": format_amounts_by_year(granted) or [nothing_new],
         "forlanger": _follows(session, application) + _moves(moved),

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.documents.files.models import FileVersion
 from app.funding.agreements.domain import AgreementState, SignedBy
+from app.funding.applications.domain.changes import Line
 from app.funding.applications.models import Application, one_at_a_time
 from app.kernel.database.append_only import freeze_once_set
 from app.kernel.database.db import Base, enum_check
@@ -45,6 +46,8 @@ class Agreement(Base):
     signed_file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     # Nobody signed it here: it holds what was granted before the move, from the day ``signed_on``.
     moved_in: Mapped[bool] = mapped_column(default=False)
+    # What a revised decision has taken from the signed budget: öre by cost, then calendar year.
+    cuts: Mapped[dict[str, Any] | None]
     version_id: Mapped[int] = mapped_column()
 
     application: Mapped[Application] = relationship()
@@ -58,6 +61,14 @@ class Agreement(Base):
     )
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def cuts_by_line(self) -> dict[Line, int]:
+        return {
+            (text, int(year)): ore
+            for text, years in (self.cuts or {}).items()
+            for year, ore in years.items()
+        }
 
 
 class AgreementReport(Base):

@@ -180,6 +180,7 @@ def _reading(application: Application, row: Agreement) -> ViewResponse:
         agreement=row,
         d=services.agreement_context(db.session(), application, row),
         replaced_by=in_force.replaced_by(db.session(), application),
+        revision_cause=ruling_queries.get_cause_since_signing(db.session(), application.id),
         states=AgreementState,
         initiative=initiative,
     )

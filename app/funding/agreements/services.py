@@ -1,7 +1,7 @@
 """The agreement with the owner: written, offered, signed; then the initiative exists (AGR)."""
 
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from datetime import date
 from typing import Any
@@ -109,7 +109,9 @@ def _conditions(session: Session, application: Application) -> str:
     if decided is None:
         return ""
     row, paragraph = decided
-    found = domain.conditions_of(paragraph.clauses, ruling_queries.ruling_of(row).conditions)
+    found = domain.conditions_of(
+        ruling_queries.get_clauses(row, paragraph), ruling_queries.ruling_of(row).conditions
+    )
     return "\n".join(["Styrelsens villkor:", *(f"- {one}" for one in found)]) if found else ""
 
 
@@ -316,7 +318,7 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
     return row
 
 
-def recall_agreement(session: Session, *, actor: Actor, application_id: int) -> Agreement:
+def recall_agreement(session: Session, *, actor: Actor | None, application_id: int) -> Agreement:
     """Take an offered agreement back to be changed, and tell the owner's side not to sign it.
 
     What was sent stays in the register.
@@ -332,7 +334,7 @@ def recall_agreement(session: Session, *, actor: Actor, application_id: int) -> 
     return row
 
 
-def give_up_agreement(session: Session, *, actor: Actor, application_id: int) -> Agreement:
+def give_up_agreement(session: Session, *, actor: Actor | None, application_id: int) -> Agreement:
     """Give up an agreement that will not be signed; another one can be begun.
 
     Once it has been offered, the owner's side is told not to sign it.
@@ -347,6 +349,31 @@ def give_up_agreement(session: Session, *, actor: Actor, application_id: int) ->
     if offered:
         _mail(session, row.application, "Kontakta oss om ni har frågor.")
     return row
+
+
+def withdraw_unsigned(
+    session: Session, actor: Actor | None, application: Application, *, keep_draft: bool
+) -> None:
+    """Keep an agreement that was written for a superseded decision from being signed.
+
+    ``keep_draft``: its amounts and conditions still hold, and only the § that it cites is another.
+    """
+    agreement = queries.agreement(session, application.id)
+    if agreement is None or agreement.state is AgreementState.SIGNED:
+        return
+    if not keep_draft:
+        give_up_agreement(session, actor=actor, application_id=application.id)
+    elif agreement.state is AgreementState.OFFERED:
+        recall_agreement(session, actor=actor, application_id=application.id)
+
+
+def set_cuts(session: Session, agreement: Agreement, cuts: Mapping[Line, int]) -> None:
+    """Store what the decision in effect takes from a signed budget, which itself never changes."""
+    by_cost: dict[str, dict[str, int]] = {}
+    for (text, year), ore in cuts.items():
+        by_cost.setdefault(text, {})[str(year)] = ore
+    agreement.cuts = by_cost or None
+    session.flush()
 
 
 def _mail(session: Session, application: Application, then: str) -> None:
@@ -436,7 +463,12 @@ def _check_signing(application: Application, signed_on: date) -> None:
 
 
 def _step(
-    session: Session, actor: Actor, row: Agreement, event: AgreementEvent, done: str, sentence: str
+    session: Session,
+    actor: Actor | None,
+    row: Agreement,
+    event: AgreementEvent,
+    done: str,
+    sentence: str,
 ) -> None:
     """Take a step of the agreement's machine, and tell it in the application's log too."""
     audit_log.Transitioner(AGREEMENT_MACHINE)(session, actor, row, event, sentence)

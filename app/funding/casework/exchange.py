@@ -202,6 +202,7 @@ APPLICATION = exchange.Format(
             ApplicationDecision,
             "round",
             "stage",
+            "id",
             left=_NOT_MOVED,
             parts={
                 "lines": exchange.FilePart(
@@ -249,6 +250,11 @@ APPLICATION = exchange.Format(
         "application.own_form": 2,
         "application_call.own_form": 2,
         "application_submission.own_form": 2,
+        "agreement.cuts": 3,
+        "application_decision.cause": 3,
+        "application_decision.clauses": 3,
+        "application_decision.former_record_id": 3,
+        "application_decision.signed_for": 3,
     },
 )
 

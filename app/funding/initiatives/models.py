@@ -82,7 +82,7 @@ class InitiativeExtension(Base):
     agreement_id: Mapped[int]
     agreement_signed_on: Mapped[date]
     ends_on: Mapped[date]  # the initiative's last day after it
-    granted_ore: Mapped[int] = mapped_column(BigInteger)  # less than nothing: given back
+    granted_ore: Mapped[int] = mapped_column(BigInteger)  # as signed; below zero: given back
     added_at: Mapped[datetime]
 
     application: Mapped[Application] = relationship()

@@ -11,13 +11,13 @@ from sqlalchemy.orm import Session, joinedload, selectinload
 from app.association.accounts.models import Person
 from app.association.register.models import Case
 from app.funding.agreements import domain as agreement_domain
-from app.funding.agreements.domain import GrantedLine
-from app.funding.agreements.models import Agreement, AgreementPayment, AgreementReport
+from app.funding.agreements.domain import GrantedLine, PlannedPayment
+from app.funding.agreements.models import Agreement, AgreementReport
 from app.funding.applications import models
 from app.funding.applications import queries as applications
 from app.funding.applications.domain import WriterPart
 from app.funding.applications.domain.budget import budget_of
-from app.funding.applications.domain.changes import Line, Topic
+from app.funding.applications.domain.changes import Line, Topic, by_year
 from app.funding.applications.queries import TOPIC
 from app.funding.initiatives.domain import HANDED_OVER, OVER, InitiativeAccess
 from app.funding.initiatives.models import Initiative, InitiativeExtension
@@ -236,20 +236,31 @@ def report_days(session: Session, found: Initiative) -> list[AgreementReport]:
     )
 
 
-def planned_payments(session: Session, found: Initiative) -> list[AgreementPayment]:
+def planned_payments(session: Session, found: Initiative) -> list[PlannedPayment]:
     """Return the payments that are planned, by day, after all changes: the only place for it."""
-    rows = (payment for one in list_signed_agreements(session, found) for payment in one.payments)
-    return sorted(rows, key=lambda one: (one.due_on, one.id))
+    plan = [
+        payment
+        for agreement in list_signed_agreements(session, found)
+        for payment in agreement_domain.cut_payments(
+            (PlannedPayment(row.due_on, row.ore) for row in agreement.payments),
+            by_year(agreement.cuts_by_line),
+        )
+    ]
+    return sorted(plan, key=lambda payment: payment.due_on)
 
 
 def granted_lines(session: Session, found: Initiative) -> tuple[GrantedLine, ...]:
     """Return what is granted by cost and year after all changes: the only place for it.
 
-    It is the budget that both parties have signed; each year adds up to what §§ have granted.
+    It is the budget that both parties have signed, less what revised decisions have cut; each year
+    adds up to what §§ have granted.
     """
-    return agreement_domain.granted_lines(
-        budget_of(one.budget) for one in list_signed_agreements(session, found)
-    )
+    agreements = list_signed_agreements(session, found)
+    cuts: Counter[Line] = Counter()
+    for agreement in agreements:
+        cuts.update(agreement.cuts_by_line)
+    signed = agreement_domain.granted_lines(budget_of(agreement.budget) for agreement in agreements)
+    return agreement_domain.cut_lines(signed, cuts)
 
 
 def signed_moves(session: Session, found: Initiative) -> Counter[Line]:
@@ -305,7 +316,12 @@ def grants(session: Session, found: Initiative) -> list[GrantRow]:
     return [
         GrantRow(first, agreements[found.agreement_id], first.granted_ore or 0, first.ends_on),
         *(
-            GrantRow(one.application, agreements[one.agreement_id], one.granted_ore, one.ends_on)
+            GrantRow(
+                one.application,
+                agreements[one.agreement_id],
+                one.application.granted_ore or 0,
+                one.ends_on,
+            )
             for one in found.extensions
         ),
     ]

@@ -12,7 +12,7 @@ from app.funding.agreements import services as agreement_services
 from app.funding.agreements.domain import SignedAgreement
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.applications import queries as applications
-from app.funding.applications.domain import INHERITING, InitiativeDirection
+from app.funding.applications.domain import GRANTED, INHERITING, InitiativeDirection
 from app.funding.applications.domain.changes import Topic
 from app.funding.initiatives import domain, queries
 from app.funding.initiatives.domain import (
@@ -139,6 +139,21 @@ def _extended(session: Session, application: Application) -> Initiative:
     raise DomainError("agreement.no_initiative")
 
 
+def follow_revision(
+    session: Session, actor: Actor | None, initiative: Initiative, cause: str
+) -> None:
+    """Recount the grant after a revision; revoking the first one ends the initiative."""
+    granted_ore = sum(queries.granted_by_year(session, initiative).values())
+    initiative.granted_ore = granted_ore
+    sentence = f"registrerade ett ändrat beslut ({cause}): {format_kronor(granted_ore)} är beviljat"
+    _note(session, actor, initiative, "revised", sentence)
+    if initiative.application.outcome in GRANTED or initiative.state in domain.OVER:
+        return
+    is_running = initiative.state is InitiativeState.RUNNING
+    event = InitiativeEvent.END if is_running else InitiativeEvent.CANCEL
+    _step(session, actor, initiative.id, event, "avslutade insatsen: medlen är återkallade")
+
+
 def move_in(
     session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id: int
 ) -> Initiative:
@@ -233,7 +248,7 @@ def end(session: Session, *, actor: Actor, initiative_id: int) -> Initiative:
 
 
 def _step(
-    session: Session, actor: Actor, initiative_id: int, event: InitiativeEvent, sentence: str
+    session: Session, actor: Actor | None, initiative_id: int, event: InitiativeEvent, sentence: str
 ) -> Initiative:
     found = queries.initiative(session, initiative_id)
     _advance(session, actor, found, event, sentence, facts(session, found))

@@ -245,7 +245,7 @@ class RepaymentClaim(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     initiative_id: Mapped[int] = mapped_column(ForeignKey("initiative.id"), index=True)
     ore: Mapped[int] = mapped_column(BigInteger)
-    giro: Mapped[str]  # the association's own
+    giro: Mapped[str]  # the association's own; empty when a revision claimed before any was known
     note: Mapped[str]
     made_on: Mapped[date]
     due_on: Mapped[date]
@@ -255,6 +255,11 @@ class RepaymentClaim(Base):
     payments: Mapped[list[Payment]] = relationship(viewonly=True, lazy="selectin")
 
     name = "Återkrav"
+
+    @property
+    def account_words(self) -> str:
+        """Return where the money is to be paid, as it reads after "till"."""
+        return self.giro.lower() or "det konto som kansliet anger"
 
     @property
     def outstanding(self) -> int:

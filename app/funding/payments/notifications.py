@@ -96,7 +96,7 @@ def claim_text(claim: RepaymentClaim) -> str:
     """Return what a claim asks for, in the letter and in the register."""
     return (
         f"Förbundet begär att ni betalar tillbaka {format_kronor(claim.outstanding)} till "
-        f"{claim.giro.lower()} senast den {format_day(claim.due_on)}. Märk betalningen med "
+        f"{claim.account_words} senast den {format_day(claim.due_on)}. Märk betalningen med "
         f"{claim.initiative.case.number}.\n\nSkäl: {claim.note}"
     )
 

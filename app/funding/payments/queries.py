@@ -204,11 +204,21 @@ def lowered(session: Session, case_id: int | None = None) -> list[Initiative]:
         select(Application.extends_id)
         .join(ApplicationDecision, ApplicationDecision.application_id == Application.id)
         .join(GrantLine)
-        .where(Application.state == ApplicationState.DECIDED, GrantLine.ore < 0)
+        .where(Application.state == ApplicationState.DECIDED, IN_EFFECT, GrantLine.ore < 0)
     )
     ids = session.scalars(cuts.where(Application.case_id == case_id) if case_id else cuts)
     found = (initiatives.initiative_of(session, one) for one in sorted(set(filter(None, ids))))
     return list(filter(None, found))
+
+
+def list_revised(session: Session) -> list[Initiative]:
+    """Return the initiatives with a decision that was revised after its agreement was signed."""
+    signed = initiatives.signed_applications()
+    revised = select(ApplicationDecision.application_id).where(ApplicationDecision.signed_for)
+    ids = select(signed.c.initiative_id).where(signed.c.application_id.in_(revised))
+    return list(
+        session.scalars(select(Initiative).where(Initiative.id.in_(ids)).order_by(Initiative.id))
+    )
 
 
 def lowering(session: Session, found: Initiative) -> dict[Application, set[int]]:
@@ -241,6 +251,7 @@ def reported(session: Session, found: Initiative) -> dict[Key, int]:
 
 def of_year(session: Session, year: int) -> list[tuple[Initiative, list[LineAccount]]]:
     """Return every initiative that has money of one year, with that year's lines."""
+    # Superseded decisions count too: money may have been paid on a year that is revoked since.
     granted = select(ApplicationDecision.application_id).join(GrantLine).filter_by(year=year)
     extended = Initiative.extensions.any(InitiativeExtension.application_id.in_(granted))
     found = session.scalars(
@@ -508,7 +519,7 @@ def strikable(session: Session, found: Initiative) -> dict[tuple[str, int], mode
 def own_giro(session: Session) -> str:
     """Return the account that the association named in its latest claim."""
     latest = select(models.RepaymentClaim.giro).order_by(models.RepaymentClaim.id.desc()).limit(1)
-    return session.scalar(latest) or ""
+    return session.scalar(latest.where(models.RepaymentClaim.giro != "")) or ""
 
 
 def unsettled(session: Session) -> dict[Initiative, int]:

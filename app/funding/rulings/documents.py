@@ -7,6 +7,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
+from app.association.organisation.domain import spoken
 from app.documents.word import parse_prose
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context, head
@@ -27,8 +28,8 @@ def format_comparison(table: ShownTable | None) -> list[Any]:
 
 _OPENINGS = {
     **{kind: OUTCOME_SENTENCES[outcome] for kind, outcome in OUTCOMES.items()},
-    DecisionKind.REFER_BACK: "Styrelsen har återremitterat ärendet om er ansökan.",
-    DecisionKind.TABLE: "Styrelsen har bordlagt ärendet om er ansökan.",
+    DecisionKind.REFER_BACK: "{body} har återremitterat ärendet om er ansökan.",
+    DecisionKind.TABLE: "{body} har bordlagt ärendet om er ansökan.",
 }
 _AGREEMENT_COMES = (
     "Vi skriver en överenskommelse med er. Den ska vara undertecknad innan insatsen börjar.",
@@ -38,6 +39,14 @@ _AGREEMENT_COMES = (
 _CHANGE_COMES = (
     "Vi skickar en ny överenskommelse. Ändringen gäller när båda parter har undertecknat den.",
     "Till dess gäller den tidigare överenskommelsen.",
+)
+_AGREEMENT_STAYS = (
+    "Överenskommelsen fortsätter att gälla, med de belopp och villkor som anges i beslutet.",
+    "Om mer än det beviljade beloppet har betalats ut återkräver vi mellanskillnaden.",
+)
+_GRANT_REVOKED = (
+    "Inga fler utbetalningar görs enligt det tidigare beslutet.",
+    "Medel som redan har betalats ut enligt det beslutet återkrävs.",
 )
 _NEXT = {
     DecisionKind.GRANT: _AGREEMENT_COMES,
@@ -102,21 +111,43 @@ def letter_context(
             "adress": _address_lines(organisation.get("postal_address") or ""),
         },
         "insats": application.name,
-        "inledning": _OPENINGS[DecisionKind.GRANT_IN_PART if row.ends_on else row.kind],
+        "inledning": _format_opening(session, row, paragraph),
         "beslutet": where,
         "beslut_inledning": charter.decision_words.strip().rstrip(":"),
-        "beslut": list(paragraph.clauses),  # the words that were attested
+        "beslut": queries.get_clauses(row, paragraph),
         "belopp": format_amounts_by_year(ruling.by_year) if ruling.total and not table else [],
         "summa": money.format_kronor(ruling.total) if ruling.total and not table else "",
         "andring": format_comparison(table),
         "skal": parse_prose(" ".join(ruling.reasons.split())),
-        "nu": list(_CHANGE_COMES if table else _NEXT[row.kind]),
+        "nu": list(_get_next_steps(session, row, is_change=table is not None)),
         # Rule A5: whoever is refused something is told how to appeal; the charter has the words.
         "overklagande": _how_to_appeal(charter.how_to_appeal, appeal_ends)
         if row.kind in OUTCOMES
         else "",
         "underskrift": get_office_signatory(session),
     }
+
+
+def _format_opening(
+    session: Session, decision: models.ApplicationDecision, paragraph: models.RecordedDecision
+) -> str:
+    kind = DecisionKind.GRANT_IN_PART if decision.ends_on else decision.kind
+    opening = _OPENINGS[kind].format(body=spoken(paragraph.body_name))
+    if not decision.cause:
+        return opening
+    replaced = "det tidigare beslutet i ärendet"
+    letter = queries.find_replaced_letter(session, decision)
+    if letter and letter.sent_at:
+        replaced += f" och beslutsmeddelandet den {format_day(clock.local_date(letter.sent_at))}"
+    return f"{opening} Det här ersätter {replaced}. Grund för ändringen: {decision.cause}."
+
+
+def _get_next_steps(
+    session: Session, decision: models.ApplicationDecision, *, is_change: bool
+) -> tuple[str, ...]:
+    if queries.get_cause_since_signing(session, decision.application_id):
+        return _AGREEMENT_STAYS if decision.kind in GRANTING else _GRANT_REVOKED
+    return _CHANGE_COMES if is_change else _NEXT[decision.kind]
 
 
 def _how_to_appeal(text: str, last_day: date | None) -> str:

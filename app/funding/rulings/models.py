@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship, synonym
 
 from app.documents.files.models import FileVersion
@@ -14,6 +14,8 @@ from app.funding.applications.models import Application
 from app.funding.rulings.domain import Stage
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, enum_check
+
+_CURRENT = text("stage <> 'superseded'")
 
 
 class FundFrame(Base):
@@ -35,14 +37,23 @@ class ApplicationDecision(Base):
     """What is proposed to the board, or what the board decided, in a form that can be counted.
 
     A round has one proposal and at most one decision; a decision takes effect when the § is
-    attested (rule DEC), which sets ``record_id``.
+    attested (rule DEC), which sets ``record_id``. A decision that is revised stays as a superseded
+    row with its lines and its letter, and a new row with a ``cause`` takes effect in its round.
     """
 
     __tablename__ = "application_decision"
     __table_args__ = (
         enum_check("stage", Stage),
         enum_check("kind", domain.DecisionKind),
-        UniqueConstraint("application_id", "round", "stage"),
+        Index(
+            "uq_application_decision_current",
+            "application_id",
+            "round",
+            "stage",
+            unique=True,
+            sqlite_where=_CURRENT,
+            postgresql_where=_CURRENT,
+        ),
         CheckConstraint(
             "stage = 'decision' OR record_id IS NULL", name="only_decisions_take_effect"
         ),
@@ -50,7 +61,7 @@ class ApplicationDecision(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), index=True)
     round: Mapped[int]
     stage: Mapped[Stage]
     kind: Mapped[domain.DecisionKind]
@@ -64,6 +75,13 @@ class ApplicationDecision(Base):
     written_at: Mapped[datetime]
     written_by: Mapped[str]
     moved_in: Mapped[bool] = mapped_column(default=False)  # in effect by minutes from before
+    # Only a revision has these: why it replaced a decision, and the att-satser of its § by then.
+    cause: Mapped[str] = mapped_column(default="")
+    clauses: Mapped[list[Any] | None]
+    # Only a superseded row has these: the § that carried it, and whether an agreement was signed
+    # while it was in effect.
+    former_record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))
+    signed_for: Mapped[bool] = mapped_column(default=False)
     version_id: Mapped[int] = mapped_column()
 
     application: Mapped[Application] = relationship()

@@ -9,7 +9,7 @@ from enum import StrEnum
 from typing import Protocol, TypeVar
 
 from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
-from app.funding.applications.domain.changes import Grant, by_year, difference
+from app.funding.applications.domain.changes import Grant, Line, by_year, difference
 from app.funding.applications.domain.tailoring import Rhythm
 from app.funding.rulings.domain import inside
 from app.kernel.core.errors import DomainError
@@ -218,6 +218,28 @@ def granted_lines(budgets: Iterable[ApplicationBudget]) -> tuple[GrantedLine, ..
     )
 
 
+def cut_lines(lines: Iterable[GrantedLine], cuts: Mapping[Line, int]) -> tuple[GrantedLine, ...]:
+    """Return the lines less what revised decisions have taken from them."""
+    amounts = Counter({(line.text, line.year): line.ore for line in lines})
+    amounts.subtract(cuts)
+    return tuple(GrantedLine(text, year, ore) for (text, year), ore in amounts.items() if ore)
+
+
+def cut_payments(
+    payments: Iterable[PlannedPayment], cuts: Mapping[int, int]
+) -> list[PlannedPayment]:
+    """Return the plan less öre by year, taken from that year's own last payments first."""
+    plan = sorted(payments, key=lambda payment: payment.due_on)
+    for year, cut in cuts.items():
+        remaining = cut
+        order = [(payment.due_on.year == year, index) for index, payment in enumerate(plan)]
+        for _, index in sorted(order, reverse=True):
+            taken = min(remaining, plan[index].ore)
+            plan[index] = PlannedPayment(plan[index].due_on, plan[index].ore - taken)
+            remaining -= taken
+    return [payment for payment in plan if payment.ore]
+
+
 def shortcomings(
     terms: Terms, *, granted: Mapping[int, int], starts_on: date, goes_on: bool = False
 ) -> list[DomainError]:
@@ -358,14 +380,9 @@ def changed_payments(
 
     What a year gives up is taken from its own last payments first; what it gets is a new payment.
     """
-    plan = sum_by_key((one.due_on, one.ore) for one in payments)
     moved = by_year(difference(before, after))
-    for year, ore in moved.items():
-        left = max(0, -ore)
-        for _, day in sorted(((day.year == year, day) for day in plan), reverse=True):
-            taken = min(left, plan[day])
-            plan[day] -= taken
-            left -= taken
+    kept = cut_payments(payments, {year: -ore for year, ore in moved.items() if ore < 0})
+    plan = sum_by_key((payment.due_on, payment.ore) for payment in kept)
     more = {year: ore for year, ore in moved.items() if ore > 0}
     for one in usual_payments(more, max(today, after.starts_on)):
         plan[min(one.due_on, max(today, after.ends_on))] += one.ore

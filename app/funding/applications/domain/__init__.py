@@ -38,6 +38,7 @@ class ApplicationEvent(StrEnum):
     DECIDE = "decide"
     REFER_BACK = "refer_back"
     TABLE = "table"
+    REVISE = "revise"
     CLOSE = "close"
     WITHDRAW = "withdraw"
     DISMISS = "dismiss"
@@ -149,6 +150,12 @@ APPLICATION_MACHINE: StateMachine[ApplicationState, ApplicationEvent, Applicatio
             Transition(_S.ON_AGENDA, _E.TABLE, _S.READY_FOR_BOARD, (_attested,)),
             Transition(_S.ON_AGENDA, _E.WITHDRAW, _S.WITHDRAWN),
             Transition(_S.DECIDED, _E.CLOSE, _S.CLOSED),
+            # A decision in effect is replaced by another.
+            Transition(_S.CLOSED, _E.REVISE, _S.DECIDED, (_attested,)),
+            Transition(_S.REGISTERED, _E.REVISE, _S.DECIDED, (_attested,)),
+            Transition(_S.READY_FOR_BOARD, _E.REVISE, _S.DECIDED, (_attested,)),
+            Transition(_S.DECIDED, _E.REFER_BACK, _S.REGISTERED, (_attested,)),
+            Transition(_S.DECIDED, _E.TABLE, _S.READY_FOR_BOARD, (_attested,)),
         ],
     )
 )

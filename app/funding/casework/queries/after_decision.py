@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
-from sqlalchemy import Select, exists, select
+from sqlalchemy import ColumnElement, Select, case, exists, select
 from sqlalchemy.orm import Session
 
 from app.funding.agreements.domain import AgreementState
@@ -12,7 +12,13 @@ from app.funding.agreements.models import Agreement
 from app.funding.applications import domain
 from app.funding.applications.models import Application
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter, RecordedDecision
+from app.funding.rulings.queries import CARRYING_RECORD
 from app.kernel.core import clock
+
+_IS_REVISION = ApplicationDecision.cause != ""
+_IN_EFFECT_SINCE = case(
+    (_IS_REVISION, ApplicationDecision.written_at), else_=RecordedDecision.recorded_at
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,13 +31,17 @@ class WaitingAfterRow:
     recorded_on: date
 
 
-def _rows(session: Session, statement: Select[*tuple[Any, ...]]) -> list[WaitingAfterRow]:
+def _rows(
+    session: Session,
+    statement: Select[*tuple[Any, ...]],
+    since: ColumnElement[Any] = _IN_EFFECT_SINCE,
+) -> list[WaitingAfterRow]:
     found = session.execute(
         statement.with_only_columns(
             Application.id,
             Application.name,
             RecordedDecision.paragraph_label,
-            RecordedDecision.recorded_at,
+            since.label("recorded_at"),
         ).order_by(RecordedDecision.id, Application.id)
     )
     return [
@@ -42,7 +52,7 @@ def _rows(session: Session, statement: Select[*tuple[Any, ...]]) -> list[Waiting
 
 def to_state(session: Session) -> list[WaitingAfterRow]:
     """Return the applications whose attested § the office has not stated the meaning of."""
-    applied = exists().where(ApplicationDecision.record_id == RecordedDecision.record_id)
+    applied = exists().where(RecordedDecision.record_id == CARRYING_RECORD)
     return _rows(
         session,
         select(Application)
@@ -52,16 +62,20 @@ def to_state(session: Session) -> list[WaitingAfterRow]:
             RecordedDecision.round.is_not(None),
             ~applied,
         ),
+        since=RecordedDecision.recorded_at.expression,
     )
 
 
 def without_letter(session: Session) -> list[WaitingAfterRow]:
-    """Return the applications whose decision nobody has told; tabling needs no letter."""
+    """Return the applications whose decision nobody has told.
+
+    Tabling needs no letter, unless it replaces another decision.
+    """
     told = exists().where(DecisionLetter.decision_id == ApplicationDecision.id)
     return _rows(
         session,
         _in_effect().where(
-            ApplicationDecision.kind != domain.DecisionKind.TABLE,
+            (ApplicationDecision.kind != domain.DecisionKind.TABLE) | _IS_REVISION,
             Application.declined_on.is_(None),
             ~told,
         ),

@@ -42,10 +42,16 @@ class Handled:
 
 def taken(session: Session, application: Application) -> dict[domain.ApplicationEvent, date]:
     """Return the day of each event, the latest when it came twice."""
-    return {
+    days = {
         domain.ApplicationEvent(one.event): clock.local_date(one.at)
         for one in audit_log.list_state_changes(session, application)
     }
+    # A revised decision can undo these two steps.
+    if application.state is not domain.ApplicationState.CLOSED:
+        days.pop(domain.ApplicationEvent.CLOSE, None)
+    if application.outcome is None:
+        days.pop(domain.ApplicationEvent.DECIDE, None)
+    return days
 
 
 def agreement_of(

@@ -8,6 +8,7 @@ from flask import render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.domain import in_text, spoken
 from app.association.register.services import decisions_published
 from app.decisions.notice_board import services as notice_board
 from app.funding.agreements import queries as agreement_queries
@@ -108,6 +109,9 @@ def applicant_page(
     leads = actor.may(policies.SUBMIT_APPLICATION, access)
     step = _to_write(application, draft) if draft and may_write and act is Act.WRITE else None
     former = actor.person_id in access.former  # what is said after her time is the new owner's
+    effect = ruling_queries.effect(session, application.id)
+    decision, paragraph = effect or (None, None)
+    body_name = spoken(paragraph.body_name) if paragraph else "Styrelsen"
     return render_template(
         "funding/casework/applicant.html",
         former=former,
@@ -117,14 +121,18 @@ def applicant_page(
         mark=_mark(application, act),
         steps=step_rows(journey.applicants_steps(seen)),
         next=step or _next(session, application, act, seen, leads=leads),
-        outcome=OUTCOME_SENTENCES.get(application.outcome) if application.outcome else None,
+        outcome=OUTCOME_SENTENCES[application.outcome].format(body=body_name)
+        if application.outcome
+        else None,
+        body_name=body_name,
+        body_in_text=in_text(body_name),
+        decision=decision,
+        clauses=ruling_queries.get_clauses(*effect) if effect else (),
         comparison=ruling_queries.comparison(session, application),
         initiative=initiative_routes.initiative_link(
             session, application.extends_id or application.id, actor
         ),
-        put_off=ruling_queries.effect(session, application.id)
-        if application.state in domain.UNDECIDED and seen.last_decision
-        else None,
+        put_off=effect if application.state in domain.UNDECIDED and seen.last_decision else None,
         may_decline=leads
         and application.awaits_agreement
         and may_decline(session, actor, application),
@@ -319,6 +327,7 @@ def offered_agreement(application: Application, _: domain.Access) -> ViewRespons
         d=db.or_404(db.or_404(row.file_version).data),
         agreement=row,
         replaced_by=in_force.replaced_by(session, application),
+        revision_cause=ruling_queries.get_cause_since_signing(session, application.id),
         signed=row.state is AgreementState.SIGNED,
     )
 

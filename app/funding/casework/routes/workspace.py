@@ -242,6 +242,7 @@ def board_panel(
         stated_words=in_short(ruling_queries.ruling_of(stated)) if stated else "",
         in_effect=in_effect,
         paragraph=paragraph,
+        clauses=ruling_queries.get_clauses(in_effect, paragraph) if in_effect and paragraph else (),
         standing=proposals.standing_on(session, application)[:1] if on_agenda else (),
         begun=on_agenda and proposals.meeting_has_begun(session, application),
         waiting=ruling_queries.waiting_paragraph(session, application) if on_agenda else None,

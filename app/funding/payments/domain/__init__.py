@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping
 from dataclasses import dataclass
+from datetime import timedelta
 from enum import StrEnum
 
 from app.funding.applications.domain.answers import check_bankgiro, check_plusgiro
@@ -54,6 +55,7 @@ WITH_OWNER = frozenset({_S.DRAFT, _S.RETURNED})
 WITH_ASSOCIATION = frozenset({_S.SENT, _S.CHECKED})
 OPEN = WITH_OWNER | WITH_ASSOCIATION
 PRESIDIUM = (Role.CHAIR, Role.VICE_CHAIR)
+TIME_TO_REPAY = timedelta(days=30)
 NEXT_STEP = {_S.SENT: _E.CHECK, _S.CHECKED: _E.APPROVE}
 
 

@@ -442,6 +442,35 @@ def given_way(account: Account, change: Mapping[Key, int]) -> dict[int, int]:
     return {year: sum(one.released for one in account.of(year)) for year in years}
 
 
+def allocate_cuts(account: Account, cuts: Mapping[tuple[str, int], int]) -> dict[Key, int]:
+    """Return what each line loses when a revised decision lowers some granted amounts.
+
+    A cut falls on the line with its name. The agreement may name the costs otherwise, and the
+    office may have moved money, so the rest falls on the year's lines: first on what is not taken.
+    """
+    allocated = Counter(
+        {Key(*line): min(ore, account.line(Key(*line)).granted) for line, ore in cuts.items()}
+    )
+    for year, total in sum_by_key((year, ore) for (_, year), ore in cuts.items()).items():
+        lines = account.of(year)
+        for limits in (
+            [line.granted - line.taken for line in lines],
+            [line.granted for line in lines],
+        ):
+            remaining = total - sum(allocated[line.key] for line in lines)
+            rooms = [limit - allocated[line.key] for line, limit in zip(lines, limits, strict=True)]
+            for index, share in _in_turn(remaining, enumerate(rooms)):
+                allocated[lines[index].key] += share
+    return dict(+allocated)
+
+
+def revise_claim(claimed: int, owed_before: int, owed: int) -> int:
+    """Return what is to be claimed when a revised decision has changed what is owed (rule BACK)."""
+    if owed > owed_before:
+        return max(claimed, owed)
+    return max(claimed - (owed_before - owed), 0)
+
+
 def check_struck(before: Account, after: Account, percent: int) -> None:
     """Refuse to strike an entry that later ones stand on."""
     for line in after.lines:

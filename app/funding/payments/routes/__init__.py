@@ -92,7 +92,7 @@ def _of_office(session: Session) -> Iterator[tuple[int, Task]]:
         elif _squared(session, found):
             href = url_for("followup.initiative", initiative_id=found.id)
             yield found.id, Task(f"Avsluta {found.name}: allt är redovisat och betalt", href)
-    for found in queries.lowered(session):
+    for found in dict.fromkeys([*queries.lowered(session), *queries.list_revised(session)]):
         if (ore := queries.account(session, found).owed) and not queries.claims(session, found):
             href = url_for("money.claim", initiative_id=found.id)
             yield found.id, Task(f"Begär tillbaka {format_kronor(ore)} för {found.name}", href)

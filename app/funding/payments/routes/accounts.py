@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from datetime import timedelta
 from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, abort, flash, render_template, request
@@ -12,7 +11,7 @@ from app.association.organisation import queries as organisation
 from app.documents.files.domain import clean_filename_part
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import documents, forms, queries, routes
-from app.funding.payments.domain import APPROVE_REQUEST, HANDLE_MONEY, READ_MONEY
+from app.funding.payments.domain import APPROVE_REQUEST, HANDLE_MONEY, READ_MONEY, TIME_TO_REPAY
 from app.funding.payments.domain import account as rules
 from app.funding.payments.models import Payment
 from app.funding.payments.services import adjusting
@@ -33,8 +32,6 @@ if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
 
 pages = Blueprint("money", __name__, url_prefix="/insatser/<int:initiative_id>/pengar")
-
-_TO_REPAY = timedelta(days=30)
 
 
 @pages.get("")
@@ -183,7 +180,7 @@ def repayment(initiative_id: int) -> ViewResponse:
 
 
 def _claim_form(money: rules.Account, note: str = "") -> forms.ClaimForm:
-    data = {"amount": money.owed or None, "day": clock.today() + _TO_REPAY, "note": note}
+    data = {"amount": money.owed or None, "day": clock.today() + TIME_TO_REPAY, "note": note}
     form = forms.ClaimForm(data={**data, **forms.giro_fields(queries.own_giro(db.session()))})
     form.giro.label.text = "Förbundets gironummer"
     return form

@@ -73,7 +73,7 @@ def add_payment(
 
 
 def register_letter(
-    session: Session, actor: Actor, found: Initiative, title: str, text: str
+    session: Session, actor: Actor | None, found: Initiative, title: str, text: str
 ) -> None:
     """Put what the association has written to the owner in the initiative's case (rule O2)."""
     register.register_record(

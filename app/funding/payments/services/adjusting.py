@@ -81,10 +81,10 @@ def _change(session: Session, entry: Adjusting, amounts: Mapping[Key, int], **mo
         for key, ore in amounts.items()
         if ore > 0
     )
-    _return_to_frame(session, entry.found)
+    return_to_frame(session, entry.found)
 
 
-def _return_to_frame(session: Session, found: Initiative) -> None:
+def return_to_frame(session: Session, found: Initiative) -> None:
     """Let the years' frames have the room that has been given back (rule FRAME)."""
     back = (one for one in queries.line_changes(session, found) if one.target is None)
     found.unused = dict(sum_by_key((str(one.year), one.ore) for one in back if not one.struck_on))
@@ -204,16 +204,19 @@ def _claim(session: Session, entry: Adjusting, money: Account, claim: Claim) -> 
         made_on=clock.today(),
         due_on=claim.due_on,
     )
-    session.add(made)
-    _log(
-        session,
-        entry,
-        "claimed",
-        f"begärde tillbaka {format_kronor(claim.ore)} senast {claim.due_on}",
-    )
-    title, text = "Begäran om återbetalning", notifications.claim_text(made)
-    services.register_letter(session, entry.actor, entry.found, title, text)
-    notifications.mail_owner(session, entry.found, title, text)
+    send_claim(session, entry.actor, entry.found, made)
+
+
+def send_claim(
+    session: Session, actor: Actor | None, initiative: Initiative, claim: RepaymentClaim
+) -> None:
+    """Save a new claim, register it in the case and mail it to the owner."""
+    session.add(claim)
+    sentence = f"begärde tillbaka {format_kronor(claim.ore)} senast {claim.due_on}"
+    _note(session, actor, initiative, "claimed", ": ".join(filter(None, [sentence, claim.note])))
+    title, text = "Begäran om återbetalning", notifications.claim_text(claim)
+    services.register_letter(session, actor, initiative, title, text)
+    notifications.mail_owner(session, initiative, title, text)
 
 
 def settle(session: Session, entry: Adjusting, *, claim: Claim | None) -> None:
@@ -294,7 +297,7 @@ def strike(session: Session, entry: Adjusting, *, row: Strikable) -> None:
             change.struck_on = change.struck_on or row.struck_on
     percent = organisation.charter(session).move_percent
     rules.check_struck(before, queries.account(session, found), percent)
-    _return_to_frame(session, found)
+    return_to_frame(session, found)
     what = _named(row)
     _log(session, entry, "struck", f"strök posten {what}")
     _mail_owner(session, entry, "En post är struken", f"Posten {what} gäller inte längre.")
@@ -303,13 +306,13 @@ def strike(session: Session, entry: Adjusting, *, row: Strikable) -> None:
 def follow_decision(session: Session, _actor: Actor | None, decision: DecisionRecorded) -> None:
     """Let a § that lowers a grant take the place of the office's entries that no longer fit."""
     for found in queries.lowered(session, decision.case_id):
-        _give_way(session, None, found)  # not the doing of whoever attested last
+        give_way(session, None, found)  # not the doing of whoever attested last
 
 
 def follow_agreement(session: Session, actor: Actor, signed: SignedAgreement) -> None:
     """Do the same at the signature: a § may get its amounts after it was attested."""
     for found in filter(None, [initiatives.initiative_of(session, signed.application_id)]):
-        _give_way(session, actor, found)
+        give_way(session, actor, found)
         queries.lock(session, found)
         if parts := rules.advances_moved(queries.account(session, found), signed.application_id):
             more = {"paid_on": clock.today(), "note": "Omfördelning enligt styrelsens beslut"}
@@ -317,7 +320,7 @@ def follow_agreement(session: Session, actor: Actor, signed: SignedAgreement) ->
             _note(session, actor, found, "rebooked", "lät förskottet följa styrelsens omfördelning")
 
 
-def _give_way(session: Session, actor: Actor | None, found: Initiative) -> None:
+def give_way(session: Session, actor: Actor | None, found: Initiative) -> None:
     if not queries.line_changes(session, found):
         return
     queries.lock(session, found)
@@ -327,4 +330,4 @@ def _give_way(session: Session, actor: Actor | None, found: Initiative) -> None:
             one.struck_on = clock.today()
             did = f"lät styrelsens beslut ersätta {one.name.lower()} på {format_kronor(one.ore)}"
             _note(session, actor, found, "struck", did)
-    _return_to_frame(session, found)
+    return_to_frame(session, found)

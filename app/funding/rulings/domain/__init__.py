@@ -42,6 +42,7 @@ class Stage(StrEnum):
 
     PROPOSAL = "proposal"
     DECISION = "decision"
+    SUPERSEDED = "superseded"  # a decision that a revision has replaced
 
 
 Cell = tuple[int, int]
@@ -61,6 +62,37 @@ OUTCOMES: Mapping[DecisionKind, ApplicationOutcome] = {
 }
 
 SENTENCES = {
+    "revision.moved_in": (
+        "Beslutet är importerat och har ingen paragraf i Klubba. Ansök om en ändring från "
+        "insatsens sida."
+    ),
+    "revision.moved_on": (
+        "Ansökan har handlagts vidare sedan ärendet bordlades eller återremitterades, och kan inte "
+        "avgöras genom att det beslutet ändras. Fatta ett nytt beslut, om ansökan fortfarande är "
+        "aktuell."
+    ),
+    "revision.signed_postponed": (
+        "Överenskommelsen är undertecknad, så ärendet kan inte bordläggas eller återremitteras. "
+        "Välj avslag om de beviljade medlen ska återkallas."
+    ),
+    "revision.above_agreement": (
+        "Överenskommelsen är undertecknad, och beloppet för {text} {year} kan inte höjas över den. "
+        "Ansök om en ändring från insatsens sida."
+    ),
+    "revision.change_carried_out": (
+        "Överenskommelsen om ändringen är undertecknad, så insatsens period och insatsägare kan "
+        "inte ändras genom det här beslutet. Ansök om en ny ändring från insatsens sida."
+    ),
+    "revision.revoked": (
+        "De beviljade medlen är återkallade och insatsen är avslutad. Det behövs en ny ansökan."
+    ),
+    "revision.change_under_way": (
+        "Ändringen i ärende {number} utgår från det här beslutet. Ändra beloppen i det ärendet, "
+        "eller avsluta det först."
+    ),
+    "revision.changed_since": (
+        "Insatsen har ändrats efter det här beslutet. Ansök om en ny ändring från insatsens sida."
+    ),
     "grant.above_applied": (
         "Beloppet är större än vad som har sökts för raden det året. Skriv högst {applied}."
     ),
@@ -531,11 +563,11 @@ def _plain(text: str) -> str:
 
 
 OUTCOME_SENTENCES = {
-    domain.ApplicationOutcome.GRANTED: "Styrelsen har beslutat att bevilja er ansökan.",
+    domain.ApplicationOutcome.GRANTED: "{body} har beslutat att bevilja er ansökan.",
     domain.ApplicationOutcome.GRANTED_IN_PART: (
-        "Styrelsen har beslutat att bevilja er ansökan till en del."
+        "{body} har beslutat att bevilja er ansökan till en del."
     ),
-    domain.ApplicationOutcome.REJECTED: "Styrelsen har beslutat att avslå er ansökan.",
+    domain.ApplicationOutcome.REJECTED: "{body} har beslutat att avslå er ansökan.",
 }
 
 

@@ -24,6 +24,9 @@ _ROUND_ENDS = (DecisionKind.REFER_BACK, DecisionKind.TABLE)
 IN_EFFECT = ApplicationDecision.record_id.is_not(None) | ApplicationDecision.moved_in
 """Holds for decisions that an attested § carries (rule DEC), here or from before the move."""
 
+CARRYING_RECORD = func.coalesce(ApplicationDecision.record_id, ApplicationDecision.former_record_id)
+"""The § that carries a decision, or that did until the decision was superseded."""
+
 
 def current_round(session: Session, application_id: int) -> int:
     """Return the round: 1, and one more for each time the board referred it back or tabled it."""
@@ -35,15 +38,16 @@ def current_round(session: Session, application_id: int) -> int:
 
 
 def rulings(session: Session, application_id: int) -> Sequence[ApplicationDecision]:
-    """Return every proposal and decision, the latest round first and its proposal first.
+    """Return every proposal and decision, superseded ones too, the latest round first.
 
-    They are a handful; a page that only reads asks for them once.
+    A round's proposal comes before its decision. A page that only reads asks for them once.
     """
     asked = (
         select(ApplicationDecision)
         .where(ApplicationDecision.application_id == application_id)
         .options(selectinload(ApplicationDecision.lines))
         .order_by(ApplicationDecision.round.desc(), ApplicationDecision.stage.desc())
+        .order_by(ApplicationDecision.id.desc())
     )
     return db.memoize(session, f"rulings of {application_id}", lambda: session.scalars(asked).all())
 
@@ -90,6 +94,46 @@ def effect(
     return row, session.scalars(carried).one()
 
 
+def get_clauses(decision: ApplicationDecision, paragraph: RecordedDecision) -> list[str]:
+    """Return the att-satser of a decision's § as they read now, after any rättelse."""
+    return list(paragraph.clauses if decision.clauses is None else decision.clauses)
+
+
+def find_agreed_decision(session: Session, application_id: int) -> ApplicationDecision | None:
+    """Return the decision that the agreement was signed for, or else the one in effect."""
+    superseded = (row for row in rulings(session, application_id) if row.signed_for)
+    return next(superseded, None) or latest_in_effect(session, application_id)
+
+
+def get_correction(session: Session, application_id: int) -> str:
+    """Return the cause of a revision that kept its §, which then no longer tells it alone."""
+    current = latest_in_effect(session, application_id)
+    former_records = {row.former_record_id for row in rulings(session, application_id)}
+    return current.cause if current and current.record_id in former_records else ""
+
+
+def get_cause_since_signing(session: Session, application_id: int) -> str:
+    """Return why the decision was revised after its agreement was signed; empty if it was not."""
+    current = latest_in_effect(session, application_id)
+    is_agreed = find_agreed_decision(session, application_id) is current
+    return "" if current is None or is_agreed else current.cause
+
+
+def find_replaced_letter(
+    session: Session, decision: ApplicationDecision
+) -> models.DecisionLetter | None:
+    """Return the latest letter about the decisions that a revision has replaced."""
+    return session.scalar(
+        select(models.DecisionLetter)
+        .join(ApplicationDecision)
+        .filter_by(
+            application_id=decision.application_id, round=decision.round, stage=Stage.SUPERSEDED
+        )
+        .order_by(ApplicationDecision.id.desc())
+        .limit(1)
+    )
+
+
 def ruling_of(row: ApplicationDecision) -> domain.Ruling:
     """Return a row as a value."""
     return domain.Ruling(
@@ -130,8 +174,10 @@ def _lines(session: Session, application_id: int) -> tuple[domain.AppliedLine, .
 
 
 def after_change(session: Session, application: Application, change: Change) -> Grant:
-    """Return what holds by the § that granted a change."""
-    row = next(one for one in rulings(session, application.id) if one.record_id)
+    """Return what holds by the § that granted a change, as its agreement has or will have it."""
+    row = find_agreed_decision(session, application.id)
+    if row is None:
+        raise RuntimeError(f"The change {application.id} has no decision in effect")
     lines = lines_of(session, application.id)
     return domain.granted_after(change, matter_of(application), ruling_of(row), lines)
 
@@ -171,9 +217,7 @@ def waiting_paragraph(session: Session, application: Application) -> RecordedDec
             RecordedDecision.case_id == application.case_id,
             RecordedDecision.round == current_round(session, application.id),
             RecordedDecision.record_id.not_in(
-                select(ApplicationDecision.record_id).where(
-                    ApplicationDecision.record_id.is_not(None)
-                )
+                select(CARRYING_RECORD).where(CARRYING_RECORD.is_not(None))
             ),
         )
         .order_by(RecordedDecision.id)

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
@@ -11,10 +11,17 @@ from app.decisions.extracts.queries import LetterRow
 from app.funding.applications.domain import WriterPart
 from app.funding.applications.models import Application, Collaborator
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter, RecordedDecision
+from app.funding.rulings.queries import CARRYING_RECORD
 from app.kernel.database import db
 
 
 def list_decision_letters(session: Session, case_ids: Sequence[int]) -> list[LetterRow]:
+    latest_decision = (
+        select(func.max(ApplicationDecision.id))
+        .where(RecordedDecision.record_id == CARRYING_RECORD)
+        .correlate(RecordedDecision)
+        .scalar_subquery()
+    )
     return db.fetch_all(
         session,
         LetterRow,
@@ -27,8 +34,7 @@ def list_decision_letters(session: Session, case_ids: Sequence[int]) -> list[Let
         )
         .join(Application, Application.case_id == RecordedDecision.case_id)
         # The office may not have stated yet what the § decided about the application.
-        .outerjoin(ApplicationDecision, ApplicationDecision.record_id == RecordedDecision.record_id)
-        .outerjoin(DecisionLetter, DecisionLetter.decision_id == ApplicationDecision.id)
+        .outerjoin(DecisionLetter, DecisionLetter.decision_id == latest_decision)
         .where(RecordedDecision.case_id.in_(case_ids))
         .order_by(RecordedDecision.id),
     )

@@ -11,6 +11,7 @@ from app.decisions.public_minutes.queries import masked_paragraphs
 from app.funding.applications import domain
 from app.funding.applications.models import Application, Submission
 from app.funding.rulings.domain.open_data import Granted, amount_stands
+from app.funding.rulings.models import ApplicationDecision
 from app.kernel.text import sensitive
 
 _GRANTED = Application.outcome.in_(domain.GRANTED) & ~Application.moved_in
@@ -39,8 +40,18 @@ def granted(
         .correlate(Application)
         .scalar_subquery()
     )
+    cause = (
+        select(ApplicationDecision.cause)
+        .where(
+            ApplicationDecision.application_id == Application.id,
+            ApplicationDecision.record_id == Application.decision_record_id,
+        )
+        .correlate(Application)
+        .scalar_subquery()
+    )
     statement = (
         select(Application, Case.number, Case.confidentiality_provision, Submission.content)
+        .add_columns(cause.label("cause"))
         .join(Case, Case.id == Application.case_id)
         .join(Submission, Submission.application_id == Application.id)
         .where(_GRANTED, Submission.number == last)
@@ -58,6 +69,7 @@ def granted(
             row.content,
             is_open=not (row.confidentiality_provision or goes_on_from_marked(row.Application)),
             left=left,
+            cause=row.cause or "",
         )
         for row in session.execute(statement)
     ]
@@ -75,13 +87,24 @@ def masked(session: Session) -> set[int]:
 
 
 def _left_to_read(session: Session) -> dict[Application, str]:
-    """Return the applications that a masked § decided, with the text of that §."""
+    """Return the applications that a masked § decided, with the text of that §.
+
+    What was masked in a § stays masked when a later § replaces its decision.
+    """
     texts = masked_paragraphs(session)
-    records = {key.record_id for key in texts}
+    if not texts:
+        return {}
+    records = {key.record_id: text for key, text in texts.items()}
+    superseded = session.scalars(
+        select(ApplicationDecision)
+        .where(ApplicationDecision.former_record_id.in_(records))
+        .order_by(ApplicationDecision.id)
+    )
+    earlier = {row.application: records[row.former_record_id or 0] for row in superseded}
     decided = select(Application).where(Application.decision_record_id.in_(records))
-    return {
+    return earlier | {
         one: texts[one.decision_cited]
-        for one in (session.scalars(decided) if texts else ())
+        for one in session.scalars(decided)
         if one.decision_cited in texts
     }
 
@@ -120,6 +143,7 @@ def _row(
     *,
     is_open: bool,
     left: Mapping[Application, str],
+    cause: str,
 ) -> Granted:
     is_open = is_open and _is_named(application, left)
     answers = content.get("sections", {}) if is_open else {}
@@ -143,6 +167,7 @@ def _row(
         applied_ore=_amount(application.applied_ore, application, left),
         granted_ore=0 if application.declined_on else _amount(granted_ore, application, left),
         declined_on=application.declined_on,
+        cause=cause,
         topic=application.topic,
         applicant=sensitive.mask_personal_numbers(application.applicant) if is_open else "",
         decided_on=day,

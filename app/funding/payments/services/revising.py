@@ -1,0 +1,134 @@
+"""What happens to an initiative's money when one of its decisions is revised."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.funding.agreements import services as agreement_services
+from app.funding.payments import domain, notifications, queries, services
+from app.funding.payments.domain import RequestEvent, RequestState
+from app.funding.payments.domain import account as rules
+from app.funding.payments.models import LineChange, RepaymentClaim
+from app.funding.payments.services import adjusting
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.money import format_kronor
+from app.kernel.database import audit_log
+
+if TYPE_CHECKING:
+    from app.funding.agreements.models import Agreement
+    from app.funding.applications.domain.changes import Line
+    from app.funding.initiatives.models import Initiative
+
+_log = audit_log.Recorder("economy")
+_advance = audit_log.Transitioner(domain.REQUEST_MACHINE)
+
+
+def cut_agreement(
+    session: Session,
+    actor: Actor | None,
+    initiative: Initiative,
+    agreement: Agreement,
+    cuts: Mapping[Line, int],
+) -> None:
+    """Lower the lines of a signed agreement; ``cuts`` replace those of any earlier revision."""
+    earlier_cuts = Counter(agreement.cuts_by_line)
+    agreement_services.set_cuts(session, agreement, {})
+    allocated = rules.allocate_cuts(queries.account(session, initiative), cuts)
+    new_cuts = Counter[tuple[str, int]](dict(allocated.items()))
+    agreement_services.set_cuts(session, agreement, new_cuts)
+    _reduce_releases(session, actor, initiative, new_cuts - earlier_cuts)
+
+
+def _reduce_releases(
+    session: Session, actor: Actor | None, initiative: Initiative, cuts: Counter[Line]
+) -> None:
+    """Count what the office has released towards a cut, or the frame would get it back twice."""
+    for release in reversed(queries.line_changes(session, initiative)):
+        overlap = min(cuts[release.key], release.ore)
+        if release.target or release.struck_on or not overlap:
+            continue
+        cuts[release.key] -= overlap
+        release.struck_on = clock.today()
+        if overlap < release.ore:
+            session.add(
+                LineChange(
+                    initiative_id=initiative.id,
+                    text=release.text,
+                    year=release.year,
+                    ore=release.ore - overlap,
+                    payment_id=release.payment_id,
+                    note=release.note,
+                    made_on=release.made_on,
+                    made_by=release.made_by,
+                )
+            )
+        sentence = (
+            f"minskade återföringen till ramen med {format_kronor(overlap)}: beslutet är ändrat"
+        )
+        _log(session, actor, initiative, "struck", sentence)
+    adjusting.return_to_frame(session, initiative)
+
+
+def follow_revision(
+    session: Session, actor: Actor | None, initiative: Initiative, *, owed_before: int, cause: str
+) -> None:
+    """Stop approved payments that no longer fit, and claim what was paid above the grant."""
+    reason = f"Beslutet om medel är ändrat. Grund för ändringen: {cause}."
+    adjusting.give_way(session, actor, initiative)
+    _stop_payments(session, actor, initiative, reason)
+    _update_claim(session, actor, initiative, owed_before, reason)
+    _log(
+        session, actor, initiative, "revised", f"räknade om beloppen efter ändrat beslut ({cause})"
+    )
+
+
+def _stop_payments(
+    session: Session, actor: Actor | None, initiative: Initiative, reason: str
+) -> None:
+    """Stop the latest first. One on a payment list may be paid already, so the office decides."""
+    for request in queries.requests(session, initiative):
+        payment = request.payment
+        if request.state is not RequestState.APPROVED or payment is None or payment.listed:
+            continue
+        if not queries.faults(session, request):
+            continue
+        _advance(session, actor, request, RequestEvent.STOP, f"stoppade utbetalningen: {reason}")
+        request.remark, payment.struck_on = reason, clock.today()
+        title = f"Rekvisition {request.number} är stoppad"
+        services.register_letter(session, actor, initiative, title, reason)
+        notifications.mail_about_request(session, request, "är stoppad", reason)
+
+
+def _update_claim(
+    session: Session, actor: Actor | None, initiative: Initiative, owed_before: int, reason: str
+) -> None:
+    """Replace the open claim, if any: an initiative has one at a time."""
+    open_claims = queries.claims(session, initiative)
+    claimed = sum(claim.outstanding for claim in open_claims)
+    ore = rules.revise_claim(claimed, owed_before, queries.account(session, initiative).owed)
+    if ore == claimed:
+        return
+    today = clock.today()
+    for claim in open_claims:
+        amount = format_kronor(claim.outstanding)
+        claim.struck_on = today
+        _log(session, actor, initiative, "struck", f"makulerade återkravet på {amount}: {reason}")
+        title = "Återkravet är makulerat"
+        text = f"Återkravet på {amount} gäller inte längre. {reason}"
+        services.register_letter(session, actor, initiative, title, text)
+        notifications.mail_owner(session, initiative, title, text)
+    if ore:
+        new_claim = RepaymentClaim(
+            initiative_id=initiative.id,
+            ore=ore,
+            giro=queries.own_giro(session),
+            note=reason,
+            made_on=today,
+            due_on=today + domain.TIME_TO_REPAY,
+        )
+        adjusting.send_claim(session, actor, initiative, new_claim)

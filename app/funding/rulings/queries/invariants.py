@@ -1,0 +1,73 @@
+"""Checks that an application's grant, agreement and payments agree. Read-only."""
+
+from collections.abc import Iterator
+
+from sqlalchemy.orm import Session
+
+from app.funding.agreements import queries as agreement_queries
+from app.funding.agreements.domain import AgreementState
+from app.funding.applications.domain.budget import budget_of
+from app.funding.applications.models import Application
+from app.funding.initiatives import queries as initiative_queries
+from app.funding.initiatives.models import Initiative
+from app.funding.payments import queries as payment_queries
+from app.funding.rulings import queries
+from app.kernel.core.money import format_kronor
+
+
+def list_money_violations(session: Session, application: Application) -> list[tuple[str, str]]:
+    """Return (invariant, Swedish sentence) for each amount that disagrees with another.
+
+    I1: what is granted is the sum of the grant lines in effect, for the application and for its
+    initiative. I2: in each year, approved payments ≤ agreement in force ≤ grant, unless an open
+    claim covers the excess. An initiative's findings are listed for each of its applications.
+    """
+    violations = list(_check_application(session, application))
+    if initiative := initiative_queries.initiative_of(session, application.id):
+        violations += _check_initiative(session, initiative)
+    return violations
+
+
+def _check_application(session: Session, application: Application) -> Iterator[tuple[str, str]]:
+    decided = sum(queries.granted_by_year(session, [application.id]).values())
+    granted = application.granted_ore or 0
+    if granted != decided:
+        yield "I1", _describe_sums("Ansökan", granted, decided)
+    agreement = agreement_queries.agreement(session, application.id)
+    if agreement and agreement.state is AgreementState.OFFERED:
+        change = application.form.change
+        limit = decided + (change.before.total if change else 0)
+        offered = sum(budget_of(agreement.budget).by_period().values())
+        if offered > limit:
+            yield "I2", _describe_excess("Den skickade överenskommelsen", offered, limit)
+
+
+def _check_initiative(session: Session, initiative: Initiative) -> Iterator[tuple[str, str]]:
+    granted = initiative_queries.granted_by_year(session, initiative)
+    if initiative.granted_ore != sum(granted.values()):
+        yield "I1", _describe_sums("Insatsen", initiative.granted_ore, sum(granted.values()))
+    account = payment_queries.account(session, initiative)
+    excess = 0
+    for year in account.years:
+        agreed = sum(line.agreed for line in account.of(year))
+        if agreed > granted.get(year, 0):
+            yield (
+                "I2",
+                _describe_excess(f"Överenskommelsen för {year}", agreed, granted.get(year, 0)),
+            )
+        excess += max(sum(line.taken for line in account.of(year)) - agreed, 0)
+    claimed = sum(claim.outstanding for claim in payment_queries.claims(session, initiative))
+    if excess > claimed:
+        uncovered = format_kronor(excess - claimed)
+        yield "I2", f"{uncovered} har attesterats utöver överenskommelsen och är inte återkrävt."
+
+
+def _describe_sums(subject: str, granted: int, decided: int) -> str:
+    return (
+        f"{subject} har beviljat belopp {format_kronor(granted)}, men de beslutade beloppen är "
+        f"sammanlagt {format_kronor(decided)}."
+    )
+
+
+def _describe_excess(subject: str, agreed: int, granted: int) -> str:
+    return f"{subject} gäller {format_kronor(agreed)}, men {format_kronor(granted)} är beviljat."

@@ -1,0 +1,343 @@
+"""Replacing a decision that is in effect, so that everything built on it follows."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.funding.agreements import queries as agreement_queries
+from app.funding.agreements import services as agreement_services
+from app.funding.agreements.domain import AgreementState, conditions_of
+from app.funding.agreements.queries import in_force
+from app.funding.applications import queries as application_queries
+from app.funding.applications import services as application_services
+from app.funding.applications.domain import (
+    ApplicationEvent,
+    ApplicationState,
+    DecisionKind,
+    changes,
+)
+from app.funding.applications.domain.changes import Line
+from app.funding.applications.models import Application
+from app.funding.initiatives import queries as initiative_queries
+from app.funding.initiatives import services as initiative_services
+from app.funding.payments import queries as payment_queries
+from app.funding.payments.services import revising as payment_revising
+from app.funding.rulings import queries
+from app.funding.rulings.domain import GRANTING, OUTCOMES, Ruling, Stage, in_short
+from app.funding.rulings.models import ApplicationDecision, GrantLine, RecordedDecision
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
+
+if TYPE_CHECKING:
+    from app.funding.agreements.models import Agreement
+    from app.funding.initiatives.models import Initiative
+
+_POSTPONED_STATES = frozenset({ApplicationState.REGISTERED, ApplicationState.READY_FOR_BOARD})
+
+
+def check_revision(session: Session, application: Application, ruling: Ruling) -> None:
+    """Refuse a ruling that cannot safely replace the latest decision in effect. Read-only.
+
+    Other conditions, reasons or another § are never refused for a decision that was made here.
+
+    Raises:
+        DomainError: with a message that says what to do instead.
+    """
+    if application.moved_in:
+        raise DomainError("revision.moved_in")
+    current, _ = _get_effect(session, application)
+    if current.kind not in OUTCOMES:
+        if ruling.kind in OUTCOMES:
+            _check_still_postponed(session, application)
+        return
+    is_revoked = current.kind in GRANTING and ruling.kind not in GRANTING
+    if _find_signed_agreement(session, application):
+        _check_signed(session, application, current, ruling)
+    elif _revives(application, current, ruling):
+        _check_change_is_current(session, application)
+    if is_revoked or _get_amounts(current) != _resolve_amounts(session, application, ruling):
+        _check_later_changes(session, application, is_revoked=is_revoked)
+
+
+def revise_decision(
+    session: Session,
+    actor: Actor | None,
+    application: Application,
+    ruling: Ruling,
+    paragraph: RecordedDecision,
+    *,
+    clauses: Sequence[str],
+    cause: str,
+) -> ApplicationDecision:
+    """Replace the latest decision in effect with ``ruling``, which ``paragraph`` now carries.
+
+    ``clauses`` are that §'s att-satser after any rättelse. ``cause`` is shown to the applicant and
+    the public: "Rättelse 1 av § 5". The old decision keeps its letter, and a new letter is due.
+
+    Raises:
+        DomainError: see :func:`check_revision`.
+    """
+    if not cause:
+        raise ValueError("A revision needs a cause")
+    session.flush()
+    application = application_queries.application_for_update(session, application.id)
+    initiative = _find_initiative(session, application)
+    if initiative:
+        payment_queries.lock(session, initiative)
+    check_revision(session, application, ruling)
+
+    owed_before = payment_queries.account(session, initiative).owed if initiative else 0
+    signed_agreement = _find_signed_agreement(session, application)
+    previous, previous_paragraph = _get_effect(session, application)
+    previous_terms = _get_terms(previous, previous_paragraph)
+    _supersede(session, previous, is_signed=signed_agreement is not None)
+    decision = _build_row(session, application, ruling, previous.round, Stage.DECISION)
+    decision.written_by = actor.name if actor else audit_log.SYSTEM_NAME
+    decision.record_id, decision.meeting_on = paragraph.record_id, paragraph.meeting_on
+    decision.clauses, decision.cause = list(clauses), cause
+    if ruling.kind in GRANTING:
+        # The application has taken over the previous end, so a ruling without one keeps that end.
+        decision.ends_on = ruling.ends_on or previous.ends_on
+    session.add(decision)
+    session.flush()
+    sentence = f"registrerade ett ändrat beslut ({cause}): {in_short(ruling).lower()}"
+    application_services.note(
+        session, actor, application, "decision_revised", sentence, clauses=list(clauses)
+    )
+
+    keep_draft = previous_terms == _get_terms(decision, paragraph)
+    agreement_services.withdraw_unsigned(session, actor, application, keep_draft=keep_draft)
+    _update_application(session, actor, decision, paragraph, is_signed=signed_agreement is not None)
+    _update_next_round(session, decision)
+    if initiative and signed_agreement:
+        cuts = _get_agreed_amounts(session, application)
+        cuts.subtract(_get_amounts(decision))
+        payment_revising.cut_agreement(session, actor, initiative, signed_agreement, +cuts)
+        initiative_services.follow_revision(session, actor, initiative, cause)
+    if initiative:
+        payment_revising.follow_revision(
+            session, actor, initiative, owed_before=owed_before, cause=cause
+        )
+    session.flush()
+    return decision
+
+
+def _get_effect(
+    session: Session, application: Application
+) -> tuple[ApplicationDecision, RecordedDecision]:
+    effect = queries.effect(session, application.id)
+    if effect is None:
+        raise DomainError("agreement.nothing_decided")
+    return effect
+
+
+def _find_signed_agreement(session: Session, application: Application) -> Agreement | None:
+    agreement = agreement_queries.agreement(session, application.id)
+    return agreement if agreement and agreement.state is AgreementState.SIGNED else None
+
+
+def _find_initiative(session: Session, application: Application) -> Initiative | None:
+    """Return the initiative that an application belongs to, or would change once it is signed."""
+    for link in application_queries.chain(session, application):
+        if initiative := initiative_queries.initiative_of(session, link.id):
+            return initiative
+    return None
+
+
+def _get_amounts(decision: ApplicationDecision) -> Counter[Line]:
+    amounts: Counter[Line] = Counter()
+    for line in decision.lines:
+        amounts[line.text, line.year] += line.ore
+    return amounts
+
+
+def _get_agreed_amounts(session: Session, application: Application) -> Counter[Line]:
+    agreed = queries.find_agreed_decision(session, application.id)
+    return _get_amounts(agreed) if agreed else Counter()
+
+
+def _resolve_amounts(session: Session, application: Application, ruling: Ruling) -> Counter[Line]:
+    return _get_amounts(ApplicationDecision(lines=_build_lines(session, application, ruling)))
+
+
+def _get_terms(
+    decision: ApplicationDecision, paragraph: RecordedDecision
+) -> tuple[Ruling, list[str]]:
+    """Return all that an agreement takes from a decision, except the § that it cites."""
+    ruling = replace(queries.ruling_of(decision), reasons="")
+    return ruling, conditions_of(queries.get_clauses(decision, paragraph), ruling.conditions)
+
+
+def _check_still_postponed(session: Session, application: Application) -> None:
+    awaits_completion = application_queries.open_request(session, application.id) is not None
+    if application.state not in _POSTPONED_STATES or awaits_completion:
+        raise DomainError("revision.moved_on")
+
+
+def _check_signed(
+    session: Session, application: Application, current: ApplicationDecision, ruling: Ruling
+) -> None:
+    """Allow only what one party can do to a signed agreement: pay less than it says."""
+    if ruling.kind not in OUTCOMES:
+        raise DomainError("revision.signed_postponed")
+    is_granted = ruling.kind in GRANTING
+    if is_granted and current.kind not in GRANTING and application.extends_id is None:
+        raise DomainError("revision.revoked")
+    if is_granted:
+        alters_initiative = ruling.ends_on not in {None, application.ends_on}
+    else:
+        alters_initiative = _changes_more_than_money(session, application)
+    if alters_initiative:
+        raise DomainError("revision.change_carried_out")
+    increases = _resolve_amounts(session, application, ruling)
+    increases.subtract(_get_agreed_amounts(session, application))
+    for text, year in +increases:
+        raise DomainError("revision.above_agreement", text=text, year=year)
+
+
+def _changes_more_than_money(session: Session, application: Application) -> bool:
+    if change := application.form.change:
+        after = queries.after_change(session, application, change)
+        return replace(after, lines=()) != replace(change.before, lines=())
+    earlier = application.extends
+    if earlier is None:
+        return False
+    initiative = initiative_queries.initiative_of(session, application.id)
+    grants = initiative_queries.grants(session, initiative) if initiative else []
+    ends = [grant.ends_on for grant in grants if grant.application.id < application.id]
+    return application.ends_on != (ends[-1] if ends else earlier.ends_on)
+
+
+def _revives(application: Application, current: ApplicationDecision, ruling: Ruling) -> bool:
+    """Say whether a rejected or declined application would be under way again."""
+    if ruling.kind is DecisionKind.REJECT:
+        return False
+    if application.declined_on:
+        return ruling.kind not in GRANTING
+    return current.kind is DecisionKind.REJECT
+
+
+def _check_change_is_current(session: Session, application: Application) -> None:
+    if application.extends is None:
+        return
+    now = in_force.in_force(session, application)
+    if obstacle := in_force.obstacle(session, application.extends, now):
+        raise obstacle
+    change = application.form.change
+    if change and now:
+        before = change.before.plus(now.moved_since(change))
+        same_terms = replace(before, lines=()) == replace(now.grant, lines=())
+        if not same_terms or changes.difference(before, now.grant):
+            raise DomainError("revision.changed_since")
+
+
+def _check_later_changes(session: Session, application: Application, *, is_revoked: bool) -> None:
+    """Refuse other amounts beneath a change that restates them, and revoking beneath any change."""
+    initiative = initiative_queries.initiative_of(session, application.id)
+    ids = initiative_queries.application_ids(initiative) if initiative else [application.id]
+    for later_id in ids[ids.index(application.id) + 1 :]:
+        if is_revoked or application_queries.application(session, later_id).topic:
+            raise DomainError("revision.changed_since")
+    for change in agreement_queries.list_changes_under_way(session, ids):
+        if is_revoked or change.topic:
+            raise DomainError("revision.change_under_way", number=change.case_number)
+
+
+def _supersede(session: Session, decision: ApplicationDecision, *, is_signed: bool) -> None:
+    agreed = queries.find_agreed_decision(session, decision.application_id)
+    decision.signed_for = is_signed and agreed is decision
+    decision.stage = Stage.SUPERSEDED
+    decision.former_record_id, decision.record_id = decision.record_id, None
+    session.flush()  # frees the round for its new decision
+
+
+def _build_lines(session: Session, application: Application, ruling: Ruling) -> list[GrantLine]:
+    texts = {line.position: line.text for line in queries.lines_of(session, application.id)}
+    return [
+        GrantLine(year=year, position=position, text=texts.get(position, ""), ore=ore)
+        for (year, position), ore in sorted(ruling.amounts.items())
+    ]
+
+
+def _build_row(
+    session: Session, application: Application, ruling: Ruling, round_number: int, stage: Stage
+) -> ApplicationDecision:
+    return ApplicationDecision(
+        application_id=application.id,
+        round=round_number,
+        stage=stage,
+        kind=ruling.kind,
+        conditions="\n".join(ruling.conditions),
+        reasons=ruling.reasons,
+        refer_to=ruling.refer_to,
+        table_to=ruling.table_to,
+        ends_on=ruling.ends_on,
+        written_at=clock.now(),
+        lines=_build_lines(session, application, ruling),
+    )
+
+
+def _update_application(
+    session: Session,
+    actor: Actor | None,
+    decision: ApplicationDecision,
+    paragraph: RecordedDecision,
+    *,
+    is_signed: bool,
+) -> None:
+    application = decision.application
+    was_decided, is_decided = application.outcome is not None, decision.kind in OUTCOMES
+    if not (was_decided or is_decided):
+        return  # it waits for the board, as it did before
+
+    def advance(event: ApplicationEvent, sentence: str) -> None:
+        known = {"paragraph_attested": True, "completion_open": False}
+        application_services.advance(
+            session, actor, application, event, sentence, reason="", **known
+        )
+
+    if decision.kind not in GRANTING:
+        application.declined_on = None  # there is no grant left to decline
+        if (change := application.form.change) and not is_signed:
+            answers = application_queries.counting_answers(session, application.id)
+            application.ends_on = changes.asked_for(change, answers).ends_on
+    if application.state is ApplicationState.CLOSED and not (is_signed or application.declined_on):
+        advance(ApplicationEvent.REVISE, "öppnade ärendet igen eftersom beslutet är ändrat")
+
+    total = queries.ruling_of(decision).total
+    with session.no_autoflush:  # state and outcome reach the database together
+        application.outcome = OUTCOMES.get(decision.kind)
+        application.granted_ore = total if is_decided else None
+        application.paragraph_label = paragraph.paragraph_label if is_decided else ""
+        application.decided_on = paragraph.meeting_on if is_decided else None
+        application.decision_record_id = paragraph.record_id if is_decided else None
+        application.ends_on = decision.ends_on or application.ends_on
+        if not is_decided:
+            advance(ApplicationEvent(decision.kind), "registrerade att ärendet ska tas upp igen")
+        elif not was_decided:
+            advance(ApplicationEvent.REVISE, "registrerade att ärendet är avgjort")
+
+
+def _update_next_round(session: Session, decision: ApplicationDecision) -> None:
+    """Drop the round that an undone postponement began; give a tabled case its proposal again."""
+    rows = queries.rulings(session, decision.application_id)
+    later_rows = [row for row in rows if row.round > decision.round]
+    if decision.kind in OUTCOMES:
+        for row in later_rows:
+            session.delete(row)
+        return
+    proposal = queries.ruling_row(session, decision.application_id, Stage.PROPOSAL, decision.round)
+    if decision.kind is DecisionKind.TABLE and proposal and not later_rows:
+        proposed = queries.ruling_of(proposal)
+        copy = _build_row(
+            session, decision.application, proposed, decision.round + 1, Stage.PROPOSAL
+        )
+        copy.written_at, copy.written_by = proposal.written_at, proposal.written_by
+        session.add(copy)
