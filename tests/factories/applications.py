@@ -215,7 +215,7 @@ def _decide(
     for year, ore in sorted(_applied(session, application).items()):
         lines.append((year, min(left, ore)))
         left -= min(left, ore)
-    for stage in Stage:
+    for stage in (Stage.PROPOSAL, Stage.DECISION):
         session.add(
             ApplicationDecision(
                 lines=[

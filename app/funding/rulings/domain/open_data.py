@@ -49,6 +49,7 @@ class Granted:
     topic: changes.Topic | None = None
     applicant: str = ""  # another than ``organisation`` when that one takes over
     declined_on: date | None = None
+    body_name: str = ""
     cause: str = ""  # of the revision, when the decision has replaced another
 
     @property

@@ -6,12 +6,13 @@ from typing import Any
 from sqlalchemy import extract, func, select
 from sqlalchemy.orm import Session
 
+from app.association.register.domain import DecisionCited
 from app.association.register.models import Case
 from app.decisions.public_minutes.queries import masked_paragraphs
 from app.funding.applications import domain
 from app.funding.applications.models import Application, Submission
 from app.funding.rulings.domain.open_data import Granted, amount_stands
-from app.funding.rulings.models import ApplicationDecision
+from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.kernel.text import sensitive
 
 _GRANTED = Application.outcome.in_(domain.GRANTED) & ~Application.moved_in
@@ -51,9 +52,10 @@ def granted(
     )
     statement = (
         select(Application, Case.number, Case.confidentiality_provision, Submission.content)
-        .add_columns(cause.label("cause"))
+        .add_columns(cause.label("cause"), RecordedDecision.body_name)
         .join(Case, Case.id == Application.case_id)
         .join(Submission, Submission.application_id == Application.id)
+        .join(RecordedDecision, RecordedDecision.record_id == Application.decision_record_id)
         .where(_GRANTED, Submission.number == last)
         .order_by(Application.decided_on.desc(), Application.id.desc())
     )
@@ -69,6 +71,7 @@ def granted(
             row.content,
             is_open=not (row.confidentiality_provision or goes_on_from_marked(row.Application)),
             left=left,
+            body_name=row.body_name,
             cause=row.cause or "",
         )
         for row in session.execute(statement)
@@ -94,13 +97,19 @@ def _left_to_read(session: Session) -> dict[Application, str]:
     texts = masked_paragraphs(session)
     if not texts:
         return {}
-    records = {key.record_id: text for key, text in texts.items()}
-    superseded = session.scalars(
-        select(ApplicationDecision)
-        .where(ApplicationDecision.former_record_id.in_(records))
+    records = {key.record_id for key in texts}
+    superseded = session.execute(
+        select(Application, RecordedDecision.record_id, RecordedDecision.paragraph_label)
+        .join(ApplicationDecision, ApplicationDecision.application_id == Application.id)
+        .join(RecordedDecision, RecordedDecision.record_id == ApplicationDecision.former_record_id)
+        .where(RecordedDecision.record_id.in_(records))
         .order_by(ApplicationDecision.id)
     )
-    earlier = {row.application: records[row.former_record_id or 0] for row in superseded}
+    earlier = {
+        application: texts[cited]
+        for application, record_id, label in superseded
+        if (cited := DecisionCited(record_id, label)) in texts
+    }
     decided = select(Application).where(Application.decision_record_id.in_(records))
     return earlier | {
         one: texts[one.decision_cited]
@@ -143,6 +152,7 @@ def _row(
     *,
     is_open: bool,
     left: Mapping[Application, str],
+    body_name: str,
     cause: str,
 ) -> Granted:
     is_open = is_open and _is_named(application, left)
@@ -167,6 +177,7 @@ def _row(
         applied_ore=_amount(application.applied_ore, application, left),
         granted_ore=0 if application.declined_on else _amount(granted_ore, application, left),
         declined_on=application.declined_on,
+        body_name=body_name,
         cause=cause,
         topic=application.topic,
         applicant=sensitive.mask_personal_numbers(application.applicant) if is_open else "",

@@ -13,10 +13,18 @@ from app.association.register import services as register
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreements
 from app.funding.agreements.domain import AgreementState
-from app.funding.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
+from app.funding.agreements.domain.earlier_grants import EarlierGrant
+from app.funding.applications.domain import (
+    ApplicationKind,
+    ApplicationOutcome,
+    ApplicationState,
+    DecisionKind,
+)
+from app.funding.applying.services import declines
 from app.funding.casework import exchange
 from app.funding.casework.queries import after_decision
 from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives import services as initiative_services
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import Asked, RequestState
@@ -32,10 +40,12 @@ from app.funding.rulings.services.revisions import check_revision, revise_decisi
 from app.kernel.core import clock as time
 from app.kernel.core.errors import DomainError
 from tests.factories import board, cycle
+from tests.factories.applications import full_answers
 from tests.factories.economy import KR, RENT, STAFF, financed
 from tests.factories.meetings import create_meeting
 from tests.factories.people import actor_for, create_world
-from tests.integration.funding.initiatives.test_changes import Story, plain
+from tests.integration.funding.initiatives.test_changes import Story, agreed, plain
+from tests.integration.meetings.minutes.exchange_help import emptied
 
 CAUSE = "Rättelse 1 av § 5"
 REJECTION = Ruling(DecisionKind.REJECT, reasons="Ramen är förbrukad.")
@@ -170,6 +180,7 @@ def test_another_paragraph_changes_only_the_citation(db_session, world):
     assert plain(context["beslutet"]) == "§ 12 den 24 mars 2017"
     opening = letters.letter(db_session, application)[1]["inledning"]
     assert opening.startswith("Arbetsutskottet har beslutat att bevilja er ansökan.")
+    assert [row.body_name for row in open_data.granted(db_session)] == ["Arbetsutskottet"]
     rows = extracts.list_decision_letters(db_session, [application.case_id])
     assert [row.sent_at is not None for row in rows] == [True, False]
 
@@ -365,6 +376,37 @@ def test_revoking_a_signed_grant_claims_what_is_paid(db_session, ledger, new_cli
     assert (ledger.claims, ledger.account.owed, get_frame(db_session)) == ([], 0, {})
 
 
+def test_a_revised_application_survives_export_and_import(app, db_session, shared_database, clock):
+    *_, application = agreed(db_session)
+    clock.stop("2017-02-24T12:00")
+    kronor = {(2017, 0): 120_000, (2018, 0): 150_000, (2019, 0): 150_000, (2020, 0): 150_000}
+    revise(db_session, application, grant_in_part(kronor))
+    number = application.case_number
+    db_session.commit()
+    exported = exchange.export_application(db_session, number)
+
+    session = emptied(app, db_session, shared_database)
+    exchange.import_application(session, actor=None, content=exported)
+
+    assert exchange.export_application(session, number) == exported
+    assert json.loads(exported)["agreements"][0]["cuts"] == {
+        "Medfinansiering": {"2017": 30_000 * KR}
+    }
+
+
+def test_a_declined_grant_stays_declined_when_its_amount_is_corrected(db_session, world):
+    application = board.decided(db_session, world)
+    declines.decline(
+        db_session, actor=cycle.office(world), application_id=application.id, reason=""
+    )
+
+    revise(db_session, application, grant_in_part({(2017, 0): 90_000}))
+    assert (application.state, get_frame(db_session)) == (ApplicationState.CLOSED, {})
+
+    revise(db_session, application, REFERRAL)
+    assert (application.state, application.declined_on) == (ApplicationState.REGISTERED, None)
+
+
 def test_amounts_that_disagree_are_reported(db_session, ledger):
     queries.latest_in_effect(db_session, ledger.application.id).lines[0].ore -= 1
 
@@ -409,3 +451,44 @@ def test_an_extension_is_revoked_only_until_it_is_signed(db_session, clock, new_
 
     assert story.initiative.ends_on == date(2021, 4, 30)
     assert_refused(db_session, change, REJECTION, "revision.change_carried_out")
+
+
+def test_a_first_grant_is_cut_beneath_an_extension_that_only_adds(
+    db_session, clock, new_client, sign_in
+):
+    story = Story(db_session, clock, new_client, sign_in)
+    answers = full_answers(
+        initiative={"kind": "extension", "ends_on": "2021-12-31"},
+        budget={
+            "periods": ["2021"],
+            "costs": [{"category": "staff", "text": "Personal", "amounts": {"2021": 50_000 * KR}}],
+            "applied": {"2021": 50_000 * KR},
+        },
+    )
+    extension = board.ready(db_session, story.world, answers=answers)
+    extension.kind, extension.extends_id = ApplicationKind.EXTENSION, story.first.id
+    story.decide(extension)
+    story.agree(extension)
+
+    revise(db_session, story.first, grant_in_part({(2017, 0): 100_000}))
+    revise(db_session, extension, grant_in_part({(2021, 1): 20_000}))
+
+    story.holds({2017: 100_000, 2021: 20_000})
+    assert_refused(db_session, story.first, REJECTION, "revision.changed_since")
+    assert_refused(db_session, extension, REJECTION, "revision.change_carried_out")
+
+
+def test_revoking_a_grant_ends_a_running_initiative(db_session, ledger):
+    initiative_services.start(db_session, actor=ledger.office, initiative_id=ledger.initiative.id)
+
+    revise(db_session, ledger.application, REJECTION)
+
+    assert (ledger.initiative.state, ledger.claims) == (InitiativeState.ENDED, [])
+
+
+def test_an_imported_grant_cannot_be_revised(db_session, ledger):
+    grant = EarlierGrant("Steget", "Älvby kommun", {2016: KR}, date(2016, 1, 1), date(2016, 12, 31))
+    case = register.open_case(db_session, actor=ledger.office, heading="Steget")
+    imported = initiative_services.move_in(db_session, actor=None, grant=grant, case_id=case.id)
+
+    assert_refused(db_session, imported.application, REJECTION, "revision.moved_in")

@@ -14,6 +14,11 @@ from app.meetings.corrections import services as corrections
 from app.meetings.corrections.domain import WantedCorrection
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
+from tests.integration.funding.rulings.test_revisions import (
+    FULL_GRANT,
+    record_later_paragraph,
+    revise,
+)
 from tests.support.second_factor import strong
 
 GOT = "Vägen vidare får 600\u00a0000\u00a0kr"
@@ -133,6 +138,14 @@ def test_rule_gdpr_what_was_masked_is_told_by_no_other_way(client, db_session, g
         page = client.get(address)
         assert page.status_code == 200
         assert "Vägen vidare" not in page.text, address
+    assert grants.unnamed(db_session) == {granted.id}
+
+
+def test_rule_gdpr_a_mask_outlasts_a_later_paragraph(db_session, granted, publish):
+    publish(place=4, part="", text="Vägen vidare", kind=Kind.PERSONAL_DATA)
+
+    revise(db_session, granted, FULL_GRANT, record_later_paragraph(db_session, granted))
+
     assert grants.unnamed(db_session) == {granted.id}
 
 

@@ -54,10 +54,15 @@ WAY = {
     (S.ON_AGENDA, E.TABLE): S.READY_FOR_BOARD,
     (S.ON_AGENDA, E.WITHDRAW): S.WITHDRAWN,
     (S.DECIDED, E.CLOSE): S.CLOSED,
+    (S.CLOSED, E.REVISE): S.DECIDED,
+    (S.REGISTERED, E.REVISE): S.DECIDED,
+    (S.READY_FOR_BOARD, E.REVISE): S.DECIDED,
+    (S.DECIDED, E.REFER_BACK): S.REGISTERED,
+    (S.DECIDED, E.TABLE): S.READY_FOR_BOARD,
 }
 OFFICE = {Role.DIRECTOR, Role.ADMINISTRATOR}
 # Who sets each event going. What the board decides is brought back by the attested § alone.
-BY_THE_PARAGRAPH = {E.DECIDE, E.REFER_BACK, E.TABLE}
+BY_THE_PARAGRAPH = {E.DECIDE, E.REFER_BACK, E.TABLE, E.REVISE}
 BY_THE_APPLICANT = {E.SUBMIT, E.WITHDRAW}
 
 
@@ -119,6 +124,7 @@ def test_an_application_goes_where_the_table_says_for_those_who_may(state, event
         ),
         (S.ON_AGENDA, E.REFER_BACK, ApplicationFacts(), ["application.not_attested"]),
         (S.ON_AGENDA, E.TABLE, ApplicationFacts(), ["application.not_attested"]),
+        (S.CLOSED, E.REVISE, ApplicationFacts(), ["application.not_attested"]),
     ],
 )
 def test_everything_that_is_in_the_way_is_said_at_once(state, event, facts, reasons):

@@ -165,3 +165,24 @@ def test_what_a_year_has_lost_is_not_offered_from_the_next(staff):
 def test_rule_back_what_is_owed_is_counted_off_what_is_left():
     assert account(paid=800, used=750).net_left == 200 + 500 - 50
     assert account(paid=800, used=0).net_left == 0
+
+
+@pytest.mark.parametrize(
+    ("money", "cuts", "expected"),
+    [
+        (account(paid=800), {STAFF: 100}, {STAFF: 100}),
+        (account(paid=750), {("Medfinansiering", 2017): 150}, {STAFF: 50, RENT: 100}),
+        (account(paid=750), {("Medfinansiering", 2017): 400}, {STAFF: 200, RENT: 200}),
+        (account(moved=50), {STAFF: 800, RENT: 200}, {STAFF: 750, RENT: 250}),
+    ],
+)
+def test_a_cut_falls_on_its_own_line_or_else_on_what_is_not_paid(money, cuts, expected):
+    assert rules.allocate_cuts(money, cuts) == expected
+
+
+@pytest.mark.parametrize(
+    ("claimed", "owed_before", "owed", "expected"),
+    [(0, 0, 30, 30), (50, 0, 30, 50), (0, 30, 30, 0), (50, 30, 10, 30), (10, 30, 0, 0)],
+)
+def test_a_claim_changes_only_with_what_is_owed(claimed, owed_before, owed, expected):
+    assert rules.revise_claim(claimed, owed_before, owed) == expected
