@@ -284,6 +284,7 @@ class _Serial(WholeNumberField):
 class NextNumbersForm(InlineConflictForm):
     """The next number of each series in a year (rule NUM)."""
 
+    has_independent_values = True
     series: Sequence[NumberSeries] = ()
 
     @classmethod
@@ -380,6 +381,8 @@ def _count(name: str, help_text: str = "", required: str = "") -> WholeNumberFie
 
 class SettingsForm(InlineConflictForm):
     """What the charter and the rules of procedure decide; field names are the Charter's."""
+
+    has_independent_values = True
 
     summons_days = _count("summons_days", "Så många dagar före sammanträdet ska den vara skickad.")
     summons_reminder_days = _count(

@@ -37,6 +37,8 @@ _TWICE = "Raden ”{row}” finns redan. Skriv beloppen där, eller välj ett an
 class BudgetForm(EditForm):
     """The amounts of a draft: its rows, and some empty ones to name."""
 
+    linked_prefixes = ("new-", "own-")
+
     comment = LongTextField(
         "Kommentar till styrelsen",
         limit=_VIEW,

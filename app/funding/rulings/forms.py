@@ -24,6 +24,7 @@ class RulingForm(NumbersForm, forms.EditForm):
     """A proposal or a decision; the amounts are fields of their own, see :func:`ruling_form`."""
 
     where = "beslutet"
+    linked_prefixes = ("kind",)
 
     kind = RadioField(
         "Beslut",

@@ -24,6 +24,9 @@ class NotFound(Exception):  # noqa: N818 -- an expected outcome, not a failure
     """
 
 
+WHOLE_VALUE_LABEL = "Uppgifter som sparas tillsammans"  # heads both versions of amounts and rows
+
+
 class EditConflict(DomainError):  # noqa: N818 -- an expected outcome, like NotFound
     """Another user saved first. Carries both versions of the text, so that neither is lost.
 

@@ -1,8 +1,8 @@
 """Engines, sessions, transactions and query helpers for SQLite and PostgreSQL.
 
 SQLite has one writer at a time, so the second of two concurrent edits reads what the first wrote
-and responds with the edit conflict page. On PostgreSQL both read first, and the second fails at
-commit. ``RetryingFlask`` then runs that request again, and it responds as on SQLite.
+and responds with the edit conflict page. On PostgreSQL, ``RetryingFlask`` gives forms that carry a
+version the same order with a lock, and runs any other request again if it loses a race.
 """
 
 from __future__ import annotations
@@ -403,16 +403,18 @@ def enum_check(column: str, enum: type[StrEnum]) -> sa.CheckConstraint:
 
 
 MAX_ATTEMPTS = 3
+_VERSIONED_FORM_LOCK = 50  # any number that no other advisory lock in the database uses
 _RETRYABLE_SQLSTATES = {"40001", "40P01"}  # PostgreSQL: serialization failure, deadlock
 
 
 class RetryingFlask(Flask):
-    """Retries a request that lost a race with a concurrent transaction."""
+    """Runs versioned forms one at a time, and retries a request that lost a race."""
 
     def dispatch_request(self) -> ResponseReturnValue:
         """Dispatch the request. Each retry starts after a full rollback."""
         for _ in range(MAX_ATTEMPTS - 1):
             try:
+                _lock_for_versioned_form()
                 return super().dispatch_request()
             except (StaleDataError, IntegrityError, OperationalError) as error:
                 if not _is_retryable(error):
@@ -420,7 +422,21 @@ class RetryingFlask(Flask):
             close_session()
             for file in request.files.values():
                 file.seek(0)
+        _lock_for_versioned_form()
         return super().dispatch_request()
+
+
+def _lock_for_versioned_form() -> None:
+    """Wait for other forms that carry a version, before the view reads what it compares it with.
+
+    A form does not know its rows before the view has read them, and several pages may edit the
+    same ones, so all share one lock. It is released when the transaction ends.
+    """
+    if _is_safe_request() or engine().dialect.name != "postgresql":
+        return
+    if request.url_rule and any(name.endswith("version") for name in request.form):
+        session().execute(select(sa.func.pg_advisory_xact_lock(_VERSIONED_FORM_LOCK)))
+        session().expire_all()  # the user was loaded before the lock
 
 
 def _is_retryable(error: StaleDataError | DBAPIError) -> bool:

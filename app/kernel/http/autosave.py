@@ -5,6 +5,8 @@ from typing import Any, TypedDict
 
 from wtforms import FieldList, FormField
 
+_LIST_NOT_SAVED = "Raderna sparas när felet är rättat."
+
 
 class InvalidField(TypedDict):
     """A field that was not saved: its input name, its label and the error message."""
@@ -43,35 +45,29 @@ def list_invalid_fields(form: Iterable[Any]) -> list[InvalidField]:
     ]
 
 
-def _has_moved_rows(rows: Any) -> bool:
-    """Tell whether a row now holds text that is stored in another row."""
-    cells = [
-        cell for _, cell in walk_fields(rows.entries) if isinstance(cell.data, str) and cell.data
-    ]
-    stored = {cell.object_data for cell in cells if isinstance(cell.object_data, str)}
-    return any(cell.data != cell.object_data and cell.data in stored for cell in cells)
-
-
-def reset_invalid_fields(
-    fields: Iterable[Any], *, same_rows: bool = True, whole_rows: bool = False
-) -> None:
+def reset_invalid_fields(fields: Iterable[Any]) -> None:
     """Reset invalid fields to their stored values, so that the rest of the form can be saved.
 
-    If rows were moved or removed, a row's stored value is unknown, so the field is emptied instead.
-    ``whole_rows`` resets the entire row, for columns that only make sense together.
+    Rows may have been moved or removed, so a cell has no stored value of its own. One invalid cell
+    therefore resets all lists of the form, which are one value (ADR 50).
     """
+    lists = _lists_to_reset(fields)
     for field in fields:
-        if isinstance(field, FieldList):
-            none_removed = same_rows and len(field.entries) >= len(list(field.object_data or ()))
-            reset_invalid_fields(
-                field.entries,
-                same_rows=none_removed and not _has_moved_rows(field),
-                whole_rows=whole_rows,
-            )
+        if isinstance(field, FormField):
+            reset_invalid_fields(field.form)
+        elif field.errors or field in lists:
+            field.process(None, field.object_data)
             field.errors = []
-        elif isinstance(field, FormField) and not whole_rows:
-            reset_invalid_fields(field.form, same_rows=same_rows)
-        elif field.errors:
-            field.process(None, field.object_data if same_rows else None)
-            if not isinstance(field, FormField):
-                field.errors = []
+
+
+def list_reset_lists(fields: Iterable[Any]) -> list[InvalidField]:
+    """Return the lists that ``reset_invalid_fields`` would reset, to report them as not saved."""
+    return [
+        InvalidField(name=field.name, label=field.label.text, text=_LIST_NOT_SAVED)
+        for field in _lists_to_reset(fields)
+    ]
+
+
+def _lists_to_reset(fields: Iterable[Any]) -> list[Any]:
+    lists = [field for field in fields if isinstance(field, FieldList)]
+    return lists if list_invalid_fields(lists) else []

@@ -2,7 +2,7 @@
 
 import datetime as dt
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
 from wtforms import (
@@ -238,10 +238,7 @@ def coerce_id(value: Any) -> int:
 def format_field_value(field: Field, value: Any) -> str:
     """Format a value as the field would display it; a list gets one line per row."""
     if isinstance(field, FieldList):
-        rows = (
-            format_field_value(first, row) for first in field.entries[:1] for row in value or ()
-        )
-        return "\n".join(filter(None, rows))
+        return _format_rows(field, value or ())
     if isinstance(field, FormField):
         return _format_row(field, value)
     if isinstance(field, BooleanField):
@@ -256,9 +253,29 @@ def format_field_value(field: Field, value: Any) -> str:
     return str(value or "")
 
 
+def format_fields(fields: Iterable[Field], *, stored: bool) -> str:
+    """Format the stored or the submitted values of several fields, each after its label."""
+    lines = []
+    for field in fields:
+        if text := format_field_value(field, field.object_data if stored else field.data):
+            separator = "\n" if isinstance(field, FieldList) else " "
+            lines.append(f"{field.label.text}:{separator}{text}")
+    return "\n".join(lines)
+
+
+def _format_rows(field: Any, rows: Iterable[Any]) -> str:
+    if not field.entries:  # a row's fields are needed to format the values
+        field.append_entry()
+        text = _format_rows(field, rows)
+        field.pop_entry()
+        return text
+    return "\n".join(filter(None, (format_field_value(field.entries[0], row) for row in rows)))
+
+
 def _format_row(row: Any, values: Mapping[str, Any]) -> str:
     """Join the non-empty cells. A row with values only in its selects counts as empty."""
-    cells = [(cell, values[cell.short_name]) for cell in row if values.get(cell.short_name)]
+    visible = [cell for cell in row if not isinstance(cell.widget, HiddenInput)]
+    cells = [(cell, values[cell.short_name]) for cell in visible if values.get(cell.short_name)]
     if all(isinstance(cell, SelectField) for cell, _ in cells):
         return ""
     return ", ".join(

@@ -21,23 +21,27 @@ from wtforms.validators import Length, Optional
 from wtforms.validators import ValidationError as ValidationError  # noqa: PLC0414 -- re-exported
 from wtforms.widgets import HiddenInput
 
-from app.kernel.core.errors import DomainError, EditConflict, format_reasons
+from app.kernel.core.errors import WHOLE_VALUE_LABEL, DomainError, EditConflict, format_reasons
 from app.kernel.database import db, editing
 from app.kernel.http import merging
 from app.kernel.http.authz import require_actor
 from app.kernel.http.autosave import (
     InvalidField,
     list_invalid_fields,
+    list_reset_lists,
     reset_invalid_fields,
     walk_fields,
 )
 from app.kernel.http.fields import *  # noqa: F403 -- re-exported, so that one import is enough
 from app.kernel.http.fields import (
     LongTextField,
+    MoneyField,
     RequiredPasswordField,
     VersionField,
+    WholeNumberField,
     clean_text,
     format_field_value,
+    format_fields,
     no_control_characters,
 )
 from app.kernel.http.web import ViewResponse, wants_json
@@ -57,6 +61,10 @@ _MAX_CODE_LENGTH = 60  # characters
 _STALE_MESSAGE = (
     "Inget är gjort, eftersom uppgifterna har ändrats sedan du öppnade sidan. Här står det som "
     "gäller nu. Läs det och försök igen."
+)
+_WHOLE_VALUE_MESSAGE = (
+    "Uppgifterna hör ihop och sparas tillsammans. Den sparade versionen är ”{saved}”. Formuläret "
+    "visar din version. Om du sparar igen ersätter den hela den sparade."
 )
 _DOUBLE_SUBMIT_MESSAGE = (
     "Du har nyss sparat samma uppgifter, och de finns kvar. Spara igen bara om de ska finnas två "
@@ -159,7 +167,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         is_blocked = self.general_errors or unskippable & {field["name"] for field in invalid}
         if is_blocked or not (self.autosaved and wants_json()):
             return False
-        self.skipped_fields += invalid
+        self.skipped_fields += invalid + list_reset_lists(self)
         reset_invalid_fields(self)
         return True
 
@@ -289,6 +297,14 @@ def _belongs_to(name: str, field: Field) -> bool:
     return name == field.name or (has_parts and name.startswith(f"{field.name}-"))
 
 
+def _is_composite(fields: list[Field]) -> bool:
+    """Tell whether the fields hold more than one text or number, as submitted or as stored."""
+    return len(fields) > 1 or any(
+        isinstance(field, FieldList) and max(len(field.data), len(field.object_data or ())) > 1
+        for field in fields
+    )
+
+
 def _field_value(field: Field) -> Any:
     """Return the field's data; missing text becomes "" and a missing version 0."""
     if isinstance(field, VersionField):
@@ -360,12 +376,15 @@ class EditForm(VersionForm):
     """Edits stored data, keeping other users' changes to fields that this user left alone.
 
     Construct it with all stored values and their version (``obj``, ``data`` or defaults), on POST
-    too. Only a field that both users changed is a conflict.
+    too. Only a value that both users changed is a conflict. All numbers and lists of a form are
+    one value, so that a merge never yields amounts or rows that nobody saw together.
     """
 
     version = _VersionTokenField()
     has_unversioned_data = False  # its data can change without a new version
-    linked_prefixes: tuple[str, ...] = ()  # name prefixes of fields that merge as one value
+    inseparable = False  # the whole form is one value
+    linked_prefixes: tuple[str, ...] = ()  # name prefixes of further fields in that one value
+    has_independent_values = False  # each number, and each row with an id, is a value of its own
     _three_way: merging.ThreeWayMerge | None = None  # set when the POST carried field hashes
     _base_version = 0  # the version that was posted
     _is_behind = False  # whether the stored data may be newer than the page
@@ -384,15 +403,21 @@ class EditForm(VersionForm):
         super().process(posted, obj, data, **kwargs)
         self._base_version, token = self.expected_version, str(posted.get(self.version.name, ""))
         if base := merging.deserialize(token.partition(" ")[2], stored.hashes):
-            self._three_way = merging.ThreeWayMerge(
-                base, merging.FormSnapshot(self), stored, self.linked_prefixes
-            )
+            linked = [name for name, field in stored.fields.items() if self._is_linked(field)]
+            submitted = merging.FormSnapshot(self)
+            self._three_way = merging.ThreeWayMerge(base, submitted, stored, linked)
             self.version.token = token
             is_row_action = str(posted.get("do", "")).startswith(
                 _ROW_ACTIONS
             )  # uses the page's row order
             if self._may_be_behind(filled=bool(obj or data)) and not is_row_action:
                 self._merge(self._three_way)
+
+    def _is_linked(self, field: Field) -> bool:
+        if self.inseparable or field.short_name.startswith(self.linked_prefixes):
+            return True
+        is_number_or_list = isinstance(field, MoneyField | WholeNumberField | FieldList | FormField)
+        return is_number_or_list and not self.has_independent_values
 
     def _may_be_behind(self, *, filled: bool) -> bool:
         # A form without stored data or a version holds only suggested defaults.
@@ -428,7 +453,8 @@ class EditForm(VersionForm):
                 for diff in conflict.fields
                 if not any(_belongs_to(diff[0], field) for field in agreed)
             )
-            self._add_differences(conflict, self._fields_named(conflicts))
+            for group in self._three_way.conflicting_groups:
+                self._add_group(conflict, self._fields_named(group))
             if self._three_way.mine:
                 conflict.keep_theirs_version = self._version_token(
                     self._three_way.base_preferring_theirs()
@@ -437,6 +463,19 @@ class EditForm(VersionForm):
             conflict.other_person, conflict.other_time = "", None  # own save may be of other fields
         conflict.version = self._version_token(self._three_way.base_after_seeing(conflicts))
         return None
+
+    def _add_group(self, conflict: EditConflict, fields: list[Field]) -> None:
+        """Show both versions of a value whole, including what is the same in them."""
+        if self.service_lists_conflicts or not _is_composite(fields):
+            self._add_differences(conflict, fields)
+            return
+        mine, theirs = format_fields(fields, stored=False), format_fields(fields, stored=True)
+        # Texts that the service lists stay editable; the other fields are in the whole versions.
+        covered = [field for field in fields if not isinstance(field, FieldList | StringField)]
+        conflict.fields = (
+            ("", WHOLE_VALUE_LABEL, mine, theirs),
+            *(diff for diff in conflict.fields if not any(diff[0] == f.name for f in covered)),
+        )
 
     def _on_success(self) -> None:
         """Tell the user which fields kept a value that was saved after the page was opened."""
@@ -495,7 +534,7 @@ class InlineConflictForm(EditForm):
         is_valid = bool(super().validate(extra_validators))
         if not (self._is_behind and (merge := self._three_way)):
             return is_valid
-        for field in self._fields_named(merge.conflicts):
+        for field in self._fields_named(set(filter(merge.changed_by_others, merge.conflicts))):
             is_list = isinstance(field, FieldList)
             stored_text = f" till ”{format_field_value(field, field.object_data) or '(tomt)'}”"
             if is_list and merging.has_row_ids(field):
@@ -508,6 +547,10 @@ class InlineConflictForm(EditForm):
                 self.general_errors.append(message)
             else:
                 field.errors = [*field.errors, message]
+        for group in merge.conflicting_groups:
+            if len(fields := [field for field in self if field.name in group]) > 1:
+                saved = format_fields(fields, stored=True).replace(":\n", ": ").replace("\n", "; ")
+                self.general_errors.append(_WHOLE_VALUE_MESSAGE.format(saved=saved or "(tomt)"))
         self.version.token = self._version_token(
             merge.base_after_seeing(merge.theirs | merge.conflicts)
         )

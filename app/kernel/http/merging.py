@@ -1,13 +1,13 @@
 """Three-way merge of forms: a page carries a hash of each value it started from (ADR 50).
 
-The unit of comparison is a "part": a field, or one cell of a list whose rows have not moved. A
-list's hash is made of its cells' hashes, and a checkbox group's of those of the checked values.
+A "part" is a field, or a cell of a list that is merged row by row. A "group" is the parts that
+make up one value. A group is taken whole from one of the two writers, never from both.
 """
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
-from wtforms import BooleanField, FieldList, FormField, SelectFieldBase, SelectMultipleField
+from wtforms import BooleanField, FieldList, FormField, SelectFieldBase
 from wtforms.widgets import HiddenInput
 
 from app.kernel.database.editing import content_version
@@ -27,108 +27,93 @@ class FormSnapshot:
 
 
 class ThreeWayMerge:
-    """The hashes of a form's parts: when the page was rendered, as submitted, and as stored."""
+    """The hashes of a form's parts: when the page was rendered, as submitted, and as stored.
+
+    The fields named in ``linked`` are one group. In a list with row ids that is not among them,
+    each row is a group, as long as all three sides have the same ids. Any other field is a group.
+    """
 
     def __init__(
-        self,
-        base: Hashes,
-        submitted: FormSnapshot,
-        stored: FormSnapshot,
-        linked_prefixes: tuple[str, ...] = (),
+        self, base: Hashes, submitted: FormSnapshot, stored: FormSnapshot, linked: Collection[str]
     ) -> None:
-        self._linked = [name for name in submitted.fields if name.startswith(linked_prefixes)]
         self.parts: dict[str, Any] = dict(submitted.fields)
         self.base: Hashes = dict(base)
         self.submitted: Hashes = dict(submitted.hashes)
         self.stored: Hashes = dict(stored.hashes)
         self._cells: dict[str, list[list[str]]] = {}  # cell names of the lists that were split
+        self._stored_rows = stored.rows
+        self._groups = [set(linked)]
         for name, rows in submitted.rows.items():
-            if rows and name in self.conflicts and self._has_same_rows(name, rows):
-                self._split_into_cells(name, rows, stored.rows[name])
+            if name in linked:
+                continue
+            if self._is_conflict({name}) and self._has_same_ids(name, self.base, self.stored):
+                self._split_into_cells(name, rows)
+                self._groups += map(set, self._cells[name])
+            else:
+                self._groups.append({name})
 
-    def _tables(self, name: str) -> list[HashTable]:
-        return [_split_table(side[name]) for side in (self.base, self.submitted, self.stored)]
-
-    def _has_same_rows(self, name: str, rows: list[list[Any]]) -> bool:
-        """Tell whether no row was removed or moved, and at most one side appended rows."""
-        field, tables = self.parts[name], self._tables(name)
-        base_count, *later_counts = map(len, tables)
-        can_grow = isinstance(field, FieldList) and not (field.max_entries or has_row_ids(field))
-        if base_count != min(later_counts) or (base_count != max(later_counts) and not can_grow):
+    def _has_same_ids(self, name: str, *sides: Hashes) -> bool:
+        """Tell whether a list has row ids, and on these sides the same ones as were submitted."""
+        first_row = next(iter(_filled_rows(self.parts[name])), [])
+        id_columns = [index for index, cell in enumerate(first_row) if _is_hidden(cell)]
+        tables = [_split_table(side[name]) for side in (self.submitted, *sides)]
+        if not id_columns or any(len(row) != len(first_row) for row in _flatten(tables)):
             return False
-        if {len(row) for row in _flatten(tables)} != {len(rows[0])}:
-            return False
-        first, *later = _pad_tables(tables)
-        return not any(_has_moved_rows(rows[0], first, table) for table in later)
+        ids = [[[row[index] for index in id_columns] for row in table] for table in tables]
+        return all(other == ids[0] for other in ids)
 
-    def _split_into_cells(self, name: str, rows: list[list[Any]], stored: list[list[Any]]) -> None:
-        """Replace a list by its cells, so that they are merged one by one."""
-        field, tables = self.parts.pop(name), _pad_tables(self._tables(name))
-        rows = [*rows, *(_cells(field.append_entry()) for _ in stored[len(rows) :])]
+    def _split_into_cells(self, name: str, rows: list[list[Any]]) -> None:
+        del self.parts[name]
         self._cells[name] = [[cell.name for cell in row] for row in rows]
         self.parts |= {cell.name: cell for cell in _flatten(rows)}
-        for cell, stored_cell in zip(_flatten(rows), _flatten(stored), strict=False):
+        stored_cells = _flatten(self._stored_rows[name])
+        for cell, stored_cell in zip(_flatten(rows), stored_cells, strict=True):
             cell.object_data = stored_cell.object_data
-        for side, table in zip((self.base, self.submitted, self.stored), tables, strict=True):
-            del side[name]
-            side.update(zip(_flatten(self._cells[name]), _flatten(table), strict=True))
+        for side in (self.base, self.submitted, self.stored):
+            hashes = _flatten(_split_table(side.pop(name)))
+            side.update(zip(_flatten(self._cells[name]), hashes, strict=True))
+
+    def _changed_by_me(self, name: str) -> bool:
+        return self.submitted[name] not in {self.base[name], self.stored[name]}
+
+    def changed_by_others(self, name: str) -> bool:
+        """Tell whether the part's stored value is one that this user has not seen."""
+        return self.stored[name] not in {self.base[name], self.submitted[name]}
+
+    def _is_conflict(self, group: Collection[str]) -> bool:
+        return any(map(self._changed_by_me, group)) and any(map(self.changed_by_others, group))
+
+    @property
+    def conflicting_groups(self) -> list[set[str]]:
+        """The groups in which each side has made a change that the other lacks."""
+        return [group for group in self._groups if self._is_conflict(group)]
+
+    @property
+    def conflicts(self) -> set[str]:
+        """All parts of the conflicting groups."""
+        return set(_flatten(self.conflicting_groups))
 
     @property
     def theirs(self) -> set[str]:
         """The parts that take the value another user has saved."""
-        return {name for name in self._changed_by_others if self._can_take_theirs(name)}
+        return set(filter(self.changed_by_others, self.parts)) - self.conflicts
 
     @property
     def mine(self) -> set[str]:
         """The parts that this user changed without conflict."""
-        unchanged = {
-            name for name, digest in self.submitted.items() if digest in self._known_hashes(name)
-        }
-        return self.submitted.keys() - unchanged - self.conflicts
-
-    @property
-    def conflicts(self) -> set[str]:
-        """The parts that both sides changed, to different values."""
-        return self._changed_by_others - self.theirs
-
-    @property
-    def _changed_by_others(self) -> set[str]:
-        stored = self.stored.items()
-        return {
-            name for name, digest in stored if digest not in {self.base[name], self.submitted[name]}
-        }
-
-    def _known_hashes(self, name: str) -> set[str]:
-        return {self.base[name], self.stored[name]}
-
-    def _can_take_theirs(self, name: str) -> bool:
-        """Tell whether this user left the part alone, or only toggled other checkboxes in it."""
-        if name in self._linked:
-            return all(self.submitted[linked] == self.base[linked] for linked in self._linked)
-        if isinstance(self.parts[name], SelectMultipleField):
-            return self._toggled(name, self.submitted).isdisjoint(self._toggled(name, self.stored))
-        return self.submitted[name] == self.base[name]
-
-    def _toggled(self, name: str, side: Hashes) -> set[str]:
-        return (set(self.base[name].split("+")) ^ set(side[name].split("+"))) - {""}
+        return set(filter(self._changed_by_me, self.parts)) - self.conflicts
 
     def take_stored_rows(self) -> None:
-        """Reset conflicting lists with row ids to the stored rows, which may be other ones now."""
-        for field in (self.parts[name] for name in self.conflicts):
-            if has_row_ids(field):
+        """Reset a conflicting list to the stored rows if its row ids are no longer the same."""
+        for name in self.conflicts:
+            field = self.parts[name]
+            if has_row_ids(field) and not self._has_same_ids(name, self.stored):
                 _set_value(field, field.object_data)
 
     def take_theirs(self) -> None:
         """Put the other user's changes into the fields, as if they had been submitted."""
         for name in self.theirs:
-            field = self.parts[name]
-            value = stored = field.object_data
-            if self.submitted[name] != self.base[name]:
-                my_toggles = self._toggled(name, self.submitted)
-                value = [choice for choice in stored or () if _hash(str(choice)) not in my_toggles]
-                value += [choice for choice in field.data or () if _hash(str(choice)) in my_toggles]
-            _set_value(field, value)
-            field.object_data = stored
+            _set_value(self.parts[name], self.parts[name].object_data)
 
     def base_after_seeing(self, names: Iterable[str]) -> Hashes:
         """Return the base hashes for a page that shows the stored values of these parts."""
@@ -194,12 +179,6 @@ def _cells(row: Any) -> list[Any]:
     ]
 
 
-def _pad_tables(tables: list[HashTable]) -> list[HashTable]:
-    """Pad the tables with empty rows to the same length."""
-    longest = max(tables, key=len)
-    return [table + [[""] * len(row) for row in longest[len(table) :]] for table in tables]
-
-
 def _join_table(rows: Iterable[Iterable[str]]) -> str:
     return "/".join(",".join(row) for row in rows)
 
@@ -210,20 +189,6 @@ def _split_table(hashes: str) -> HashTable:
 
 def _flatten(rows: Iterable[Iterable[Any]]) -> Iterator[Any]:
     return (element for row in rows for element in row)
-
-
-def _has_moved_rows(columns: list[Any], base: HashTable, current: HashTable) -> bool:
-    """Tell whether rows may have moved: an id changed, or a value turned up in another row."""
-    changed = [
-        (column, cell, old, new)
-        for row in zip(base, current, strict=True)
-        for column, (cell, old, new) in enumerate(zip(columns, *row, strict=True))
-        if old != new
-    ]
-    if any(map(_is_hidden, columns)):
-        return any(_is_hidden(cell) for _, cell, _, _ in changed)
-    replaced = {(column, old) for column, _, old, _ in changed if old}
-    return any((column, new) in replaced for column, _, _, new in changed)
 
 
 def _set_value(field: Any, value: object) -> None:

@@ -111,6 +111,7 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
     """One agenda item with its proposal."""
 
     autosaved = True
+    has_independent_values = True  # the planned minutes have no bearing on the clauses
     heading = forms.TextField("Rubrik", "Fyll i ärendets rubrik.")
     kind = RadioField(
         "Vad ärendet gäller",

@@ -38,6 +38,7 @@ class PasteForm(Form):
 class TypedForm(InlineConflictForm):
     """One group's figures, a row for each key; :func:`typed_form` gives it its fields."""
 
+    inseparable = True  # the figures are typed as text
     fingerprint: str  # of the figures that it is filled with
     cells: Mapping[str, Mapping[Gender, str]]  # the names of the fields
 

@@ -113,9 +113,9 @@ _PLACES = "municipalities"
 _MANY = 6  # choices; more are a list, fewer stand in sight
 
 
-def packed(answers: Answers) -> str:
-    """Return the fingerprints of answers as the page carries them."""
-    return json.dumps(merging.fingerprints(answers), sort_keys=True)
+def pack_fingerprints(fingerprints: Mapping[str, str]) -> str:
+    """Serialize fingerprints for the hidden field ``seen``."""
+    return json.dumps(fingerprints, sort_keys=True)
 
 
 class RowForm(PlainForm):
@@ -149,7 +149,7 @@ class SectionForm(Form):
     def began_from(self, answers: Answers, version: int) -> None:
         """Remember what the writer sees, for the day somebody else saves first."""
         self.version.data = version
-        self.seen.data = packed(answers)
+        self.seen.data = pack_fingerprints(merging.fingerprints(answers))
 
     @property
     def seen_answers(self) -> dict[str, str] | None:
@@ -159,6 +159,15 @@ class SectionForm(Form):
         except ValueError:
             return None
         return found if isinstance(found, dict) else None
+
+    def seen_after_saving(self) -> dict[str, str]:
+        """Return the fingerprints of what the page holds; a skipped answer keeps its old one."""
+        skipped = {field["name"].partition("-")[0] for field in self.skipped_fields}
+        saved = merging.fingerprints(read_answers(self.page, self.content())[0])
+        before = self.seen_answers or saved
+        return {name: digest for name, digest in saved.items() if name not in skipped} | {
+            name: digest for name, digest in before.items() if name in skipped
+        }
 
     def validate(self, extra_validators: Mapping[str, Any] | None = None) -> bool:
         """Check what was typed, with the domain's sentences beside the fields."""
@@ -172,15 +181,17 @@ class SectionForm(Form):
         return readable and not faults
 
     def skip_invalid_fields(self) -> bool:
-        """Leave what is wrong as it was stored, with its row where that makes no sense alone."""
+        """Also leave as stored what the domain refuses once the other fields are reset."""
         if not super().skip_invalid_fields():
             return False
         self.show(read_answers(self.page, self.content())[1])
         known = {one["name"] for one in self.skipped_fields}
         self.skipped_fields += [
-            one for one in autosave.list_invalid_fields(self) if one["name"] not in known
+            field
+            for field in (*autosave.list_invalid_fields(self), *autosave.list_reset_lists(self))
+            if field["name"] not in known
         ]
-        autosave.reset_invalid_fields(self, whole_rows=True)
+        autosave.reset_invalid_fields(self)
         return not read_answers(self.page, self.content())[1]
 
     def point_out(self, lacks: Sequence[refusals.Lack]) -> None:

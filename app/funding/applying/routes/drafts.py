@@ -12,13 +12,19 @@ from app.documents.files import services as file_services
 from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as application_queries
 from app.funding.applications import routes as application_routes
-from app.funding.applications.domain import Access, answers, differences, refusals, tailoring
+from app.funding.applications.domain import (
+    Access,
+    differences,
+    merging,
+    refusals,
+    tailoring,
+)
 from app.funding.applications.domain.budget import disagreement
 from app.funding.applications.domain.changes import AMOUNTS, Change, amount_name, by_year
 from app.funding.applications.domain.form import BUDGET, Answers, Section, Sort
 from app.funding.applications.domain.tailoring import FILES, TailoredForm, as_answered, attachments
 from app.funding.applications.forms.rows import moved_form
-from app.funding.applications.forms.section import SectionForm, form_of, packed
+from app.funding.applications.forms.section import SectionForm, form_of, pack_fingerprints
 from app.funding.applications.models import Application, ApplicationSection
 from app.funding.applications.policies import (
     COMMENT_APPLICATION,
@@ -178,7 +184,7 @@ def save_section(application_id: int, key: str) -> ViewResponse:
         )
     ):
         if wants_json():
-            return _kept(page, form, row)
+            return _kept(form, row)
         flash(f"Delen {page.title} är sparad.", "success")
         return _onwards(found, access, key) if act == "next" else routes.see_part(found.id, key)
     if wants_json():
@@ -207,14 +213,15 @@ def _form(application: Application, page: Section, rows: Rows) -> SectionForm:
     return form_of(asked, page.key, places=places, answers=answers, version=version)
 
 
-def _kept(page: Section, form: SectionForm, row: ApplicationSection) -> ViewResponse:
+def _kept(form: SectionForm, row: ApplicationSection) -> ViewResponse:
     """Answer autosave; what somebody else wrote is not on this screen.
 
     The next save still builds on the old version then.
     """
-    mine, _ = answers.read_answers(page, form.content())
-    version = row.version_id if row.content == mine else form.version.data or 0
-    return autosave_ok(form, version=version, hidden={"seen": packed(mine)})
+    seen = form.seen_after_saving()
+    is_current = seen == merging.fingerprints(row.content)
+    version = row.version_id if is_current else form.version.data or 0
+    return autosave_ok(form, version=version, hidden={"seen": pack_fingerprints(seen)})
 
 
 def _onwards(application: Application, access: Access, key: str) -> ViewResponse:

@@ -59,6 +59,8 @@ class CloseForm(Form):
 class _RowsForm(InlineConflictForm):
     """A row for each person of the roster, in the field ``people``."""
 
+    has_independent_values = True
+
     def row_of(self, attendance_id: int) -> Any:
         """Return the fields of one person's row."""
         rows = (entry.form for entry in self["people"])
