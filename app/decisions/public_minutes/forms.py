@@ -12,7 +12,7 @@ from app.decisions.public_minutes.domain import (
     Kind,
     SecrecyFinding,
 )
-from app.kernel.http.forms import DateField, Form, LongTextField, TextField
+from app.kernel.http.forms import DateField, Form, LongTextField, TextField, VersionField
 
 FRONT = "front"
 _LIMIT = 1000
@@ -85,6 +85,7 @@ class PublishForm(Form):
     """What was previewed, and until when it is published."""
 
     sha256 = HiddenField()
+    withdrawals = VersionField()  # versions that were off the web when the preview was opened
     unpublish_on = DateField(
         "Avpubliceras av sig självt",
         description="Första dagen då protokollet inte längre visas. Lämna tomt för tills vidare.",

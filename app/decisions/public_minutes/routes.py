@@ -396,13 +396,14 @@ def preview(day: date) -> ViewResponse:
         return flash_and_redirect(words, "disclosure.show", day=meeting.day)
     if request.method == "GET":
         form.unpublish_on.data = services.default_end(session)
-    form.sha256.data = treatment.sha256
+    versions = queries.versions(session, treatment.version.id)
+    form.sha256.data, form.withdrawals.data = treatment.sha256, services.count_withdrawals(versions)
     return form.render(
         "decisions/public_minutes/preview.html",
         meeting=meeting,
         left=len(treatment.left),
         minutes=minutes_markup(treatment.masked),
-        earlier=len(queries.versions(session, treatment.version.id)),
+        earlier=len(versions),
     )
 
 

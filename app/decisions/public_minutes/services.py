@@ -253,17 +253,24 @@ def default_end(session: Session) -> date | None:
 
 
 def publish(
-    session: Session, *, actor: Actor, meeting_id: int, sha256: str, unpublish_on: date | None
+    session: Session,
+    *,
+    actor: Actor,
+    meeting_id: int,
+    sha256: str,
+    unpublish_on: date | None,
+    withdrawals: int = 0,
 ) -> PublishedVersion:
     """Publish a meeting's minutes as previewed, as its next version (rule GDPR).
 
-    ``sha256`` is what the preview showed. An earlier version that shows more than this one is
+    ``sha256`` is what the preview showed, and ``withdrawals`` how many versions had been taken
+    off the web when it was opened. An earlier version that shows more than this one is
     taken away; any other stays at its address and leads to the new one. The PDF is asked for.
 
     Raises:
         DomainError: ``disclosure.not_attested``, ``disclosure.undecided``,
-            ``disclosure.number_left``, ``disclosure.changed``, ``disclosure.same``; on
-            ``unpublish_on`` when the day has passed.
+            ``disclosure.number_left``, ``disclosure.changed``, ``disclosure.same``,
+            ``disclosure.withdrawn``; on ``unpublish_on`` when the day has passed.
     """
     treatment = _locked(session, meeting_id)
     masking.check_publishable(treatment.masked, treatment.found, treatment.held)
@@ -274,11 +281,17 @@ def publish(
     earlier = queries.versions(session, treatment.version.id)
     if earlier and earlier[0].unpublished_at is None and earlier[0].sha256 == sha256:
         raise DomainError("disclosure.same")
+    if count_withdrawals(earlier) != withdrawals:
+        raise DomainError("disclosure.withdrawn")
     made = _make(session, actor, treatment, earlier, unpublish_on)
     for one in earlier:
         if one.unpublished_at is None and masking.hides_more(one.data, made.data):
             _take_away(one, actor, REPLACED.format(number=made.number))
     return made
+
+
+def count_withdrawals(versions: Sequence[PublishedVersion]) -> int:
+    return sum(version.unpublished_at is not None for version in versions)
 
 
 def _make(

@@ -9,7 +9,19 @@ from functools import cache
 from itertools import product
 from typing import Self
 
-from sqlalchemy import Select, func, literal, null, select, union_all
+from sqlalchemy import (
+    ColumnElement,
+    Select,
+    Text,
+    cast,
+    exists,
+    func,
+    literal,
+    null,
+    or_,
+    select,
+    union_all,
+)
 from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import PartyType
@@ -19,6 +31,7 @@ from app.finance.books.domain import WAITING, BookState, charts, checks
 from app.finance.books.domain.ledger import Balances
 from app.finance.books.domain.lines import (
     INDIVIDUAL,
+    MEMBER_PREFIX,
     STRUCTURAL,
     BookLine,
     StatementSection,
@@ -28,6 +41,7 @@ from app.finance.books.domain.lines import (
 )
 from app.finance.books.domain.outcome import Belonging, BookOutcome, KeyFigures, Placing
 from app.finance.books.models import Book, OwnLine, Placement, TypedYear
+from app.finance.budget.models import BudgetLine, Consultation, OwnForecast
 from app.funding.applications.domain import InitiativeDirection
 from app.funding.initiatives.models import Initiative
 from app.funding.payments.models import Payment, PaymentPart
@@ -45,9 +59,19 @@ def lines(session: Session) -> dict[str, BookLine]:
     return db.memoize(session, "book lines", lambda: all_lines(added()))
 
 
+def _is_line_used(key: ColumnElement[str]) -> ColumnElement[bool]:
+    return or_(
+        *(exists().where(model.line == key) for model in (Placement, BudgetLine, OwnForecast)),
+        exists().where(cast(Consultation.amounts, Text).contains('"' + key + '"')),
+    )
+
+
 @db.prepared
 def _added_lines() -> db.Statement:
-    """Return the members, who have no section of their own choice, and then the own lines."""
+    """Return the members, who have no section of their own choice, and then the own lines.
+
+    A member that has become a state party keeps its line for as long as stored rows refer to it.
+    """
     member = MemberOrganisation
     own = select(
         OwnLine.id,
@@ -58,6 +82,7 @@ def _added_lines() -> db.Statement:
     )
     members = select(member.id, member.name, null(), literal(0), member.position).where(
         member.party_type.in_([PartyType.REGION, PartyType.MUNICIPALITY])
+        | _is_line_used(MEMBER_PREFIX + cast(member.id, Text))
     )
     return union_all(own, members).order_by("kind", "place")
 

@@ -14,6 +14,7 @@ from app.finance.budget.domain.sharing import BASIS_WORDS, Basis, Member, Member
 from app.funding.payments.domain import GIROS
 from app.kernel.core import clock, money
 from app.kernel.http.forms import (
+    ConfirmForm,
     DateField,
     EditForm,
     EmailField,
@@ -286,7 +287,7 @@ class DecidedForm(InlineConflictForm):
     reference = TextField("Medlemmens beslut", description="Till exempel Kommunfullmäktige § 112.")
 
 
-class SendOutForm(Form):
+class SendOutForm(ConfirmForm):
     """The proposal to every member."""
 
     whole = BooleanField("Skicka hela Verksamhetsplan och budget, inte bara budgeten", default=True)

@@ -154,7 +154,7 @@ class LetOutForm(forms.Form):
     release_reason = forms.ApprovalReasonField()
 
 
-class SigningForm(forms.Form):
+class SigningForm(forms.ConfirmForm):
     """When and how both parties signed, with the signed pages."""
 
     signed_on = forms.DateField("Undertecknad den", "Ange dagen då den sista skrev under.")

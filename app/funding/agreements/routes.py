@@ -27,7 +27,7 @@ from app.funding.rulings.services import letters
 from app.kernel.core import settings
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound, format_error
-from app.kernel.database import db
+from app.kernel.database import db, editing
 from app.kernel.http.authz import require_actor
 from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse
@@ -48,18 +48,22 @@ def letter(found: Application, _: Access) -> ViewResponse:
     if request.form.get("do") == _RELEASE:
         _let_out(found, _letter(found)[1])
         return routes.see_page("applications.letter", found.id)
+    row, context = _letter(found)
+    sent, version = ruling_queries.letter(session, row.id), editing.content_version(context)
     if request.method == "POST":
+        if not sent and VersionForm(version=version).is_stale():
+            return routes.see_page("applications.letter", found.id)
         with db.transaction() as writing:
             letters.send_letter(writing, actor=require_actor(), application_id=found.id)
         told = routes.if_sent(found, "Beslutsmeddelandet är registrerat och skickat.")
         return routes.see_page("applications.letter", found.id, told)
-    row, context = _letter(found)
     return render_template(
         "funding/agreements/letter.html",
+        version=version,
         application=found,
         d=context,
         row=row,
-        sent=ruling_queries.letter(session, row.id),
+        sent=sent,
         recipients=[one for one in notifications.recipients(session, found) if one.email],
         granting=found.outcome in domain.GRANTED,
         agreement=queries.agreement(session, found.id),
@@ -233,7 +237,7 @@ def sign_agreement(found: Application, _: Access) -> ViewResponse:
     """Register that both parties have signed; the initiative exists from then on (rule AGR)."""
     if _agreement(found).state is not AgreementState.OFFERED:
         return routes.see_page("applications.agreement", found.id)
-    form = SigningForm()
+    form = SigningForm(version=_agreement(found).version_id)
     if form.run_on_submit(_sign, application_id=found.id):
         told = "Överenskommelsen är undertecknad, och insatsen finns under Insatser."
         if found.extends_id:

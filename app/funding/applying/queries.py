@@ -13,6 +13,7 @@ from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries.in_force import InForce, in_force, obstacle
 from app.funding.applications import domain as application_domain
 from app.funding.applications import models
+from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.domain.changes import STILL_CHANGED, Topic
 from app.funding.applications.models import Application, ApplicationFile, Submission
@@ -23,7 +24,7 @@ from app.funding.rulings.models import RecordedDecision
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import db
+from app.kernel.database import db, editing
 
 
 def _written_by(actor: Actor) -> Select[Application]:
@@ -198,3 +199,10 @@ def changes_nothing(session: Session, application: Application) -> bool:
     """Say whether an extension or a change asks for neither money nor anything else."""
     goes_on = application.extends_id is not None and application.topic is None
     return goes_on and not (application.applied_ore or asked_changes(session, application))
+
+
+def draft_version(session: Session, application_id: int) -> int:
+    """Return a checksum of the answers and files that would be sent now."""
+    answers = sorted(application_queries.answers(session, application_id).items())
+    file_ids = [file.id for file in application_queries.attached_files(session, application_id)]
+    return editing.content_version((answers, file_ids))

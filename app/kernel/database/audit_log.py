@@ -7,7 +7,7 @@ from enum import StrEnum
 from itertools import takewhile
 from typing import Any, Generic, Protocol, TypeVar, cast
 
-from sqlalchemy import ColumnElement, Index, select
+from sqlalchemy import ColumnElement, Index, func, select
 from sqlalchemy.orm import Mapped, Session, mapped_column
 
 from app.kernel.core import clock
@@ -188,6 +188,16 @@ def list_entries(
 ) -> Sequence[AuditEntry]:
     """Return the subject's audit log entries, newest first."""
     return list_entries_for_row(session, subject.__tablename__, subject.id, limit=limit)
+
+
+def count_entries(session: Session, subject: HasIdentity, action: str) -> int:
+    """Return how many times an action has been recorded for the subject."""
+    statement = select(func.count()).where(
+        AuditEntry.subject_type == subject.__tablename__,
+        AuditEntry.subject_id == subject.id,
+        AuditEntry.action == action,
+    )
+    return session.execute(statement).scalar_one()
 
 
 def list_entries_for_row(

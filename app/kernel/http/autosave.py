@@ -5,8 +5,6 @@ from typing import Any, TypedDict
 
 from wtforms import FieldList, FormField
 
-_LIST_NOT_SAVED = "Raderna sparas när felet är rättat."
-
 
 class InvalidField(TypedDict):
     """A field that was not saved: its input name, its label and the error message."""
@@ -14,6 +12,9 @@ class InvalidField(TypedDict):
     name: str
     label: str
     text: str
+
+
+ROWS_NOT_SAVED = InvalidField(name="", label="Övriga rader", text="De sparas när felet är rättat.")
 
 
 def walk_fields(fields: Iterable[Any], prefix: str = "") -> Iterator[tuple[str, Any]]:
@@ -45,29 +46,21 @@ def list_invalid_fields(form: Iterable[Any]) -> list[InvalidField]:
     ]
 
 
-def reset_invalid_fields(fields: Iterable[Any]) -> None:
-    """Reset invalid fields to their stored values, so that the rest of the form can be saved.
+def has_invalid_rows(fields: Iterable[Any]) -> bool:
+    return bool(list_invalid_fields(field for field in fields if isinstance(field, FieldList)))
+
+
+def reset_invalid_fields(fields: Iterable[Any]) -> set[str]:
+    """Reset invalid fields to their stored values, so that the rest can be saved; return the names.
 
     Rows may have been moved or removed, so a cell has no stored value of its own. One invalid cell
     therefore resets all lists of the form, which are one value (ADR 50).
     """
-    lists = _lists_to_reset(fields)
+    resets_lists, names = has_invalid_rows(fields), set()
     for field in fields:
-        if isinstance(field, FormField):
-            reset_invalid_fields(field.form)
-        elif field.errors or field in lists:
+        if field.errors or (resets_lists and isinstance(field, FieldList)):
             field.process(None, field.object_data)
-            field.errors = []
-
-
-def list_reset_lists(fields: Iterable[Any]) -> list[InvalidField]:
-    """Return the lists that ``reset_invalid_fields`` would reset, to report them as not saved."""
-    return [
-        InvalidField(name=field.name, label=field.label.text, text=_LIST_NOT_SAVED)
-        for field in _lists_to_reset(fields)
-    ]
-
-
-def _lists_to_reset(fields: Iterable[Any]) -> list[Any]:
-    lists = [field for field in fields if isinstance(field, FieldList)]
-    return lists if list_invalid_fields(lists) else []
+            names.add(field.name)
+            if not isinstance(field, FormField):  # its errors are those of its new subfields
+                field.errors = []
+    return names

@@ -26,9 +26,10 @@ from app.kernel.database import db, editing
 from app.kernel.http import merging
 from app.kernel.http.authz import require_actor
 from app.kernel.http.autosave import (
+    ROWS_NOT_SAVED,
     InvalidField,
+    has_invalid_rows,
     list_invalid_fields,
-    list_reset_lists,
     reset_invalid_fields,
     walk_fields,
 )
@@ -104,6 +105,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         super().__init__(*args, **kwargs)
         self.general_errors: list[str] = []
         self.skipped_fields: list[InvalidField] = []  # invalid fields that autosave did not store
+        self.reset_names: set[str] = set()  # fields that autosave left as stored, lists included
         obj, data = kwargs.get("obj"), kwargs.get("data") or {}
         self._prefilled_names = [
             name for name in self._fields if name in data or hasattr(obj, name)
@@ -167,9 +169,14 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         is_blocked = self.general_errors or unskippable & {field["name"] for field in invalid}
         if is_blocked or not (self.autosaved and wants_json()):
             return False
-        self.skipped_fields += invalid + list_reset_lists(self)
-        reset_invalid_fields(self)
+        self.skipped_fields += invalid
+        self._reset_invalid_fields()
         return True
+
+    def _reset_invalid_fields(self) -> None:
+        if has_invalid_rows(self) and ROWS_NOT_SAVED not in self.skipped_fields:
+            self.skipped_fields.append(ROWS_NOT_SAVED)
+        self.reset_names |= reset_invalid_fields(self)
 
     @property
     def summary_errors(self) -> list[tuple[str | None, str]]:
@@ -363,13 +370,33 @@ class VersionForm(Form):
         """The version that the page showed; 0 if it is missing."""
         return self.version.data or 0
 
+    def _has_other_version(self) -> bool:
+        posted = request.form.get(self.version.name, "").partition(" ")[0]
+        return posted not in {"", str(self.version.object_data)}
+
     def is_stale(self) -> bool:
         """Tell whether the posted version is not the stored one, and if so flash a warning."""
-        posted = request.form.get(self.version.name, "").partition(" ")[0]
-        if posted in {"", str(self.version.object_data)}:
+        if is_stale := self._has_other_version():
+            flash(_STALE_MESSAGE, "warning")
+        return is_stale
+
+
+class ConfirmForm(VersionForm):
+    """An irreversible action with fields; invalid if what its page showed has changed since.
+
+    Construct it with the current ``version``, on POST too. The service does not get the version.
+    """
+
+    def validate(self, extra_validators: Any = None) -> bool:
+        is_valid = bool(super().validate(extra_validators))
+        self.version.data = self.version.object_data  # the page that follows shows what is stored
+        if self._has_other_version():
+            self.general_errors.append(_STALE_MESSAGE)
             return False
-        flash(_STALE_MESSAGE, "warning")
-        return True
+        return is_valid
+
+    def service_kwargs_except(self, *names: str) -> dict[str, Any]:
+        return super().service_kwargs_except("version", *names)
 
 
 class EditForm(VersionForm):
@@ -507,12 +534,8 @@ class EditForm(VersionForm):
         """Return the next version token. It keeps the old number while the page is outdated."""
         if self._three_way is None:
             return stored
-        merge, skipped = self._three_way, [invalid["name"] for invalid in self.skipped_fields]
-        names = [
-            name
-            for name, field in merge.parts.items()
-            if any(_belongs_to(path, field) for path in skipped)
-        ]
+        merge, skipped = self._three_way, self._fields_named(self.reset_names)
+        names = [name for name in merge.parts if any(_belongs_to(name, field) for field in skipped)]
         hashes = merge.join_cells(merge.submitted | {name: merge.base[name] for name in names})
         return self._version_token(hashes, None if self.is_page_outdated else stored)
 

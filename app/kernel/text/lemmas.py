@@ -84,6 +84,8 @@ def _numeric_keys(kind: str, token: str) -> tuple[str, ...]:
     match kind:
         case "day" if day := try_parse_date(token):
             return day.isoformat(), f"{day:%Y-%m}", str(day.year), f"{day:%m-%d}"
+        case "day":  # written like a date, but there is no such day
+            return (token,)
         case "month" | "yearly":
             return _month_keys(token)
         case "sum":

@@ -285,7 +285,7 @@ class InviteesForm(forms.InlineConflictForm):
         return {"invited": invited}
 
 
-class SendForm(forms.Form):
+class SendForm(forms.ConfirmForm):
     """What the sender confirms; ``after_version`` makes a second click harmless."""
 
     after_version = forms.VersionField()

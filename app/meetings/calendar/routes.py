@@ -16,8 +16,9 @@ from app.documents.files.domain import DOCX
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.hooks import Task
-from app.kernel.database import audit_log, db
+from app.kernel.database import audit_log, db, editing
 from app.kernel.http.authz import PUBLIC, require_actor, requires
+from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import (
     GET_POST,
     ViewResponse,
@@ -50,6 +51,10 @@ _LATENESS = {
 
 def _plan(session: Session, year: int) -> MeetingPlan | None:
     return queries.plan(session, body_id=organisation.board(session).id, year=year)
+
+
+def _version_of(plan: MeetingPlan) -> int:
+    return editing.content_version([(day.held_on, day.starts_at, day.place) for day in plan.days])
 
 
 def _opened(session: Session, year: int) -> MeetingPlan:
@@ -96,6 +101,7 @@ def year(year: int) -> ViewResponse:
         earlier=queries.last_before(session, body_id=board, year=year),
         may_plan=require_actor().may(domain.MAKE_PLAN),
         adopted=plan is not None and plan.state is PlanState.ADOPTED,
+        plan_version=_version_of(plan) if plan else 0,
         unmade=sum(day.meeting is None for day in days),
         events=audit_log.list_entries(session, plan) if plan else [],
         calendar_href=url_for("planning.calendar"),
@@ -162,8 +168,10 @@ def propose(year: int) -> ViewResponse:
 @requires(domain.MAKE_PLAN)
 def adopt(year: int) -> ViewResponse:
     """Make meetings of the plan."""
+    plan = _opened(db.session(), year)
+    if VersionForm(version=_version_of(plan)).is_stale():
+        return redirect_to("planning.year", year=year)
     with db.transaction() as session:
-        plan = _opened(session, year)
         made = services.adopt(session, actor=require_actor(), plan=plan)
     word = pluralize(made, "1 sammanträde är planerat.", "sammanträden är planerade.")
     return flash_and_redirect(f"Planen är fastställd. {word}", "planning.year", year=year)

@@ -83,7 +83,7 @@ class ExplainForm(forms.InlineConflictForm):
     )
 
 
-class FreezeForm(Form):
+class FreezeForm(forms.ConfirmForm):
     """Freezing; a reason is asked for only when something looks like a personnummer."""
 
     release_reason = forms.ApprovalReasonField()
@@ -116,7 +116,7 @@ class SignForm(ReauthForm):
     sha256 = HiddenField()
 
 
-class PaperForm(_FileForm):
+class PaperForm(_FileForm, forms.ConfirmForm):
     """Signatures on paper."""
 
     person_ids = _several(
@@ -151,7 +151,7 @@ class CorrectionForm(Form):
     )
 
 
-class SendForm(Form):
+class SendForm(forms.ConfirmForm):
     """Who gets the document; :func:`send_form` gives it a row for each."""
 
     message = LongTextField("Eget meddelande", limit=4000, description="Står sist i brevet.")
@@ -171,13 +171,13 @@ def _needed_when_ticked(form: SendForm, field: BooleanField) -> None:
         raise ValidationError(f"Skriv en e-postadress till {field.label.text}, eller kryssa ur.")
 
 
-def send_form(offered: Mapping[str, Recipient], ticked: Iterable[str]) -> SendForm:
+def send_form(offered: Mapping[str, Recipient], ticked: Iterable[str], version: int) -> SendForm:
     """Return the form with a tick and an address for each of those ``offered``, by a key."""
     rows: dict[str, Any] = {"offered": offered}
     for key, one in offered.items():
         rows[f"to_{key}"] = BooleanField(one.name, [_needed_when_ticked], default=key in ticked)
         rows[f"address_{key}"] = EmailField(f"E-postadress till {one.name}", default=one.address)
-    return SendForm.with_fields(rows)
+    return SendForm.with_fields(rows, version=version)
 
 
 class AuditForm(_FileForm, forms.VersionForm):

@@ -20,7 +20,7 @@ from app.funding.figures.domain import exhibits, keeping
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.database import audit_log, db
+from app.kernel.database import audit_log, db, editing
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import Meeting
 from app.reporting.annual_report import domain
@@ -339,3 +339,9 @@ def meeting(session: Session, found: YearDocument) -> Meeting | None:
         return None
     about = agenda_queries.meetings_about(session, db.or_404(found.case_id))
     return next((one for one in about if one.held_on == found.meeting_on), None)
+
+
+def publication_version(session: Session, document: YearDocument) -> int:
+    """Return a version that changes with the final file and each time it is unpublished."""
+    withdrawals = audit_log.count_entries(session, document, "year_document.unpublished")
+    return editing.content_version((document.final_id, withdrawals))

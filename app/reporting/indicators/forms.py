@@ -1,6 +1,6 @@
 """Forms of results: typed figures, a pasted table, a comment, and what is public."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 
 from wtforms import HiddenField, SelectMultipleField, TextAreaField
 from wtforms.validators import DataRequired, Length
@@ -8,7 +8,14 @@ from wtforms.validators import DataRequired, Length
 from app.funding.figures.domain import Gender
 from app.kernel.database import editing
 from app.kernel.http import forms
-from app.kernel.http.forms import Form, InlineConflictForm, RichTextField, TextField, VersionForm
+from app.kernel.http.forms import (
+    Form,
+    InlineConflictForm,
+    RichTextField,
+    TextField,
+    VersionField,
+    VersionForm,
+)
 from app.kernel.text.parsing import ParseError
 from app.reporting.indicators.domain import entries, values
 from app.reporting.indicators.domain.entries import ASKS, LABELS, FigureEntry, Source
@@ -93,6 +100,19 @@ class PublicForm(InlineConflictForm):
 
     keys = SelectMultipleField("Det här visas för alla")
     closed = HiddenField()  # the surveys that the page knew would be published with the choice
+    changes = VersionField()  # how many times the choice had been changed when the page was opened
+
+    def may_publish(self, chosen: Collection[str], changes: int) -> bool:
+        """Refuse, once, to add to the public page from a page that is older than the choice."""
+        is_old = bool(self.changes.raw_data) and self.changes.data != changes
+        self.changes.data = changes
+        if is_old and set(self.keys.data or ()) - set(chosen):
+            self.general_errors.append(
+                "Valet av vad som publiceras har ändrats sedan du öppnade sidan, och något kan ha "
+                "avpublicerats. Kontrollera valet och spara igen."
+            )
+            return False
+        return True
 
     def knows_of(self, surveys: Mapping[int, str]) -> bool:
         """Say whether the page knew of these surveys, and let the next one know."""

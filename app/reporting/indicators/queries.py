@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.funding.initiatives import queries as initiatives
-from app.kernel.database import db
+from app.kernel.database import audit_log, db
 from app.reporting.indicators.domain import FEWEST, KeyFigure
 from app.reporting.indicators.domain.entries import FigureEntry, Source
 from app.reporting.indicators.domain.report import Report
@@ -82,6 +82,12 @@ def surveyed(session: Session, year: int) -> set[str]:
     """Return the keys of the entries that a closed survey has answers to already."""
     found = results(year, surveys=surveys.counted(session, year), least=FEWEST)
     return {one.ask.key for one in found.answered}
+
+
+def count_choices(session: Session, year: int) -> int:
+    """Return how many times the choice of what is public has been changed for a year."""
+    row = year_row(session, year)
+    return audit_log.count_entries(session, row, "indicators.published") if row else 0
 
 
 def chosen(session: Session) -> Mapping[int, list[str]]:

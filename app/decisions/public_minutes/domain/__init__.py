@@ -84,6 +84,8 @@ SENTENCES: Mapping[str, str] = {
     "fortfarande ett personnummer, i {places}.",
     "disclosure.changed": "Något har ändrats sedan du förhandsgranskade. Läs igenom på nytt.",
     "disclosure.same": "Protokollet är redan publicerat, precis så här.",
+    "disclosure.withdrawn": "Protokollet har avpublicerats sedan du öppnade sidan. Läs skälet "
+    "på sidan Publicering innan du publicerar det igen.",
     "disclosure.not_published": "Protokollet är inte publicerat.",
     "disclosure.no_unpublish_reason": "Skriv varför protokollet avpubliceras.",
     "disclosure.past": "Dagen då protokollet avpubliceras måste ligga framåt i tiden.",

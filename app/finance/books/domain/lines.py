@@ -121,14 +121,17 @@ _LAST = (
 )
 
 
+MEMBER_PREFIX = "member-"
+
+
 def member_key(member_id: int) -> str:
     """Return the key of the line for what a region or a kommun contributes."""
-    return f"member-{member_id}"
+    return f"{MEMBER_PREFIX}{member_id}"
 
 
 def is_member(key: str) -> bool:
     """Say whether a key is such a one."""
-    return key.startswith("member-")
+    return key.startswith(MEMBER_PREFIX)
 
 
 def member_line(member_id: int, name: str) -> BookLine:

@@ -14,7 +14,7 @@ from app.finance.budget.services import consulting
 from app.funding.figures.services import as_word
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.database import audit_log, db
+from app.kernel.database import audit_log, db, editing
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.web import (
     GET_POST,
@@ -59,7 +59,10 @@ def year(year: int) -> ViewResponse:
 def _send_form(year: int) -> forms.SendOutForm:
     session = db.session()
     members, emails = queries.members(session, year), queries.addresses(session)
-    return forms.send_out_form(members, emails, due_on=clock.today() + _TO_ANSWER)
+    draft = queries.open_version(session, year)
+    budget = draft and (draft.id, db.or_404(queries.budget_year(session, year)).version_id)
+    version = editing.content_version((budget, consulting.whole_plan(session, year)))
+    return forms.send_out_form(members, emails, due_on=clock.today() + _TO_ANSWER, version=version)
 
 
 def _send_page(year: int, form: forms.SendOutForm) -> ViewResponse:

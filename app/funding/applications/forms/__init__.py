@@ -43,7 +43,7 @@ class NamedForm(Form):
         return f"{self.given_name.data} {self.family_name.data} får ett brev nu."
 
 
-_TECHNICAL = ("csrf_token", "what_number")
+_TECHNICAL = ("csrf_token", "version", "what_number")
 
 
 class NumbersForm(Form):

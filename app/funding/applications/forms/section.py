@@ -162,7 +162,7 @@ class SectionForm(Form):
 
     def seen_after_saving(self) -> dict[str, str]:
         """Return the fingerprints of what the page holds; a skipped answer keeps its old one."""
-        skipped = {field["name"].partition("-")[0] for field in self.skipped_fields}
+        skipped = self.reset_names
         saved = merging.fingerprints(read_answers(self.page, self.content())[0])
         before = self.seen_answers or saved
         return {name: digest for name, digest in saved.items() if name not in skipped} | {
@@ -187,11 +187,9 @@ class SectionForm(Form):
         self.show(read_answers(self.page, self.content())[1])
         known = {one["name"] for one in self.skipped_fields}
         self.skipped_fields += [
-            field
-            for field in (*autosave.list_invalid_fields(self), *autosave.list_reset_lists(self))
-            if field["name"] not in known
+            field for field in autosave.list_invalid_fields(self) if field["name"] not in known
         ]
-        autosave.reset_invalid_fields(self)
+        self._reset_invalid_fields()
         return not read_answers(self.page, self.content())[1]
 
     def point_out(self, lacks: Sequence[refusals.Lack]) -> None:

@@ -86,9 +86,9 @@ class SubmitForm(VersionForm):
     unchanged = BooleanField("Skicka in ansökan fast ingenting är ändrat")
 
     @classmethod
-    def asking(cls, read: object, *, about_nothing: bool) -> Self:
-        """Return the form for what is ``read``; it asks first when that would change nothing."""
-        form = cls(version=editing.content_version(read))
+    def asking(cls, version: int, *, about_nothing: bool) -> Self:
+        """Return the form for a version of the draft; it asks first if nothing would change."""
+        form = cls(version=version)
         if not about_nothing:
             del form.unchanged
         return form

@@ -10,7 +10,7 @@ from wtforms.validators import InputRequired
 from app.funding.applications.domain.tailoring import START_WORDS, Start
 from app.funding.applications.forms import NumbersForm
 from app.funding.applications.models import Call
-from app.kernel.http.forms import DateField, LongTextField
+from app.kernel.http.forms import ConfirmForm, DateField, LongTextField
 
 _MOST = 2_000
 
@@ -99,7 +99,7 @@ class WholeForm(NumbersForm):
         return form
 
 
-class WordsForm(NumbersForm):
+class WordsForm(NumbersForm, ConfirmForm):
     """What the applicant says beside the changes, or instead of them."""
 
     where = "svaret"

@@ -85,7 +85,9 @@ def _suggested(session: Session, application: Application) -> dict[str, str]:
 def completion(found: Application, access: Access, number: int) -> ViewResponse:
     """Show what is asked for: the applicant changes it, the office waits for it."""
     asked = queries.completion_request(db.session(), found.id, number)
-    return _completion_page(found, access, asked, WordsForm())
+    return _completion_page(
+        found, access, asked, WordsForm(version=queries.draft_version(db.session(), found.id))
+    )
 
 
 def _completion_page(
@@ -147,7 +149,7 @@ def completion_answer(found: Application, access: Access, number: int) -> ViewRe
     """Send the completed application; ask first when a part that was asked about is as before."""
     session = db.session()
     asked = queries.completion_request(session, found.id, number)
-    form = WordsForm()
+    form = WordsForm(version=queries.draft_version(session, found.id))
     words = form.text.data
     # What an idea had answered is no part that somebody forgot.
     same = queries.submission(session, found.id, asked.before_number).form == found.form
@@ -157,7 +159,7 @@ def completion_answer(found: Application, access: Access, number: int) -> ViewRe
         untouched = [known[one.key] for one in asked.points if one.key not in changed_ones]
         if changed_ones and untouched and not completions.still_missing(session, found, asked):
             page = "funding/applying/completion_send.html"
-            return render_template(page, application=found, asked=asked, untouched=untouched)
+            return form.render(page, application=found, asked=asked, untouched=untouched)
     if not form.saves(completions.answer, found):
         return _completion_page(found, access, asked, form)
     told = "Kompletteringen är skickad. Ett kvitto kommer med e-post."

@@ -107,9 +107,8 @@ def submit(application: Application, _: Access) -> ViewResponse:
     if application.state is not ApplicationState.DRAFT:
         return routes.see_page("applications.receipt", application.id)
     kind = PaperForm if application.on_paper else SubmitForm
-    files = [one.id for one in application_queries.attached_files(session, application.id)]
-    read = sorted(application_queries.answers(session, application.id).items()), files
-    form = kind.asking(read, about_nothing=queries.changes_nothing(session, application))
+    version = queries.draft_version(session, application.id)
+    form = kind.asking(version, about_nothing=queries.changes_nothing(session, application))
     if form.is_stale():
         return routes.see_page("applications.submit", application.id)
     if form.validate_on_submit() and form.run_service(

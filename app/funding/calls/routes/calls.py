@@ -23,7 +23,7 @@ from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import current_actor, require_actor, requires
-from app.kernel.http.forms import Form
+from app.kernel.http.forms import Form, VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 
 _ALL = "/utlysningar"
@@ -107,6 +107,9 @@ def call_edit(call_id: int) -> ViewResponse:
 @requires(MANAGE_CALLS)
 def call_publish(call_id: int) -> ViewResponse:
     """Let everybody who may apply see the call."""
+    stored = call_queries.call(db.session(), call_id)
+    if stored.published_at is None and VersionForm(version=stored.version_id).is_stale():
+        return redirect_to("applications.call", call_id=call_id)
     with db.transaction() as session:
         services.publish_call(session, actor=require_actor(), call_id=call_id)
     return flash_and_redirect("Utlysningen är publicerad.", "applications.call", call_id=call_id)

@@ -1,5 +1,7 @@
 """Pages of all payments: what waits, the lists for the accounting firm, and a year's book."""
 
+from collections.abc import Iterable
+
 from flask import Blueprint, flash, render_template, request
 
 from app.funding.payments import documents, forms, queries, routes
@@ -10,7 +12,7 @@ from app.kernel.core import clock
 from app.kernel.core.errors import NotFound, format_error
 from app.kernel.core.hooks import PanelLink
 from app.kernel.core.money import format_kronor
-from app.kernel.database import db
+from app.kernel.database import db, editing
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, download_xlsx, flash_and_redirect, redirect_to
 
@@ -22,6 +24,10 @@ def _year() -> int:
     if year not in queries.years(db.session()):
         raise NotFound("Inget är beviljat eller betalt det året.")
     return year
+
+
+def _version_of(rows: Iterable[PaymentRequest]) -> int:
+    return editing.content_version([(row.id, row.version_id) for row in rows])
 
 
 def _link(row: PaymentRequest) -> PanelLink:
@@ -43,12 +49,14 @@ def index() -> ViewResponse:
     session, year = db.session(), _year()
     waiting = queries.requests_in(session, WITH_ASSOCIATION | {RequestState.RETURNED})
     approved = queries.requests_in(session, {RequestState.APPROVED})
+    listable = [row for row in approved if requesting.can_be_listed(session, row)]
     paid = queries.paid_in(session, year)
     return render_template(
         "funding/payments/index.html",
         waiting=[_link(one) for one in waiting],
         approved=[_link(one) for one in approved if one.payment and not one.payment.list_id],
-        to_list=sum(one.ore for one in approved if requesting.can_be_listed(session, one)),
+        to_list=sum(row.ore for row in listable),
+        list_version=_version_of(listable),
         lists=queries.payment_lists(session, year),
         claims=queries.claims(session),
         payments=paid,
@@ -91,7 +99,11 @@ def year_workbook() -> ViewResponse:
 @requires(HANDLE_MONEY)
 def make_list() -> ViewResponse:
     """Put what is approved on a new list."""
-    form = forms.StepForm()
+    approved = queries.requests_in(db.session(), {RequestState.APPROVED})
+    listable = [row for row in approved if requesting.can_be_listed(db.session(), row)]
+    form = forms.StepForm(version=_version_of(listable))
+    if listable and form.is_stale():
+        return redirect_to(".index")
     made = form.run_for_result(requesting.make_list, actor=require_actor())
     if made is None:
         flash(form.general_errors[0], "info")

@@ -12,7 +12,7 @@ from app.documents.screening import queries as screening
 from app.kernel.core import clock
 from app.kernel.core.errors import format_error
 from app.kernel.core.settings import absolute_url, settings
-from app.kernel.database import db
+from app.kernel.database import db, editing
 from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires, url_if_allowed
 from app.kernel.http.web import ViewResponse, download, download_stored, flash_and_redirect
@@ -112,11 +112,17 @@ def summons(day: date) -> ViewResponse:
     """Show the summons: as it would be sent, to the office; as it was sent, to everybody else."""
     meeting = meeting_for(day, READ_AGENDA)
     if require_actor().may(PLAN_MEETINGS, meeting) and meeting.state in domain.AGENDA_OPEN:
-        return _preview(meeting, SendForm())
+        return _preview(meeting, _send_form(meeting))
     sent = queries.last_document(db.session(), meeting.id)
     if sent is None:
         return render_template("meetings/agenda/unsent.html", meeting=meeting)
     return _read(meeting, sent)
+
+
+def _send_form(meeting: Meeting) -> SendForm:
+    # Not compared with the last summons, so that sending does not change the version.
+    content = papers.summons_context(db.session(), meeting, None)
+    return SendForm(version=editing.content_version(content))
 
 
 def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
@@ -194,7 +200,7 @@ def _outside_reach(
 def send(day: date) -> ViewResponse:
     """Send the summons; a second click finds it sent and sends nothing."""
     meeting = meeting_for(day, PLAN_MEETINGS)
-    form, link = SendForm(), absolute_url(url_for("meetings.workspace", day=day))
+    form, link = _send_form(meeting), absolute_url(url_for("meetings.workspace", day=day))
     if form.run_on_submit(
         summoning.send_summons, meeting=meeting, link=link, reply_link=reply_link
     ):

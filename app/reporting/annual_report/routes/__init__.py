@@ -145,6 +145,7 @@ def document(year: int, name: str) -> ViewResponse:
         tag=state_tag(found),
         step=step,
         withdrawn=queries.withdrawn(session, found),
+        publication_version=queries.publication_version(session, found),
         steps=_steps(found, step.stage),
         entries=audit_log.list_entries(session, found),
         **(_drafted if drafting else _frozen)(session, found),

@@ -6,9 +6,10 @@ from app.association.accounts import queries as accounts
 from app.documents.screening import queries as screening
 from app.finance.budget import queries as budget
 from app.kernel.core.errors import NotFound
-from app.kernel.database import db
+from app.kernel.database import db, editing
 from app.kernel.http import ui, web
 from app.kernel.http.authz import PUBLIC, require_actor, requires
+from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse
 from app.kernel.text.swedish import pluralize
 from app.reporting.annual_report import domain, forms, queries, routes, services
@@ -34,11 +35,12 @@ def _in(year: int, name: str, *states: DocumentState) -> YearDocument:
 @requires(WRITE_DOCUMENT)
 def freeze(year: int, name: str) -> ViewResponse:
     """Show what is left to do, and freeze the document."""
-    found, form = _in(year, name, DocumentState.DRAFTING), forms.FreezeForm()
+    found = _in(year, name, DocumentState.DRAFTING)
+    draft = services.draft_of(db.session(), found)
+    form = forms.FreezeForm(version=editing.content_version(draft))
     if form.run_on_submit(adopting.freeze, document_id=found.id):
         renewed = _RENEWED if found.meeting_on else ""
         return done(f"Dokumentet är låst.{renewed}", found)
-    draft = services.draft_of(db.session(), found)
     flaws = draft.flaws
     return form.render(
         "reporting/annual_report/freeze.html",
@@ -127,7 +129,8 @@ def _names(found: YearDocument) -> dict[str, str]:
 @requires(WRITE_DOCUMENT)
 def on_paper(year: int, name: str) -> ViewResponse:
     """Note signatures on paper."""
-    found, form = _in(year, name, DocumentState.ADOPTED), forms.PaperForm()
+    found = _in(year, name, DocumentState.ADOPTED)
+    form = forms.PaperForm(version=found.frozen_id)
     form.person_ids.choices = _names(found)
     if form.run_on_submit(signing.sign_on_paper, document_id=found.id):
         return _after_signing(found, "Underskrifterna är införda.")
@@ -183,7 +186,8 @@ def _send_form(found: YearDocument) -> forms.SendForm:
     have = {one.name for one in found.sendings if one.audit_id == found.audit_id}
     usual = members if found.audit_id or found.kind is PaperKind.PLAN else members | auditors
     ticked = [key for key, one in usual.items() if one.name not in have]
-    return forms.send_form(members | auditors, ticked)
+    version = editing.content_version((found.final_id, found.audit_id))
+    return forms.send_form(members | auditors, ticked, version)
 
 
 @pages.route(f"{ONE}/skicka", methods=GET_POST)
@@ -264,6 +268,9 @@ def discharge(year: int, name: str, member_id: int) -> ViewResponse:
 def publish(year: int, name: str) -> ViewResponse:
     """Put the document on the web, or take it off."""
     found, shown = load(year, name, WRITE_DOCUMENT), request.form.get("public") == "yes"
+    form = VersionForm(version=queries.publication_version(db.session(), found))
+    if shown and not found.published_on and form.is_stale():
+        return web.redirect_to("annual_report.document", year=year, name=name)
     routes.act(sending.publish, found, public=shown)
     return done("Dokumentet är publicerat." if shown else "Dokumentet visas inte längre.", found)
 

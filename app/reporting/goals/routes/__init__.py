@@ -7,9 +7,9 @@ from flask import Blueprint, render_template, request, url_for
 
 from app.funding.figures.domain.prose import ProseField
 from app.kernel.core import clock
-from app.kernel.database import audit_log, db
+from app.kernel.database import audit_log, db, editing
 from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.forms import Form, coerce_id
+from app.kernel.http.forms import ConfirmForm, Form, coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to, year_tabs
 from app.kernel.text.swedish import join_words, pluralize
 from app.reporting.goals import forms, queries, services
@@ -263,15 +263,17 @@ def intro(year: int) -> ViewResponse:
 @requires(EDIT_GOALS)
 def make_final(year: int) -> ViewResponse:
     """Say what is missing, and freeze the year."""
-    plan, form = begun(year), Form()
+    plan = begun(year)
     if plan.final_at:
         return redirect_to(".year", year=year)
+    sources = queries.Sources(db.session(), plan)
+    areas = queries.live_areas(sources)
+    content = plan.edition, queries.to_freeze(sources, areas)
+    form = ConfirmForm(version=editing.content_version(content))
     if form.run_on_submit(services.make_final, plan=plan):
         return flash_and_redirect(
             "Styrkortet och det sociala bokslutet är slutliga.", ".year", year=year
         )
-    sources = queries.Sources(db.session(), plan)
-    areas = queries.live_areas(sources)
     remarks = remarks_on(sources, areas)
     return form.render(
         "reporting/goals/final.html",

@@ -98,9 +98,11 @@ def publish(year: int) -> ViewResponse:
     form = PublicForm(data={"keys": chosen})
     form.keys.choices = {key: one.title for key, one in offers.items()}
     knows = form.knows_of({one.id: one.title for one in closed})
+    may_publish = form.may_publish(chosen, queries.count_choices(session, year))
     if (
         form.validate_on_submit()
         and knows
+        and may_publish
         and form.run_service(
             services.choose_public, actor=require_actor(), year=year, keys=form.keys.data or ()
         )

@@ -12,6 +12,7 @@ from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import Task
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import join_words
 from app.reporting.surveys import domain, forms, queries, services
@@ -153,12 +154,16 @@ def step(year: int, survey_id: int, name: str) -> ViewResponse:
     one, (event, done) = found(year, survey_id), db.or_404(_STEPS.get(name))
     if event not in domain.SURVEY_MACHINE.allowed_events(one.state):
         return redirect_to("surveys.survey", year=year, survey_id=survey_id)
+    form = VersionForm(version=one.version_id)
+    if form.is_stale():
+        return redirect_to("surveys.survey", year=year, survey_id=survey_id)
     if request.method != "POST":
         asked = services.readiness(one).asked if event is SurveyEvent.OPEN else one.groups
         unasked = [group.name for key, group in one.groups.items() if key not in asked]
         return render_template(
             "reporting/surveys/step.html",
             survey=one,
+            form=form,
             event=event,
             unasked=unasked and join_words(unasked),
         )
