@@ -72,7 +72,7 @@ class Page(TestResponse):
         for form in forms:
             wanted = form.get("action") == action if action else form.get("method") == "post"
             if wanted:
-                return _fields(form)
+                return form_values(form)
         raise AssertionError(f"no form {action or ''} on {self.request.path}")
 
 
@@ -81,7 +81,7 @@ def number_in(sent: dict[str, Any]) -> int:
     return int(str(sent["version"]).partition(" ")[0])
 
 
-def _fields(form: Element) -> dict[str, Any]:
+def form_values(form: Element) -> dict[str, Any]:
     values: dict[str, Any] = {}
     for element in form.iter():
         name, kind = element.get("name"), element.get("type")

@@ -3,14 +3,21 @@
 from collections.abc import Mapping, Sequence
 from typing import Any, Self
 
-from wtforms import MultipleFileField, RadioField, SearchField, SelectField
+from wtforms import RadioField, SearchField, SelectField
 
 from app.association.register import domain
 from app.association.register.domain import CaseState, RecordDirection
 from app.association.register.models import Case, Record
 from app.association.register.queries import CaseFilter
 from app.kernel.core import clock
-from app.kernel.http.forms import DateField, EditForm, Form, InlineConflictForm, TextField
+from app.kernel.http.forms import (
+    DateField,
+    EditForm,
+    Form,
+    InlineConflictForm,
+    TextField,
+    UploadsField,
+)
 from app.kernel.text import cleaning
 
 _LATE = "late"
@@ -98,9 +105,7 @@ class RecordForm(Form):
         description="Skriv kort vad handlingen gäller, utan uppgifter som kan omfattas av "
         "sekretess.",
     )
-    file = MultipleFileField(
-        "Filer", description="Alla slags filer. De sparas som de kom. Högst 25 MB."
-    )
+    file = UploadsField("Filer", description="Alla slags filer. De sparas som de kom. Högst 25 MB.")
 
     @classmethod
     def for_today(cls) -> Self:

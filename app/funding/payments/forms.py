@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, TypeVar
 
-from wtforms import BooleanField, MultipleFileField, RadioField, SelectField, SelectMultipleField
+from wtforms import BooleanField, RadioField, SelectField, SelectMultipleField
 from wtforms.validators import InputRequired, Optional
 
 from app.funding.payments.documents import ASSURANCE
@@ -17,6 +17,7 @@ from app.kernel.http.forms import (
     LongTextField,
     MoneyField,
     TextField,
+    UploadsField,
     ValidationError,
     VersionForm,
 )
@@ -138,7 +139,7 @@ class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
         limit=4000,
         description="Period och kostnader, till exempel: löner och hyra januari–juni.",
     )
-    file = MultipleFileField(
+    file = UploadsField(
         "Underlag",
         description="Utdrag ur bokföringen eller fakturor, om kostnaderna har uppstått. Du kan "
         "välja flera filer. De blir allmänna handlingar: ta bort personnummer och deltagares namn.",

@@ -5,11 +5,13 @@ import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
+from werkzeug.datastructures import FileStorage
 from wtforms import (
     BooleanField,
     Field,
     FieldList,
     FormField,
+    MultipleFileField,
     PasswordField,
     RadioField,
     SelectField,
@@ -101,6 +103,13 @@ class MultiCheckboxField(SelectMultipleField):
 
     widget = ListWidget(prefix_label=False)
     option_widget = CheckboxInput()
+
+
+class UploadsField(MultipleFileField):
+    """Any number of files. Text posted under the field's name is ignored."""
+
+    def process_formdata(self, valuelist: list[Any]) -> None:
+        self.data = [value for value in valuelist if isinstance(value, FileStorage)]
 
 
 class EnumRadioField(RadioField):

@@ -82,10 +82,8 @@ def tokenize(text: str) -> Iterator[WordToken]:
 def _numeric_keys(kind: str, token: str) -> tuple[str, ...]:
     """The search keys of a numeric token, the most exact one first."""
     match kind:
-        case "day" if day := try_parse_date(token):
-            return day.isoformat(), f"{day:%Y-%m}", str(day.year), f"{day:%m-%d}"
-        case "day":  # written like a date, but there is no such day
-            return (token,)
+        case "day":
+            return _day_keys(token)
         case "month" | "yearly":
             return _month_keys(token)
         case "sum":
@@ -97,6 +95,12 @@ def _numeric_keys(kind: str, token: str) -> tuple[str, ...]:
             number = str(int(token.lstrip("§ ")))
             return f"§{number}", number
     return (str(int(token)) if len(token) <= _MAX_TOKEN_LENGTH else token[:_MAX_TOKEN_LENGTH],)
+
+
+def _day_keys(token: str) -> tuple[str, ...]:
+    if day := try_parse_date(token):
+        return day.isoformat(), f"{day:%Y-%m}", str(day.year), f"{day:%m-%d}"
+    return (token,)  # written like a date, but there is no such day
 
 
 def _month_keys(token: str) -> tuple[str, ...]:

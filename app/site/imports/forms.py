@@ -5,12 +5,12 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from flask import request
-from wtforms import BooleanField, MultipleFileField, SelectField, StringField, TextAreaField
+from wtforms import BooleanField, SelectField, StringField, TextAreaField
 from wtforms.form import BaseForm
 from wtforms.validators import Optional
 
 from app.kernel.database import editing
-from app.kernel.http.forms import Form
+from app.kernel.http.forms import Form, UploadsField
 from app.kernel.text.cleaning import clean_text
 from app.site.imports import documents
 from app.site.imports.domain.moves import RowCorrection
@@ -24,10 +24,10 @@ _PREFIX = "r"
 class BringForm(Form):
     """Files, a folder, or pasted text."""
 
-    files = MultipleFileField(
+    files = UploadsField(
         "Filer", description="Excel, Word, PDF, CSV, text eller kalender, högst 25 MB var."
     )
-    folder = MultipleFileField("Eller en hel mapp")
+    folder = UploadsField("Eller en hel mapp")
     text = TextAreaField(
         "Eller klistra in",
         description="Rader från Excel, en tabell från Word eller adressraden från Outlook.",

@@ -28,6 +28,7 @@ from app.kernel.http.forms import (
     Form,
     LongTextField,
     TextField,
+    UploadsField,
     ValidationError,
     VersionForm,
     coerce_id,
@@ -147,7 +148,7 @@ class AttachmentForm(NumbersForm):
 
     where = "bilagans namn"
 
-    file = MultipleFileField(
+    file = UploadsField(
         "Filer",
         [InputRequired("Välj minst en fil.")],
         description=f"{ALLOWED_TYPES_TEXT}. Högst 25 MB åt gången.",

@@ -182,3 +182,16 @@ def test_the_page_asks_a_fixed_number_of_questions(browser, minutes, counting):
         browser.get(PAGE)
 
     assert len([one for one in statements if one.lstrip().upper().startswith("SELECT")]) <= 20
+
+
+def test_withdrawn_minutes_are_published_only_from_a_later_preview(browser, client, minutes):
+    minutes("Ingenting.")
+    address = f"{PAGE}/forhandsgranska"
+    older = browser.get(address).form()
+    publish(browser)
+    browser.post(f"{PAGE}/avpublicera", data={"reason": "En deltagares namn"})
+
+    assert browser.post(address, data=older).status_code == 422
+    assert client.get(PUBLIC).status_code == 410
+    publish(browser)
+    assert client.get(PUBLIC).status_code == 200

@@ -333,8 +333,8 @@ def test_earlier_years_are_typed_until_their_books_come(office):
     stale = office.client.get(address)
     typed["result"] = "205 645"
     assert "2016 1 600 000 1 394 355 205 645 500 50 %" in office.fill(address, **typed).words
-    assert "1 600 000 1 394 355 205 645 500 50 % 3" in office.send(stale, staff="3").words
-    assert office.send(stale, staff="4").status_code == 409
+    assert office.send(stale, staff="3").status_code == 409
+    assert "1 600 000 1 394 355 205 645 500 50 % 3" in office.fill(address, staff="3").words
     office.fill(address)
 
     office.use(sie())

@@ -110,3 +110,15 @@ def test_the_whole_verksamhetsplan_goes_out_once_nothing_stops_it(desk, outbox):
     desk.fill(HOME, {f"email-{desk.ids[0]}": "af@example.se"})
 
     assert outbox()[0].attachments[0]["filename"].startswith("Verksamhetsplan och budget 2018")
+
+
+def test_a_budget_changed_after_the_page_was_opened_is_not_sent(desk):
+    desk.draft()
+    older = desk.client.get(HOME).form()
+    desk.fill("/budget/2018/1/andra", {"individual-0": "1"})
+
+    refused = desk.send(HOME, older)
+
+    assert queries.consultation(desk.session, 2018) is None
+    desk.send(HOME, refused.form())
+    assert queries.consultation(desk.session, 2018) is not None

@@ -100,7 +100,9 @@ def test_rule_agr_the_agreement_from_draft_to_initiative(
         assert said in office.post(signing, data=_signed(wrong)).text
     word = {**_signed("2017-02-27"), "file": (io.BytesIO(b"text"), "namn.txt")}
     assert "pdf" in office.post(signing, data=word).text
-    office.post(signing, data=_signed("2017-02-27"))
+    older = {"version": str(row.version_id - 1)}
+    assert office.post(signing, data=_signed("2017-02-27") | older).status_code == 422
+    office.post(signing, data=office.get(signing).form() | _signed("2017-02-27"))
     db_session.expire_all()
     assert (row.state, application.state) == (AgreementState.SIGNED, ApplicationState.CLOSED)
     (made,) = db_session.scalars(select(Initiative)).all()
@@ -195,8 +197,9 @@ def test_the_later_of_two_who_save_keeps_the_others_rows_and_sees_those_that_bot
     page = office.post(address, data=form | {"terms": "Tredje", "payments-0-ore": "5 000"})
     assert page.status_code == 409
     headings = [one.text for one in page.tree.findall(".//section/h2")]
-    assert headings == ["Villkor", "Utbetalningar, rad 1: Belopp"]
-    assert "skrev 4 000" in page.words.replace("\xa0", " ")
+    assert headings == ["Uppgifter som sparas tillsammans", "Villkor"]
+    mine, theirs = (side.text for side in page.tree.findall(".//div[@class='side-text']")[:2])
+    assert mine.replace("5\xa0000", "4\xa0000") == theirs != mine
 
 
 def test_a_rejected_application_gets_no_agreement(office, db_session, world, application):

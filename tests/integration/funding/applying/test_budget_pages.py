@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from app.devtools.seed_applications import VAGEN_VIDARE
@@ -204,9 +206,7 @@ def test_an_amount_without_a_column_gets_one(post):
     assert "Skriv vad perioden heter" in answer.words
 
 
-def test_autosave_leaves_a_row_that_says_nothing_yet_and_saves_the_others(
-    client, db_session, draft, address
-):
+def test_autosave_leaves_the_whole_budget_while_a_row_is_wrong(client, db_session, draft, address):
     typed = client.get(address).form(address) | {
         "costs-0-text": "Lokal",  # of no kind
         "costs-0-amounts-0": "mycket",
@@ -218,6 +218,64 @@ def test_autosave_leaves_a_row_that_says_nothing_yet_and_saves_the_others(
     answer = client.post(address, data=typed, headers={"Accept": "application/json"})
 
     wrong = [one["name"] for one in answer.json["wrong"]]
-    assert wrong == ["costs-0-category", "costs-0-amounts-0"]
-    assert [one["ore"] for one in kept(db_session, draft)["financing"]] == [6_000_000]
+    assert wrong == ["costs-0-category", "costs-0-amounts-0", ""]
+    assert kept(db_session, draft)["financing"] == []
     assert kept(db_session, draft)["costs"] == []
+
+
+def cost_row(index, text, kronor):
+    cells = {"category": "staff", "text": text, "financier": "", "amounts-0": kronor}
+    return {f"costs-{index}-{name}": value for name, value in cells.items()}
+
+
+def kronor_by_cost(session, draft):
+    return {row["text"]: row["amounts"]["2027"] // 100 for row in kept(session, draft)["costs"]}
+
+
+@pytest.fixture
+def older_page(client, address, post):
+    """A page with three costs, opened before a colleague raised the last one."""
+    rows = cost_row(0, "Coach", "100") | cost_row(1, "Lokal", "20") | cost_row(2, "Resor", "5")
+    post(**rows, **{"periods-0": "2027"})
+    form = client.get(address).form(address)
+    post(**cost_row(2, "Resor", "9"))
+    return form
+
+
+@pytest.mark.parametrize(
+    ("change", "mine"),
+    [
+        (cost_row(0, "Coach", "90"), {"Coach": 90, "Lokal": 20, "Resor": 5}),
+        (cost_row(3, "Tolk", "8"), {"Coach": 100, "Lokal": 20, "Resor": 5, "Tolk": 8}),
+        (
+            cost_row(1, "Resor", "5") | cost_row(2, "", "") | {"costs-2-category": ""},
+            {"Coach": 100, "Resor": 5},
+        ),
+    ],
+)
+def test_the_second_writer_chooses_between_two_whole_budgets(
+    client, db_session, draft, address, older_page, change, mine
+):
+    theirs = {"Coach": 100, "Lokal": 20, "Resor": 9}
+
+    conflict = client.post(address, data=older_page | change)
+
+    shown = [
+        {text: int(kronor) for text, kronor in re.findall(r", (\w+), .*2027: (\d+)", side.text)}
+        for side in conflict.tree.findall(".//div[@class='side-text']")
+    ]
+    assert shown == [mine, theirs]
+    assert kronor_by_cost(db_session, draft) == theirs
+    client.post(address, data=conflict.form())
+    assert kronor_by_cost(db_session, draft) == mine
+
+
+def test_autosave_of_a_wrong_row_does_not_count_the_others_budget_as_seen(
+    client, address, older_page
+):
+    typed = older_page | cost_row(0, "Coach", "mycket")
+    saved = client.post(address, data=typed, headers={"Accept": "application/json"}).json
+
+    typed |= cost_row(0, "Coach", "90") | saved["hidden"] | {"version": saved["version"]}
+
+    assert client.post(address, data=typed).status_code == 409

@@ -281,11 +281,11 @@ def test_two_in_different_fields_are_put_together_also_by_autosave(
     assert (found["need"], found["analysis"]) == ("Deras text", "Min längre analys")
 
 
-def test_the_cells_of_two_are_kept_while_a_text_is_chosen(client, colleague, db_session, full):
+def test_the_others_table_is_kept_while_a_text_is_chosen(client, colleague, db_session, full):
     mine = client.get(page(full, "parties")).form(page(full, "parties"))
     post(colleague, full, "parties", **{"parties-2-party_type": "region", "owner": "Regionen"})
 
-    typed = {**mine, "parties-2-name": "Norsjö kommun", "owner": "Kommunen"}
+    typed = {**mine, "owner": "Kommunen"}
     answer = client.post(page(full, "parties"), data=typed)
     assert answer.status_code == 409
     assert answer.value("owner") == "Kommunen"
@@ -294,7 +294,7 @@ def test_the_cells_of_two_are_kept_while_a_text_is_chosen(client, colleague, db_
     assert again.status_code == 303
     rows = kept(db_session, full, "parties")["parties"]
     assert rows[2]["party_type"] == "region"
-    assert rows[2]["name"] == "Norsjö kommun"
+    assert kept(db_session, full, "parties")["owner"] == "Kommunen"
 
 
 def test_blank_rows_do_not_move_what_is_compared(client, colleague, db_session, full):

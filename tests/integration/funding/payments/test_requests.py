@@ -332,3 +332,16 @@ def test_rule_o3_a_marked_request_shows_its_sums_and_not_its_words(desk):
     assert "100 000 kr" in desk.chair.get("/utbetalningar/insatser").words
     (year,) = sheet(desk.chair.get("/utbetalningar/insatser.xlsx"))
     assert (year["På väg, kr"], year["Kvar, kr"]) == (50_000, 50_000)
+
+
+def test_a_list_holds_only_the_payments_that_its_button_showed(desk):
+    index, action = "/utbetalningar", "/utbetalningar/listor"
+    desk.approved()
+    older = desk.clerk.get(index).form(action)
+    desk.approved(staff=1_000, rent=500)
+
+    desk.clerk.post(action, data=older)
+
+    assert desk.row.payment.listed is None
+    desk.clerk.post(action, data=desk.clerk.get(index).form(action))
+    assert len(desk.row.payment.listed.payments) == 2

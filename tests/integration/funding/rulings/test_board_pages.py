@@ -9,10 +9,12 @@ from app.association.accounts.models import Person
 from app.association.register.models import Record
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
 from app.funding.rulings import queries
+from app.kernel.text.parsing import parse_ore
 from app.meetings.agenda import queries as agenda_queries
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting, send_summons
 from tests.factories.people import create_person, create_world
+from tests.support.html_client import form_values
 
 
 @pytest.fixture
@@ -288,7 +290,9 @@ def test_rule_a5_the_letter_tells_and_is_registered_and_mailed(
     page = office.get(address).text
     assert said in page
     assert ("Hur man överklagar" in page) == (kind is not DecisionKind.REFER_BACK)
-    office.post(address)
+    office.post(address, data={"version": "1"})  # of another text
+    assert outbox()[before:] == []
+    office.post(address, data=office.get(address).form(address))
     (mail,) = outbox()[before:]
     assert mail.recipient == "fatima@medlefors.example"
     assert mail.attachments[0]["filename"].startswith("Beslutsmeddelande")
@@ -383,3 +387,29 @@ def test_somebody_without_a_part_finds_nothing(new_client, sign_in, world, appli
     sign_in(browser, world.auditor)
     for part in ("forslag", "beslut", "dagordning", "beslutsmeddelande", "overenskommelse"):
         assert browser.get(f"/ansokningar/{application.id}/{part}").status_code in {403, 404}
+
+
+@pytest.mark.parametrize(
+    ("choice", "saved"), [(0, [150_000_00, 10_000_00]), (1, [100_000_00, 50_000_00])]
+)
+def test_two_who_lower_different_amounts_never_get_both_cuts(
+    office, db_session, application, choice, saved
+):
+    address = f"/ansokningar/{application.id}/forslag"
+    amounts = {"kind": "grant_in_part", "ore_2017_0": "150 000", "ore_2018_0": "50 000"}
+    office.post(address, data=office.get(address).form() | amounts | {"do": "save"})
+    form = office.get(address).form() | {"do": "save"}
+    office.post(address, data=form | {"ore_2017_0": "100 000"})
+
+    conflict = office.post(address, data=form | {"ore_2018_0": "10 000", "conditions": "Rapport."})
+
+    mine, theirs = (
+        side.text.replace("\xa0", " ")
+        for side in conflict.tree.findall(".//div[@class='side-text']")[:2]
+    )
+    assert ("2017: 150 000" in mine, "2018: 10 000" in mine) == (True, True)
+    assert ("2017: 100 000" in theirs, "2018: 50 000" in theirs) == (True, True)
+    office.post(address, data=form_values(conflict.tree.findall(".//main//form")[choice]))
+    page = office.get(address)
+    assert [parse_ore(page.value(f"ore_{year}_0")) for year in (2017, 2018)] == saved
+    assert page.value("conditions") == "Rapport."

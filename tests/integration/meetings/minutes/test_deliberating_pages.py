@@ -244,9 +244,9 @@ def test_an_older_page_of_who_takes_no_part_keeps_who_is_marked(
 ) -> None:
     older = office.get(f"{ONE}/deltar-inte").form()
     send(office, "deltar-inte", people=[opened.attendee("karin")])
-    office.post(f"{ONE}/deltar-inte", data=older | {"people": opened.attendee("ingrid")})
-    marked = {opened.attendee("karin"), opened.attendee("ingrid")}
-    assert set(happened(opened).not_taking_part) == marked
+    asked = office.post(f"{ONE}/deltar-inte", data=older | {"people": opened.attendee("ingrid")})
+    assert asked.status_code == 422
+    assert set(happened(opened).not_taking_part) == {opened.attendee("karin")}
 
 
 def test_the_same_new_thing_sent_again_is_asked_about_first(

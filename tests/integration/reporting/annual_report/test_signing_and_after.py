@@ -347,3 +347,16 @@ def test_what_somebody_finished_while_the_worker_looked_is_not_finished_again(
     signing.finish_after_ended_terms(db_session)
 
     assert (found.state, found.final_id) == (DocumentState.SIGNED, final)
+
+
+def test_a_withdrawn_document_is_published_only_from_a_later_page(office, db_session, world):
+    found, address = make.signed(db_session, world), f"{REPORT}/publicera"
+    older = office.get(REPORT).form(address)
+    for _publish_and_withdraw in range(2):
+        office.post(address, data=office.get(REPORT).form(address))
+
+    office.post(address, data=older)
+
+    assert found.published_on is None
+    office.post(address, data=office.get(REPORT).form(address))
+    assert found.published_on is not None

@@ -199,3 +199,15 @@ def test_the_members_get_no_plan_that_is_unfinished_or_adopted(db_session, direc
     found.state = DocumentState.ADOPTED
     with db_session.no_autoflush:
         assert services.plan_for_members(db_session, 2017) is None
+
+
+def test_a_text_written_after_the_page_was_opened_is_not_locked(office, db_session, world):
+    make.book(db_session, world)
+    found, address = make.written(db_session, world), f"{REPORT}/las"
+    older = office.get(address).form()
+    make.write(db_session, world, found, "events", "En ny händelse.")
+
+    refused = office.post(address, data=older)
+
+    assert found.state is DocumentState.DRAFTING
+    assert office.post(address, data=refused.form()).status_code == 303

@@ -68,7 +68,9 @@ def test_rule_goal_a_year_goes_from_its_goals_to_the_public_page(
     for _twice in range(2):
         send(f"{YEAR}/inledning", text="Året i korthet.")
     send(f"{group}/resultat")
+    older = client.get(f"{YEAR}/gor-slutligt").form()
     send(f"{YEAR}/jamstalldhet/nytt", name="Styrelsen", source="seats", women="3", men="2")
+    assert client.post(f"{YEAR}/gor-slutligt", data=older).status_code == 422
     final = send(f"{YEAR}/gor-slutligt").words
 
     assert "1 av 2 mål är uppnått. Slutligt 2017-02-15." in final

@@ -95,7 +95,8 @@ def test_typed_counts_are_corrected_and_taken_away_but_not_over_anothers(
 
     refused = client.post(path, data=stale | {"all-1": "1 av 25"})
     assert "har ändrats till ”20 av 25”" in refused.words
-    assert refused.value("all-0") == "24 av 48"
+    assert "har ändrats till ”24 av 48”" in refused.words
+    assert (refused.value("all-0"), refused.value("all-1")) == ("", "1 av 25")
     with pytest.raises(DomainError, match=r"indicators\.changed"):
         services.enter(
             db_session, actor=None, year=2016, source=Source.OWN, given={"11": None}, seen="older"
@@ -253,3 +254,19 @@ def test_the_results_open_on_the_latest_year_that_has_something_to_show(db_sessi
     client.post("/enkater/2016/2/steg/ta-tillbaka")
 
     assert client.get("/resultat").heading == "Resultat 2015"
+
+
+def test_what_was_withdrawn_meanwhile_needs_a_newer_page(db_session, client, office):
+    path, keys = (
+        "/indikatorer/2017/publicera",
+        [f"insats.{create_initiative(db_session, office).id}"],
+    )
+    older = client.get(path).form()
+    for chosen in (keys, []):
+        services.choose_public(db_session, actor=office, year=2017, keys=chosen)
+
+    refused = client.post(path, data=older | {"keys": keys})
+
+    assert queries.chosen(db_session) == {}
+    client.post(path, data=refused.form())
+    assert queries.chosen(db_session) == {2017: keys}

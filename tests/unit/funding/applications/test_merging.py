@@ -55,29 +55,24 @@ def test_both_texts_can_be_typed_again():
     assert shown(INITIATIVE, {}, {"municipalities": ["Norsjö"]})[0][2:] == ("", "Norsjö")
 
 
-def test_the_cells_of_a_budget_come_in_the_order_of_the_page():
+def test_a_disputed_budget_is_shown_as_two_whole_versions():
+    cost = {"category": "staff", "text": "Lön", "financier": "association"}
     mine = {
         "periods": ["2027"],
-        "costs": [{"category": "staff", "text": "Lön", "amounts": {"2027": 10_050}}],
+        "costs": [cost | {"amounts": {"2027": 10_050}}],
         "applied": {"2027": 100},
     }
     theirs = {"financing": [{"financier": "Norsjö", "form": "cash", "ore": 0}]}
 
-    found = shown(BUDGET, mine, theirs)
+    [(name, _, own, other)] = shown(BUDGET, mine, theirs)
 
-    assert [name for name, *_ in found] == [
-        "periods-0",
-        "costs-0-amounts-0",
-        "costs-0-category",
-        "costs-0-financier",
-        "costs-0-text",
-        "financing-0-financier",
-        "financing-0-form",
-        "financing-0-ore",
-        "applied-0-ore",
-        "applied-0-year",
+    assert name == ""
+    assert own.replace("\xa0", " ").split("\n\n") == [
+        "Perioder:\n2027",
+        "Kostnader:\nPersonal, Lön, Förbundet, 2027: 100,50 kr",
+        "Söks av förbundet:\n2027: 1 kr",
     ]
-    assert {name: own for name, _, own, _ in found}["costs-0-amounts-0"] == "100,50"
+    assert other.replace("\xa0", " ") == "Finansiering:\nNorsjö, Kontanta medel, 0 kr"
 
 
 @pytest.mark.parametrize(
@@ -90,14 +85,6 @@ def test_the_cells_of_a_budget_come_in_the_order_of_the_page():
 )
 def test_a_budget_that_one_has_changed_needs_no_question(before, mine, theirs, answers):
     assert merge(BUDGET, mine, theirs, fingerprints(before)).answers == answers
-
-
-def test_a_payer_of_a_cost_is_shown_as_it_is_typed():
-    cost = {"category": "staff", "financier": "association", "amounts": {}}
-
-    found = {name: own for name, _, own, _ in shown(BUDGET, {"costs": [cost]}, {})}
-
-    assert found["costs-0-financier"] == "Förbundet"
 
 
 @pytest.mark.parametrize(
@@ -156,9 +143,11 @@ def table(rows: str) -> dict:
 @pytest.mark.parametrize(
     ("mine", "theirs", "saved"),
     [
-        ("xb cd", "ay cd", "xy cd"),
-        ("xb cd", "ab c-", "xb c-"),
-        ("xb cd", "ab cd ef", "xb cd ef"),
+        ("ab cd", "cd ef", "cd ef"),
+        ("xb cd", "ab cd", "xb cd"),
+        ("xb cd", "ay cd", None),
+        ("xb cd", "ab c-", None),
+        ("xb cd", "ab cd ef", None),
         ("xb cd", "yb cd", None),
         ("xb cd", "cd ab", None),
         ("xb cd", "cd", None),
@@ -166,25 +155,31 @@ def table(rows: str) -> dict:
         ("ab cd ef", "ab cd gh", None),
     ],
 )
-def test_tables_are_put_together_by_cells_while_the_rows_stay(mine, theirs, saved):
+def test_a_table_is_saved_only_as_one_person_wrote_it(mine, theirs, saved):
     merged = merge(GOALS, table(mine), table(theirs), fingerprints(table("ab cd")))
     assert (None if merged.disputed else merged.answers) == (saved and table(saved))
 
 
-def test_beside_a_cell_that_both_changed_the_other_s_cells_are_kept():
-    mine, theirs = table("xb cd"), table("yb zd")
+def test_a_disputed_table_is_shown_as_two_whole_versions():
+    mine, theirs = table("xb cd"), table("ab zd")
     merged = merge(GOALS, mine, theirs, fingerprints(table("ab cd")))
-    texts = {name: pair for name, _, *pair in both_texts(GOALS, merged, mine, theirs)}
-    assert (texts["goals-0-goal"], texts["goals-1-goal"]) == (["x", "y"], ["z", "z"])
+    [(_, _, own, other)] = both_texts(GOALS, merged, mine, theirs)
+    assert (own.splitlines()[1:], other.splitlines()[1:]) == (["x, b", "c, d"], ["a, b", "z, d"])
 
 
-def test_a_budget_with_the_same_periods_is_put_together_by_amounts():
-    def costs(first, second):
-        amounts = {"2027": first, "2028": second}
-        return {"periods": ["2027", "2028"], "costs": [{"text": "Lön", "amounts": amounts}]}
-
-    seen = fingerprints(costs(100, 200))
-    assert merge(BUDGET, costs(300, 200), costs(100, 400), seen).answers == costs(300, 400)
-    merged = merge(BUDGET, costs(300, 200), costs(500, 400), seen)
-    texts = both_texts(BUDGET, merged, costs(300, 200), costs(500, 400))
-    assert [name for name, _, own, other in texts if own != other] == ["costs-0-amounts-0"]
+@pytest.mark.parametrize(
+    ("page", "before", "mine", "theirs"),
+    [
+        (BUDGET, {"costs": [1], "applied": 1}, {"costs": [2]}, {"applied": 2}),
+        (
+            section(TailoredForm(1), "target_group"),
+            {"women": 1, "men": 1},
+            {"women": 2},
+            {"men": 2},
+        ),
+    ],
+)
+def test_the_numbers_of_a_page_are_one_value(page, before, mine, theirs):
+    merged = merge(page, before | mine, before | theirs, fingerprints(before))
+    assert merged.answers == before | mine
+    assert set(merged.disputed) >= set(before)

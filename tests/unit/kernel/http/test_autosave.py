@@ -15,18 +15,19 @@ class Contact(Form):
 
 class Contacts(Form):
     rows = FieldList(FormField(Contact))
+    note = StringField()
 
 
 NINA, RUT = {"name": "Nina", "email": "n@kommun.se"}, {"name": "Rut", "email": "r@kommun.se"}
 
 
-@pytest.mark.parametrize(("order", "stored"), [((0, 1), "r@kommun.se"), ((1, 0), None)])
-def test_a_wrong_cell_gets_its_own_stored_value_and_never_that_of_another_row(order, stored):
-    rows = dict(zip(order, (NINA, RUT | {"email": "rut@"}), strict=True))
+@pytest.mark.parametrize("order", [(0, 1), (1, 0)])
+def test_a_wrong_cell_leaves_all_rows_as_they_are_stored(order):
+    rows = dict(zip(order, (NINA | {"name": "Nina Ek"}, RUT | {"email": "rut@"}), strict=True))
     sent = {f"rows-{at}-{name}": text for at, row in rows.items() for name, text in row.items()}
-    form = Contacts(MultiDict(sent), data={"rows": [NINA, RUT]})
+    form = Contacts(MultiDict(sent | {"note": "Ny"}), data={"rows": [NINA, RUT]})
     assert not form.validate()
 
-    reset_invalid_fields(form)
+    assert reset_invalid_fields(form) == {"rows"}
 
-    assert form.data["rows"][order[1]] == {"name": "Rut", "email": stored}
+    assert form.data == {"rows": [NINA, RUT], "note": "Ny"}

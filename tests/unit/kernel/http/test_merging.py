@@ -1,13 +1,18 @@
-"""What an older page saves: cells, ticks and fields that it never had (ADR 50)."""
+"""What an older page saves: amounts, rows, ticks and fields that it never had (ADR 50)."""
 
 from __future__ import annotations
 
 import pytest
 from flask import Flask
 from werkzeug.datastructures import MultiDict
-from wtforms import FieldList
+from wtforms import FieldList, Form, FormField, HiddenField
 
-from app.kernel.http.forms import InlineConflictForm, MultiCheckboxField, TextField
+from app.kernel.http.forms import (
+    InlineConflictForm,
+    MultiCheckboxField,
+    TextField,
+    WholeNumberField,
+)
 
 
 class Plan(InlineConflictForm):
@@ -39,12 +44,13 @@ def began(**stored: str) -> str:
 @pytest.mark.parametrize(
     ("theirs", "mine", "saved"),
     [
-        ("xbc", "ayc", "xyc"),
-        ("xbc", "xyc", "xyc"),
+        ("xbc", "xbc", "xbc"),
         ("cab", "abc", "cab"),
         ("abc", "ca", "ca"),
-        ("xbc", "abcd", "xbcd"),
-        ("abcd", "xbc", "xbcd"),
+        ("xbc", "ayc", None),
+        ("xbc", "xyc", None),
+        ("xbc", "abcd", None),
+        ("abcd", "xbc", None),
         ("abcd", "abce", None),
         ("abxc", "ybc", None),
         ("xbc", "ybc", None),
@@ -54,23 +60,29 @@ def began(**stored: str) -> str:
         ("bcd", "xbc", None),
     ],
 )
-def test_cells_are_put_together_while_the_rows_are_the_same(theirs, mine, saved):
+def test_a_list_is_saved_only_as_one_person_wrote_it(theirs, mine, saved):
     form = sent(began(rows="abc"), {"rows": theirs}, mine)
     assert (None if form.summary_errors else "".join(form.rows.data)) == saved
 
 
-def test_a_cell_that_both_changed_is_asked_about_once_and_the_others_stay():
+def test_a_list_that_both_changed_is_asked_about_once():
     form = sent(began(rows="abc"), {"rows": "xbz"}, "ybc")
     assert not form.validate()
-    assert form.summary_errors[0][1].startswith("”Rader, rad 1: Rad” har ändrats till ”x”")
+    assert form.summary_errors[0][1].startswith("”Rader” har ändrats till ”x\nb\nz”")
     again = sent(form.version.token, {"rows": "xbz"}, "".join(form.rows.data))
-    assert (again.summary_errors, again.rows.data) == ([], list("ybz"))
+    assert (again.summary_errors, again.rows.data) == ([], list("ybc"))
+
+
+def test_the_stored_rows_are_shown_to_somebody_who_removed_them_all():
+    form = sent(began(rows="a"), {"rows": "x"})
+    assert form.summary_errors[0][1].startswith("”Rader” har ändrats till ”x”")
 
 
 @pytest.mark.parametrize(
-    ("theirs", "mine", "saved"), [("ab", "ac", "abc"), ("", "ac", "c"), ("b", "c", None)]
+    ("theirs", "mine", "saved"),
+    [("ab", "a", "ab"), ("a", "c", "c"), ("ab", "ac", None), ("", "ac", None), ("b", "c", None)],
 )
-def test_other_ticks_are_put_together_but_not_two_in_the_place_of_one(theirs, mine, saved):
+def test_ticks_are_one_value(theirs, mine, saved):
     form = sent(began(people="a"), {"people": theirs}, people=mine)
     assert (None if form.summary_errors else "".join(form.people.data)) == saved
 
@@ -86,3 +98,75 @@ def test_a_field_that_has_come_since_keeps_what_is_stored():
 def test_a_suggestion_that_was_left_alone_is_saved_although_the_next_one_is_another():
     posted = MultiDict({"version": Plan(None, people=["a"]).version.token, "people": "a"})
     assert Plan(posted, people=["b"]).people.data == ["a"]
+
+
+class Ballot(InlineConflictForm):
+    class Meta(InlineConflictForm.Meta):
+        csrf = False
+
+    meaning = TextField("Ja betyder")
+    yes = WholeNumberField("Ja")
+    no = WholeNumberField("Nej")
+
+
+VOTE = {"meaning": "bifall", "yes": 3, "no": 2}
+
+
+@pytest.mark.parametrize(
+    ("declared", "theirs", "mine", "saved"),
+    [
+        ({}, {"yes": 2}, {"no": 1}, None),
+        ({}, {"yes": 2, "no": 3}, {"yes": 2}, ("bifall", 2, 3)),
+        ({}, {"yes": 2}, {"yes": 2, "no": 3}, ("bifall", 2, 3)),
+        ({}, {"meaning": "avslag"}, {"yes": 2, "no": 3}, ("avslag", 2, 3)),
+        ({"inseparable": True}, {"meaning": "avslag"}, {"yes": 2, "no": 3}, None),
+        ({"inseparable": True}, {"meaning": "avslag"}, {}, ("avslag", 3, 2)),
+        ({"linked_prefixes": ("meaning",)}, {"meaning": "avslag"}, {"yes": 2}, None),
+        ({"has_independent_values": True}, {"yes": 2}, {"no": 1}, ("bifall", 2, 1)),
+    ],
+)
+def test_numbers_are_one_value_unless_the_form_says_otherwise(declared, theirs, mine, saved):
+    posted = {name: str(value) for name, value in (VOTE | mine).items()}
+    posted["version"] = Ballot(None, data=VOTE).version.token
+
+    form = Ballot.with_fields(declared, MultiDict(posted), data=VOTE | theirs)
+
+    merged = (form.meaning.data, form.yes.data, form.no.data)
+    assert (merged if form.validate() else None) == saved
+
+
+class PersonRow(Form):
+    person = HiddenField()
+    mode = TextField("Deltar")
+    reason = TextField("Skäl")
+
+
+class Roster(InlineConflictForm):
+    class Meta(InlineConflictForm.Meta):
+        csrf = False
+
+    has_independent_values = True
+    people = FieldList(FormField(PersonRow), "Närvaro")
+
+
+def roster_rows(rows: str) -> list[dict[str, str]]:
+    return [dict(zip(("person", "mode", "reason"), row, strict=True)) for row in rows.split()]
+
+
+@pytest.mark.parametrize(
+    ("theirs", "mine", "saved"),
+    [
+        ("1xb 2cd", "1ab 2cy", "1xb 2cy"),
+        ("1xb 2cd", "1ay 2cd", None),
+        ("3ab 2cd", "1ab 2cy", None),
+        ("2cd 1ab", "1ab 2cy", None),
+    ],
+)
+def test_independent_rows_are_merged_whole_and_only_under_the_same_id(theirs, mine, saved):
+    posted = {"version": Roster(None, data={"people": roster_rows("1ab 2cd")}).version.token}
+    for index, row in enumerate(roster_rows(mine)):
+        posted |= {f"people-{index}-{name}": value for name, value in row.items()}
+
+    form = Roster(MultiDict(posted), data={"people": roster_rows(theirs)})
+
+    assert (form.people.data if form.validate() else None) == (saved and roster_rows(saved))

@@ -135,6 +135,25 @@ class TestCompletion:
         sent = queries.submission(db_session, found.id, 2).content["sections"]
         assert sent["target_group"]["men"] == 77
 
+    def test_a_change_that_the_sender_has_not_seen_is_not_sent(
+        self, applicant, db_session, make, ask
+    ):
+        found = make()
+        ask(found)
+        address, part = f"{page_of(found)}/komplettering/1", f"{page_of(found)}/del/target_group"
+        answer = f"{address}/svara"
+        applicant.post(part, data=applicant.get(part).form() | {"men": "45"})
+        question = applicant.post(answer, data=applicant.get(address).form(answer))
+        applicant.post(part, data=applicant.get(part).form() | {"men": "95"})
+
+        refused = applicant.post(answer, data=question.form())
+
+        assert refused.status_code == 422
+        assert open_request(db_session, found.id) is not None
+        applicant.post(answer, data=refused.form(answer) | {"anyway": "ja"})
+        sent = queries.submission(db_session, found.id, 2).content["sections"]
+        assert sent["target_group"]["men"] == 95
+
     def test_saving_and_going_on_leads_through_what_was_asked_and_back(self, applicant, make, ask):
         found = make()
         ask(found)
