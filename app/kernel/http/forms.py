@@ -307,7 +307,8 @@ def _belongs_to(name: str, field: Field) -> bool:
 def _is_composite(fields: list[Field]) -> bool:
     """Tell whether the fields hold more than one text or number, as submitted or as stored."""
     return len(fields) > 1 or any(
-        isinstance(field, FieldList) and max(len(field.data), len(field.object_data or ())) > 1
+        isinstance(field, FieldList)
+        and max(len(field.data), len(list(field.object_data or ()))) > 1
         for field in fields
     )
 
@@ -459,6 +460,8 @@ class EditForm(VersionForm):
         self.version.token = self._version_token(merge.base_after_seeing(merge.theirs))
         if not merge.conflicts:
             self.version.data = self.version.object_data
+        elif self.version.data == self.version.object_data:
+            self.version.data = 0  # unversioned data is in conflict; the service must still refuse
 
     def _fields_named(self, names: Collection[str]) -> list[Field]:
         """Return the named fields and cells in page order."""

@@ -112,17 +112,21 @@ def summons(day: date) -> ViewResponse:
     """Show the summons: as it would be sent, to the office; as it was sent, to everybody else."""
     meeting = meeting_for(day, READ_AGENDA)
     if require_actor().may(PLAN_MEETINGS, meeting) and meeting.state in domain.AGENDA_OPEN:
-        return _preview(meeting, _send_form(meeting))
+        return _preview(meeting, SendForm())
     sent = queries.last_document(db.session(), meeting.id)
     if sent is None:
         return render_template("meetings/agenda/unsent.html", meeting=meeting)
     return _read(meeting, sent)
 
 
-def _send_form(meeting: Meeting) -> SendForm:
-    # Not compared with the last summons, so that sending does not change the version.
-    content = papers.summons_context(db.session(), meeting, None)
-    return SendForm(version=editing.content_version(content))
+def _submitted_form(meeting: Meeting) -> SendForm:
+    session = db.session()
+    context = papers.summons_context(session, meeting, queries.last_document(session, meeting.id))
+    form = SendForm(version=editing.content_version(context))
+    newest = sending.last_summons(session, meeting.id)
+    if newest and newest.version > (form.after_version.data or 0):
+        return SendForm(version=form.expected_version)  # a second click, which sends nothing
+    return form
 
 
 def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
@@ -133,6 +137,7 @@ def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     changed = before is None or bool(context["andringar"])
     days = organisation_queries.charter(session).summons_days
     whole = sending.meeting_whole(session, meeting)
+    form.version.data = editing.content_version(context)
     if not form.is_submitted():
         form.after_version.data = newest.version if newest else 0
     who = summoning.whom_it_concerns(whole.convened.everybody, newest, context)
@@ -200,7 +205,7 @@ def _outside_reach(
 def send(day: date) -> ViewResponse:
     """Send the summons; a second click finds it sent and sends nothing."""
     meeting = meeting_for(day, PLAN_MEETINGS)
-    form, link = _send_form(meeting), absolute_url(url_for("meetings.workspace", day=day))
+    form, link = _submitted_form(meeting), absolute_url(url_for("meetings.workspace", day=day))
     if form.run_on_submit(
         summoning.send_summons, meeting=meeting, link=link, reply_link=reply_link
     ):

@@ -6,7 +6,7 @@ from functools import partial
 
 import pytest
 
-from app.decisions.public_minutes import services
+from app.decisions.public_minutes import queries, services
 from app.decisions.public_minutes.domain import Kind, Verdict
 from tests.factories import cycle
 from tests.integration.after_the_meeting import world
@@ -54,9 +54,15 @@ def _decide_all(session, office, meeting):
 
 @kept
 def _publish(session, office, meeting, unpublish_on=None):
-    sha256 = services.gather(session, meeting.id).sha256
+    treatment = services.gather(session, meeting.id)
+    withdrawals = services.count_withdrawals(queries.versions(session, treatment.version.id))
     made = services.publish(
-        session, actor=office, meeting_id=meeting.id, sha256=sha256, unpublish_on=unpublish_on
+        session,
+        actor=office,
+        meeting_id=meeting.id,
+        sha256=treatment.sha256,
+        unpublish_on=unpublish_on,
+        withdrawals=withdrawals,
     )
     session.flush()
     return made

@@ -126,3 +126,9 @@ def test_attachments_of_what_has_been_sent_stay(client, db_session, writer, draf
     assert "Lägg till bilagor" not in client.get(address).words
     assert client.get(f"{address}/1/ta-bort").status_code == 404
     assert upload(client, sent, "b.pdf").status_code == 422
+
+
+def test_text_in_the_place_of_a_file_is_refused(client, draft):
+    answer = client.post(f"/ansokningar/{draft.id}/bilagor", data={"file": "budget.pdf"})
+
+    assert answer.status_code == 422

@@ -393,16 +393,18 @@ def test_somebody_without_a_part_finds_nothing(new_client, sign_in, world, appli
     ("choice", "saved"), [(0, [150_000_00, 10_000_00]), (1, [100_000_00, 50_000_00])]
 )
 def test_two_who_lower_different_amounts_never_get_both_cuts(
-    office, db_session, application, choice, saved
+    office, clock, application, choice, saved
 ):
     address = f"/ansokningar/{application.id}/forslag"
     amounts = {"kind": "grant_in_part", "ore_2017_0": "150 000", "ore_2018_0": "50 000"}
     office.post(address, data=office.get(address).form() | amounts | {"do": "save"})
     form = office.get(address).form() | {"do": "save"}
+    clock.move(minutes=1)
     office.post(address, data=form | {"ore_2017_0": "100 000"})
 
     conflict = office.post(address, data=form | {"ore_2018_0": "10 000", "conditions": "Rapport."})
 
+    assert conflict.status_code == 409
     mine, theirs = (
         side.text.replace("\xa0", " ")
         for side in conflict.tree.findall(".//div[@class='side-text']")[:2]

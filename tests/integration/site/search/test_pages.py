@@ -85,3 +85,11 @@ def test_the_page_says_so_while_the_index_is_being_filled(office, db_session):
     services.fill()
 
     assert "Allt går inte att hitta ännu" not in office.get("/sok").words
+
+
+def test_a_day_that_does_not_exist_is_found_as_it_was_written(office, db_session):
+    wanted = case(db_session, "Möte 2018-02-30")
+
+    hits = office.get("/sok?q=2018-02-30").tree.findall(".//ol[@class='search-hits']/li/a")
+
+    assert [hit.get("href") for hit in hits] == [f"/diarium/{wanted.id}"]
