@@ -110,6 +110,7 @@ class UploadsField(MultipleFileField):
 
     def process_formdata(self, valuelist: list[Any]) -> None:
         self.data = [value for value in valuelist if isinstance(value, FileStorage)]
+        self.raw_data = self.data  # or the text would satisfy InputRequired
 
 
 class EnumRadioField(RadioField):
