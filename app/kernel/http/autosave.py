@@ -14,6 +14,9 @@ class InvalidField(TypedDict):
     text: str
 
 
+ROWS_NOT_SAVED = InvalidField(name="", label="Övriga rader", text="De sparas när felet är rättat.")
+
+
 def walk_fields(fields: Iterable[Any], prefix: str = "") -> Iterator[tuple[str, Any]]:
     """Yield (label prefix, field) for all fields, nested ones included, in page order.
 
@@ -43,35 +46,21 @@ def list_invalid_fields(form: Iterable[Any]) -> list[InvalidField]:
     ]
 
 
-def _has_moved_rows(rows: Any) -> bool:
-    """Tell whether a row now holds text that is stored in another row."""
-    cells = [
-        cell for _, cell in walk_fields(rows.entries) if isinstance(cell.data, str) and cell.data
-    ]
-    stored = {cell.object_data for cell in cells if isinstance(cell.object_data, str)}
-    return any(cell.data != cell.object_data and cell.data in stored for cell in cells)
+def has_invalid_rows(fields: Iterable[Any]) -> bool:
+    return bool(list_invalid_fields(field for field in fields if isinstance(field, FieldList)))
 
 
-def reset_invalid_fields(
-    fields: Iterable[Any], *, same_rows: bool = True, whole_rows: bool = False
-) -> None:
-    """Reset invalid fields to their stored values, so that the rest of the form can be saved.
+def reset_invalid_fields(fields: Iterable[Any]) -> set[str]:
+    """Reset invalid fields to their stored values, so that the rest can be saved; return the names.
 
-    If rows were moved or removed, a row's stored value is unknown, so the field is emptied instead.
-    ``whole_rows`` resets the entire row, for columns that only make sense together.
+    Rows may have been moved or removed, so a cell has no stored value of its own. One invalid cell
+    therefore resets all lists of the form, which are one value (ADR 50).
     """
+    resets_lists, names = has_invalid_rows(fields), set()
     for field in fields:
-        if isinstance(field, FieldList):
-            none_removed = same_rows and len(field.entries) >= len(list(field.object_data or ()))
-            reset_invalid_fields(
-                field.entries,
-                same_rows=none_removed and not _has_moved_rows(field),
-                whole_rows=whole_rows,
-            )
-            field.errors = []
-        elif isinstance(field, FormField) and not whole_rows:
-            reset_invalid_fields(field.form, same_rows=same_rows)
-        elif field.errors:
-            field.process(None, field.object_data if same_rows else None)
-            if not isinstance(field, FormField):
+        if field.errors or (resets_lists and isinstance(field, FieldList)):
+            field.process(None, field.object_data)
+            names.add(field.name)
+            if not isinstance(field, FormField):  # its errors are those of its new subfields
                 field.errors = []
+    return names

@@ -12,7 +12,7 @@ from app.documents.screening import queries as screening
 from app.kernel.core import clock
 from app.kernel.core.errors import format_error
 from app.kernel.core.settings import absolute_url, settings
-from app.kernel.database import db
+from app.kernel.database import db, editing
 from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires, url_if_allowed
 from app.kernel.http.web import ViewResponse, download, download_stored, flash_and_redirect
@@ -119,6 +119,16 @@ def summons(day: date) -> ViewResponse:
     return _read(meeting, sent)
 
 
+def _submitted_form(meeting: Meeting) -> SendForm:
+    session = db.session()
+    context = papers.summons_context(session, meeting, queries.last_document(session, meeting.id))
+    form = SendForm(version=editing.content_version(context))
+    newest = sending.last_summons(session, meeting.id)
+    if newest and newest.version > (form.after_version.data or 0):
+        return SendForm(version=form.expected_version)  # a second click, which sends nothing
+    return form
+
+
 def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     session = db.session()
     newest = sending.last_summons(session, meeting.id)
@@ -127,6 +137,7 @@ def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     changed = before is None or bool(context["andringar"])
     days = organisation_queries.charter(session).summons_days
     whole = sending.meeting_whole(session, meeting)
+    form.version.data = editing.content_version(context)
     if not form.is_submitted():
         form.after_version.data = newest.version if newest else 0
     who = summoning.whom_it_concerns(whole.convened.everybody, newest, context)
@@ -194,7 +205,7 @@ def _outside_reach(
 def send(day: date) -> ViewResponse:
     """Send the summons; a second click finds it sent and sends nothing."""
     meeting = meeting_for(day, PLAN_MEETINGS)
-    form, link = SendForm(), absolute_url(url_for("meetings.workspace", day=day))
+    form, link = _submitted_form(meeting), absolute_url(url_for("meetings.workspace", day=day))
     if form.run_on_submit(
         summoning.send_summons, meeting=meeting, link=link, reply_link=reply_link
     ):
