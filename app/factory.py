@@ -16,6 +16,7 @@ from app.config import ROOT, Settings
 from app.decisions.assignments import wiring as assignments
 from app.decisions.delegated import wiring as delegated
 from app.decisions.extracts import wiring as extracts
+from app.decisions.matters import wiring as matters
 from app.decisions.notice_board import wiring as notice_board
 from app.decisions.per_capsulam import wiring as per_capsulam
 from app.decisions.public_minutes import wiring as public_minutes
@@ -90,6 +91,7 @@ PACKAGES = (
     packets,
     reader,
     assignments,
+    matters,
     delegated,
     per_capsulam,
     calendar,

@@ -8,14 +8,17 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
+from app.association.register.domain.rulings import MatterRuling
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.preparation.services import agenda
 from app.funding.rulings import queries
 from app.funding.rulings.domain import Ruling
-from app.funding.rulings.services import decisions, proposals
-from app.funding.rulings.services.decisions import Stated
+from app.funding.rulings.services import proposals
 from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.domain.decision import Decision
+from app.meetings.minutes.queries import list_open_treatments
+from app.meetings.minutes.services import state_ruling
 from app.meetings.minutes.services.session import close_meeting, open_meeting, set_duties
 from tests.factories import cycle
 from tests.factories.applications import create_application
@@ -89,23 +92,34 @@ def opened(session: Session, world: World, meeting: Meeting) -> Meeting:
     return meeting
 
 
+def ruling(
+    session: Session,
+    application: Application,
+    kind: DecisionKind = DecisionKind.GRANT,
+    **values: Any,
+) -> MatterRuling:
+    """Return a checked ruling as a § or a motion holds it."""
+    checked = proposals.checked(session, application, Ruling(kind, **values))
+    return proposals.to_matter_ruling(session, application, checked)
+
+
 def state(
     session: Session,
     world: World,
     application: Application,
     kind: DecisionKind = DecisionKind.GRANT,
-    ground: str = "",
     **values: Any,
-) -> Stated:
-    """State what the board decided."""
-    row = queries.decision(session, application.id)
-    return decisions.state_decision(
+) -> Decision:
+    """Enter the ruling in the open § about the application."""
+    treatment = next(
+        each for each in list_open_treatments(session, application.case_id) if each.paragraph
+    )
+    return state_ruling(
         session,
         actor=cycle.office(world),
-        application_id=application.id,
-        version=row.version_id if row else 0,
-        wanted=Ruling(kind, **values),
-        ground=ground,
+        meeting=treatment.meeting,
+        paragraph_id=treatment.paragraph.id,
+        ruling=ruling(session, application, kind, **values),
     )
 
 

@@ -15,9 +15,10 @@ from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.services import agenda, summoning
 from app.meetings.minutes import queries
+from app.meetings.minutes.domain.decision import decide
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.models import MinutesVersion
-from app.meetings.minutes.services import freezing, writing
+from app.meetings.minutes.services import confirm_text, freezing, writing
 from app.meetings.minutes.services.session import close_meeting, open_meeting, set_duties
 from app.meetings.signing import services as signing
 from tests.factories.people import PASSWORD, World
@@ -97,21 +98,24 @@ def hold(session: Session, world: World, meeting: Meeting) -> Meeting:
 
 
 def read_every_decision(session: Session, world: World, meeting: Meeting) -> None:
-    """Press save in every §, with a decision where one is asked for."""
-    for one in facts(session, meeting).paragraphs:
-        wanted = one.kind in {ItemKind.DECISION, ItemKind.ELECTION}
+    """Press save in every §, with a decision where one is asked for, and confirm its free text."""
+    minutes = facts(session, meeting)
+    for one in minutes.paragraphs:
+        wanted = one.kind in {ItemKind.DECISION, ItemKind.ELECTION} and not one.clauses
+        decision = decide(minutes, one)
+        where = {"actor": office(world), "meeting": meeting, "paragraph_id": one.id}
         writing.save_paragraph(
             session,
-            actor=office(world),
-            meeting=meeting,
-            paragraph_id=one.id,
+            **where,
             version=one.version,
             heading=one.heading,
             background=one.background,
-            clauses=one.clauses or (["godkänna förslaget"] if wanted else []),
+            clauses=["godkänna förslaget"] if wanted else [each.text for each in decision.typed],
             notes=one.notes,
             confirmed=True,
         )
+        if one.case_id or one.deliberation.in_turn:
+            confirm_text(session, **where)
 
 
 def facts(session: Session, meeting: Meeting) -> MinutesFacts:

@@ -19,12 +19,13 @@ from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.register import domain, queries
+from app.association.register.domain.rulings import RuledMatter
 from app.association.register.models import Case, Record, RecordFile
 from app.documents.files import services as files
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Hook, PanelLink
+from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, counters, editing
 
 if TYPE_CHECKING:
@@ -71,24 +72,16 @@ Answers whether the case was waiting there.
 """
 
 
-matter_lost: Hook[[Session, Actor | None, int], None] = Hook()
-"""Called when a case (its id) is no longer on the agenda that it was put on."""
+treatment_changed: Hook[[Session, Actor | None, int], None] = Hook()
+"""Called when a case (its id) may have come onto or left an agenda, or got another day."""
 
-matter_moved: Hook[[Session, int, date], None] = Hook()
-"""Called when the meeting that has a case (its id) on its agenda is moved to another day."""
-
-matter_regained: Hook[[Session, Actor | None, int, date], bool] = Hook()
-"""Called when a cancelled meeting, which had a case (its id) on its agenda, is held after all.
-
-Answers whether the case still comes up there; it does not when it has gone another way since.
-"""
+matter_of_case: Hook[[Session, int], RuledMatter | None] = Hook()
+"""Answers with the application, budget or document that a case (its id) is about."""
 
 
-decision_unstated: Hook[[Session, int, Actor, Sequence[str]], PanelLink | None] = Hook()
-"""Answers with what is left to enter before a § about a case, with its att-satser, has effect."""
+def find_matter(session: Session, case_id: int | None) -> RuledMatter | None:
+    return next(filter(None, matter_of_case(session, case_id)), None) if case_id else None
 
-returns_itself: Hook[[Session, int], bool] = Hook()
-"""Answers whether a case (its id) comes back to a meeting by a way of its own once put off."""
 
 signed_copies: Hook[[Session, Sequence[int]], Mapping[int, FileVersion]] = Hook()
 """Answers with the documents that have the signatures in, by the registered file (its id)."""
@@ -372,7 +365,7 @@ def _register(
     return made
 
 
-def record_decision(
+def register_decision(
     session: Session,
     *,
     actor: Actor | None,
@@ -380,27 +373,19 @@ def record_decision(
     meeting_on: date,
     body_name: str,
     paragraph_label: str,
-    clauses: Sequence[str],
     file_version_id: int | None = None,
-    put_off: domain.PutOff | None = None,
 ) -> Record:
-    """Bring a decision back to its case: a record, and word to those who subscribe.
-
-    ``clauses`` are the att-satser without the word "att".
+    """Register an attested § in its case. The caller then calls ``decision_recorded``.
 
     Raises:
         NotFound: when there is no such case.
     """
-    what = f"Beslut {paragraph_label}, {body_name} {meeting_on}"
-    facts = domain.RecordFacts(domain.RecordDirection.INTERNAL, meeting_on, body_name, what)
+    content = f"Beslut {paragraph_label}, {body_name} {meeting_on}"
+    facts = domain.RecordFacts(domain.RecordDirection.INTERNAL, meeting_on, body_name, content)
     files = () if file_version_id is None else (file_version_id,)
-    made = _register(session, actor, queries.case(session, case_id), facts, files)
+    record = _register(session, actor, queries.case(session, case_id), facts, files)
     session.flush()
-    decision = domain.DecisionRecorded(
-        case_id, made.id, meeting_on, body_name, paragraph_label, tuple(clauses), put_off
-    )
-    decision_recorded(session, actor, decision)
-    return made
+    return record
 
 
 def strike(

@@ -1,13 +1,11 @@
 """Commissions: what a decision asks somebody to do, by when, and how far it has come. Pure."""
 
 import re
-from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
 from enum import StrEnum
 
 from app.kernel.core.actor import Actor, is_auditor, is_board, is_office, is_signed_in, permission
-from app.kernel.text import parsing
 from app.kernel.text.swedish import capfirst, format_day
 
 SENTENCES = {
@@ -29,13 +27,6 @@ SENTENCES = {
 }
 # So long before the last day a commission is put in the queue for the meeting that comes then.
 AHEAD = timedelta(days=21)
-
-_WORDED = re.compile(
-    r"uppdra (?:till|åt) .+? att (?P<what>.+?)"
-    r"(?:,? (?:och återrapportera )?senast (?:den )?(?P<due>.+))?\.?",
-    re.IGNORECASE | re.DOTALL,
-)
-_TAKEN = re.compile(r"(?:anteckna|godkänna|lägga)\b", re.IGNORECASE)
 
 
 class CommissionState(StrEnum):
@@ -83,6 +74,7 @@ class CommissionRow:
     meeting_on: date
     case_id: int | None
     case_number: str
+    clause_key: int | None = None
 
     def state(self, today: date) -> CommissionState:
         """Return how far it has come on a day."""
@@ -92,6 +84,10 @@ class CommissionRow:
             return CommissionState.WAITING
         late = self.due_on is not None and self.due_on < today
         return CommissionState.LATE if late else CommissionState.OPEN
+
+    @property
+    def clause(self) -> str:
+        return commission_clause(self.to_words, self.what, self.due_on)
 
     @property
     def whom(self) -> str:
@@ -121,39 +117,6 @@ def commission_clause(to_words: str, what: str, due_on: date | None) -> str:
     """Return "uppdra till förbundschefen att … och återrapportera senast den 31 maj 2017"."""
     clause = f"uppdra till {to_words} att {what}"
     return f"{clause} och återrapportera senast den {format_day(due_on)}" if due_on else clause
-
-
-def decided_as(rows: Sequence[CommissionRow], clauses: Sequence[str]) -> list[str | None]:
-    """Return the att-sats that gives each commission in the end; None where there is none.
-
-    An att-sats may have been rewritten: one that still asks for something counts for one of those
-    whose own words are gone.
-    """
-    left, found = list(clauses), []
-    for row in rows:
-        own = next((one for one in left if row.what.casefold() in one.casefold()), None)
-        found.append(own)
-        if own is not None:
-            left.remove(own)
-    rewritten = (one for one in left if "uppdra" in one.casefold())
-    return [own or next(rewritten, None) for own in found]
-
-
-def as_worded(row: CommissionRow, clause: str) -> tuple[str, date | None]:
-    """Return what is to be done and by when, as far as the attested att-sats tells it."""
-    if clause == commission_clause(row.to_words, row.what, row.due_on):
-        return row.what, row.due_on
-    if not (worded := _WORDED.fullmatch(clause)):
-        return row.what, row.due_on
-    try:
-        return worded["what"], parsing.parse_date(worded["due"]) if worded["due"] else None
-    except parsing.ParseError:  # "senast före sommaren"
-        return worded["what"], None
-
-
-def took_report(clauses: Sequence[str]) -> bool:
-    """Say whether a decision takes a report as it is, and does not give more time, for example."""
-    return not clauses or any(_TAKEN.match(clause.strip()) for clause in clauses)
 
 
 def stands(_actor: Actor | None, obj: object | None) -> bool:

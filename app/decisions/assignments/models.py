@@ -28,6 +28,7 @@ class Commission(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     paragraph_id: Mapped[int] = mapped_column(ForeignKey(Paragraph.id), index=True)
+    clause_key: Mapped[int | None]  # in the §'s draft; None before att-satser had keys
     what: Mapped[str]  # without "att"
     to_words: Mapped[str]  # as the decision says
     person_id: Mapped[int | None] = mapped_column(ForeignKey(Person.id), index=True)

@@ -29,6 +29,7 @@ def commissions(session: Session, *which: ColumnElement[bool]) -> list[Commissio
         select(
             Commission.id,
             Commission.paragraph_id,
+            Commission.clause_key,
             Commission.what,
             Commission.to_words,
             Commission.person_id,
@@ -113,3 +114,7 @@ def events(session: Session, commission_id: int) -> Sequence[audit_log.AuditEntr
 def source_of(commission_id: int) -> str:
     """Return what names a commission in the queue for a meeting."""
     return f"{_SOURCE}{commission_id}"
+
+
+def given_at_meeting(session: Session, meeting_id: int) -> list[CommissionRow]:
+    return commissions(session, Paragraph.meeting_id == meeting_id)

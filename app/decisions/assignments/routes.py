@@ -174,9 +174,6 @@ def give(day: date, place: int) -> ViewResponse:
     return form.render("decisions/assignments/give.html", meeting=meeting, paragraph=one)
 
 
-_NOT_GIVEN = "har ingen egen att-sats med ”uppdra” och följs därför inte upp efter justeringen"
-
-
 def given_panel(
     session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, actor: Actor
 ) -> ParagraphPanel:
@@ -191,9 +188,9 @@ def given_panel(
                 url_for("commissions.commission", commission_id=row.id)
                 if actor.may(domain.READ_COMMISSION, row)
                 else "",
-                note=_NOT_GIVEN if clause is None else f"senast {row.due_on}" if row.due_on else "",
+                note=f"senast {row.due_on}" if row.due_on else "",
             )
-            for row, clause in zip(rows, domain.decided_as(rows, paragraph.clauses), strict=True)
+            for row in rows
         ),
         links=(PanelLink("Ge ett uppdrag", give_here),),
     )

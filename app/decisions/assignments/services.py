@@ -23,8 +23,11 @@ from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes
+from app.meetings.minutes.domain.decision import decide
+from app.meetings.minutes.domain.endings import NOTED_CLAUSE
+from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.freezing import AttestedMinutes
-from app.meetings.minutes.domain.outcomes import treated
+from app.meetings.minutes.domain.terms import ClauseSource, Problem
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -60,15 +63,17 @@ def give(
     if due_on is not None and due_on <= meeting.held_on:
         day = format_day(meeting.held_on)
         raise DomainError("commission.due_passed", field="due_on", day=day)
-    paragraph = minutes.add_clause(
+    key = minutes.add_clause(
         session,
         actor=actor,
         meeting=meeting,
         paragraph_id=paragraph_id,
         clause=domain.commission_clause(whom, task, due_on),
+        source=ClauseSource.ASSIGNMENT,
     )
     made = Commission(
-        paragraph_id=paragraph.id,
+        paragraph_id=paragraph_id,
+        clause_key=key,
         what=task,
         to_words=whom,
         person_id=person_id,
@@ -91,8 +96,6 @@ def _whom(session: Session, to_words: str, person_id: int | None) -> str:
 def take_back(session: Session, *, actor: Actor, commission_id: int) -> None:
     """Remove a commission whose § is still being written, with its att-sats.
 
-    An att-sats that has been rewritten stays.
-
     Raises:
         DomainError: ``commission.stands`` when the § is attested; ``minutes.not_open``.
     """
@@ -101,12 +104,14 @@ def take_back(session: Session, *, actor: Actor, commission_id: int) -> None:
         raise DomainError("commission.stands")
     made = queries.entity(session, commission_id)
     paragraph = minutes_queries.paragraph(session, row.paragraph_id)
+    draft = minutes_queries.minutes_whole(session, paragraph.meeting_id).by_id(paragraph.id).draft
+    exact = (clause.key for clause in draft.clauses if clause.text == row.clause)
     minutes.remove_clause(
         session,
         actor=actor,
         meeting=agenda_queries.meeting(session, paragraph.meeting_id),
         paragraph_id=paragraph.id,
-        clause=domain.commission_clause(row.to_words, row.what, row.due_on),
+        key=row.clause_key or next(exact, None),
     )
     sentence = f"tog bort uppdraget till {row.to_words} att {row.what}"
     _note(session, actor, paragraph, "taken_back", sentence)
@@ -114,24 +119,17 @@ def take_back(session: Session, *, actor: Actor, commission_id: int) -> None:
     session.flush()
 
 
-def follow_decisions(session: Session, _actor: Actor | None, attested: AttestedMinutes) -> None:
-    """Let commissions read as the attested decisions do; remove what these do not give."""
-    facts = minutes_queries.minutes_whole(session, attested.meeting_id)
-    for one in facts.paragraphs:
-        if attested.paragraph_id not in (None, one.id):
-            continue
-        rows = queries.given_at(session, one.id)
-        for row, clause in zip(rows, domain.decided_as(rows, one.clauses), strict=True):
-            made = queries.entity(session, row.id)
-            if clause is None:
-                sentence = f"tog bort uppdraget att {row.what}, som inte står i beslutet"
-                paragraph = minutes_queries.paragraph(session, one.id)
-                _note(session, None, paragraph, "not_given", sentence)
-                session.delete(made)
-            elif (worded := domain.as_worded(row, clause)) != (row.what, row.due_on):
-                made.what, made.due_on = worded
-                _note(session, None, made, "reworded", f"ändrade uppdraget till att {clause}")
-    session.flush()
+def list_unlinked(session: Session, facts: MinutesFacts) -> list[Problem]:
+    """Refuse the lock while a commission from an earlier release lacks its exact att-sats."""
+    return [
+        paragraph.problem(
+            "assignment_not_said",
+            f"uppdraget att {row.what} står inte så i beslutet. Ta bort uppdraget under Uppdrag, "
+            "och ge det på nytt om det ska gälla.",
+        )
+        for row in queries.given_at_meeting(session, facts.meeting_id)
+        if row.clause not in (paragraph := facts.by_id(row.paragraph_id)).clauses
+    ]
 
 
 def keep_paragraph(session: Session, paragraph_id: int) -> None:
@@ -219,10 +217,11 @@ def bring_up_due(session: Session) -> None:
 
 def report_treated(session: Session, _actor: Actor | None, attested: AttestedMinutes) -> None:
     """Count what came up at a meeting when it was due as reported there, once that is attested."""
-    for one in minutes_queries.minutes_whole(session, attested.meeting_id).paragraphs:
+    facts = minutes_queries.minutes_whole(session, attested.meeting_id)
+    for one in facts.paragraphs:
         if attested.paragraph_id not in (None, one.id) or one.agenda_item_id is None:
             continue
-        if not treated(one, one.heading) or not domain.took_report(one.clauses):
+        if not decide(facts, one).takes_note:
             continue
         for commission_id in _brought_up(session, one.agenda_item_id):
             made = queries.entity(session, commission_id)
@@ -267,7 +266,7 @@ def _wait(
         kind=ItemKind.INFORMATION,
         heading=f"Redovisning av uppdrag: {capfirst(row.what)}",
         background=background,
-        clauses=["anteckna informationen till protokollet"],
+        clauses=[NOTED_CLAUSE],
         case_id=row.case_id,
         presenter=row.person or row.to_words,
         not_before=not_before,

@@ -9,6 +9,7 @@ from app.kernel.jobs import worker
 from app.meetings.minutes.services import (
     attested,
     attested_immediately,
+    lock_checks,
     paragraph_leaving,
     paragraph_panels,
 )
@@ -19,8 +20,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     paragraph_panels.subscribe(routes.given_panel)
     paragraph_leaving.subscribe(services.keep_paragraph)
-    attested.subscribe(services.follow_decisions)
-    attested_immediately.subscribe(services.follow_decisions)
+    lock_checks.subscribe(services.list_unlinked)
     attested.subscribe(services.report_treated)
     attested_immediately.subscribe(services.report_treated)
     hooks.tasks.subscribe(routes.commission_tasks)

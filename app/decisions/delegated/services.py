@@ -35,7 +35,7 @@ from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.freezing import AttestedMinutes
-from app.meetings.minutes.domain.outcomes import treated
+from app.meetings.minutes.domain.outcomes import is_dealt_with
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
@@ -278,7 +278,7 @@ def mark_notified(
         made = find(session, int((matter.source or "").removeprefix(source)))
         item_id = matter.agenda_item_id
         at = next((one for one in paragraphs if one.agenda_item_id == item_id), None)
-        if at is None or not treated(at, made.label if made else matter.heading):
+        if at is None or not is_dealt_with(at):
             agenda_services.wait_again(session, [matter])
         elif made:
             made.notified_in, made.notified_on = at.label, attested.meeting_on

@@ -28,12 +28,14 @@ from app.funding.preparation.services import agenda, briefs, opinions
 from app.funding.preparation.services import rounds as round_services
 from app.funding.rulings import queries as rulings
 from app.funding.rulings.domain import Cell, Ruling, in_full
-from app.funding.rulings.services import decisions, frame, letters, proposals
+from app.funding.rulings.services import frame, letters, proposals
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.settings import settings
 from app.kernel.database import db
 from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.queries import list_open_treatments
+from app.meetings.minutes.services import state_ruling
 
 # Days after the submission; the proposal is ready before the agenda is written.
 _REGISTERED, _ASSIGNED, _OPINIONS, _GROUP_MEETS, _READY, _PROPOSED = 1, 5, 12, 20, 22, 30
@@ -197,14 +199,14 @@ class Desk:
         """Write what the board decided about an application."""
         made, plan = self.made[key], self.plans.get(key)
         kind = db.or_404(plan.decision) if plan else DecisionKind.GRANT
-        decisions.state_decision(
-            **self.cast.about(made),
-            version=0,
-            wanted=Ruling(
-                kind,
-                amounts=self.amounts(made, plan.share if plan else 100),
-                reasons=plan.reasons if plan else "",
-            ),
+        amounts = self.amounts(made, plan.share if plan else 100)
+        wanted = Ruling(kind, amounts=amounts, reasons=plan.reasons if plan else "")
+        ruling = proposals.checked(self.session, made, wanted)
+        (treatment,) = list_open_treatments(self.session, db.or_404(made.case_id))
+        state_ruling(
+            **self.cast.on(treatment.meeting),
+            paragraph_id=db.or_404(treatment.paragraph).id,
+            ruling=proposals.to_matter_ruling(self.session, made, ruling),
         )
 
     def after(self, key: str, day: date) -> None:

@@ -14,6 +14,7 @@ from app.meetings.minutes.domain.facts import (
     MotionFacts,
     PropositionFacts,
 )
+from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
 from app.meetings.minutes.domain.terms import Choice, MotionKind
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import deliberating
@@ -60,13 +61,11 @@ def _vote(cast: Cast, meeting: Meeting) -> None:
     rejection = MotionFacts(0, MotionKind.REJECTION, (goran,))
     deliberating.save_motion(motion=approval, **common)
     against = deliberating.save_motion(motion=rejection, **common)
-    asked = PropositionFacts(0, "bifall respektive avslag", "styrelsen bifaller förslaget")
+    asked = PropositionFacts(0, winner=PROPOSAL, loser=REJECTION)
     deliberating.save_proposition(proposition=asked, **common)
     yes, no = Choice.YES, Choice.NO
     votes = ((ingrid, yes), (osten, Choice.ABSTAINS), (karin, yes), (goran, no), (anneli, yes))
-    ballot = BallotFacts(
-        0, yes_means="bifall till förslaget", no_means="avslag på förslaget", votes=votes
-    )
+    ballot = BallotFacts(0, yes=PROPOSAL, no=REJECTION, votes=votes)
     deliberating.save_ballot(ballot=ballot, **common)
     why = "Pengarna gör större nytta i de insatser som redan pågår."
     dissent = DissentFacts(0, goran, time(12, 30), against.id, why)

@@ -30,6 +30,8 @@ from app.meetings.minutes import services as minutes
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 from app.meetings.minutes.services import Proof, freezing, session, writing
+from app.meetings.minutes.services.decisions import list_typed
+from app.meetings.minutes.services.rulings import confirm_text
 from app.meetings.signing import services as signing
 
 _S = MeetingState
@@ -192,10 +194,13 @@ class Player:
                 version=row.version_id,
                 heading=row.heading,
                 background=row.background,
-                clauses=[clause.text for clause in row.clauses] or _decision_without_proposal(row),
+                clauses=list_typed(self.session, row)
+                if row.clauses
+                else _decision_without_proposal(row),
                 dispatch_to=(sent or {}).get(row.heading, ""),
                 confirmed=True,
             )
+            confirm_text(**self.cast.on(meeting), paragraph_id=row.id)
         session.close_meeting(**self.cast.on(meeting), closed_at=CLOSED)
 
     def freeze(self, meeting: Meeting) -> None:

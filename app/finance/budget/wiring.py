@@ -2,10 +2,10 @@
 
 from flask import Flask
 
-from app.association.register.services import case_panels, decision_recorded
+from app.association.register.services import case_panels, matter_of_case, matters_waiting
 from app.finance.budget import domain, queries, routes
 from app.finance.budget.routes import consulting, contributions, versions
-from app.finance.budget.services import adopting
+from app.finance.budget.services import matter
 from app.funding.rulings.queries.frame import budgeted
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
@@ -23,7 +23,8 @@ def init_app(app: Flask) -> None:
     for part in (routes, versions, contributions, consulting):
         app.register_blueprint(part.pages)
     budgeted.subscribe(queries.adopted_words)
-    decision_recorded.subscribe(adopting.follow_decision)
+    matter_of_case.subscribe(matter.find_budget_matter)
+    matters_waiting.subscribe(matter.list_waiting)
     tasks.subscribe(versions.tasks)
     case_panels.subscribe(versions.case_panel)
     for label, name, order, more in _PLACES:

@@ -139,6 +139,8 @@ class Application(Base):
     paragraph_label: Mapped[str] = mapped_column(default="")
     decided_on: Mapped[date | None]
     decision_record_id: Mapped[int | None]
+    # A body that decides it on the board's delegation.
+    delegated_body_id: Mapped[int | None] = mapped_column(ForeignKey("body.id"))
     # The day that the applicant said no to what was granted; the frame has its room back (FRAME).
     declined_on: Mapped[date | None]
     # No application: it carries a grant from before the move, and has no pages of its own.

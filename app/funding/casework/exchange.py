@@ -244,6 +244,7 @@ APPLICATION = exchange.Format(
     later={
         "agreement.restates": 2,
         "application.declined_on": 2,
+        "application.delegated_body_id": 3,
         "application_decision.ends_on": 2,
         "completion_request.answer_text": 2,
         "questions": 2,

@@ -17,7 +17,6 @@ from app.kernel.http.authz import PUBLIC
 def init_app(app: Flask) -> None:
     app.register_blueprint(open_data.grants)
     cli.init_app(app)
-    register.decision_unstated.subscribe(workspace.unstated)
     register.matter_panels.subscribe(workspace.matter_panel)
     register.case_panels.subscribe(workspace.application_panel)
     register.case_deadlines.subscribe(tasks.deadlines)

@@ -1,4 +1,4 @@
-"""Forms of proposal, decision and frame."""
+"""Forms of proposal and frame."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _TEXT = 4000
 
 
 class RulingForm(NumbersForm, forms.EditForm):
-    """A proposal or a decision; the amounts are fields of their own, see :func:`ruling_form`."""
+    """A proposal; the amounts are fields of their own, see :func:`ruling_form`."""
 
     where = "beslutet"
     linked_prefixes = ("kind",)
@@ -53,11 +53,6 @@ class RulingForm(NumbersForm, forms.EditForm):
     )
     ends_on = forms.DateField(
         "Slutdatum som beviljas", description="Ändra om det ska vara ett annat än det sökta."
-    )
-    ground = forms.TextField(
-        "Varför är det samma beslut som i paragrafen?",
-        description="Till exempel: paragrafen säger medfinansiera, med samma belopp. Det står i "
-        "loggen.",
     )
 
     lines: Sequence[AppliedLine] = ()
@@ -138,7 +133,6 @@ def ruling_form(
         **{domain.cell_name(*cell): amounts.get(cell, 0) for cell in domain.in_full(lines)},
     }
     form = RulingForm.with_fields({**fields, "lines": tuple(lines), "new_end": new_end}, data=data)
-    form.ground.flags.optional = False
     if not form.cells:
         whole = DECISION_WORDS.keys() - {DecisionKind.GRANT_IN_PART}
         form.kind.choices = {str(k): word for k, word in DECISION_WORDS.items() if k in whole}

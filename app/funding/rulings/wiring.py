@@ -17,8 +17,6 @@ from app.kernel.http import menu
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     errors.register_messages(frame_rules.SENTENCES)
-    register.decision_recorded.subscribe(decisions.record)
-    register.returns_itself.subscribe(decisions.returns_itself)
     applicant_letters.subscribe(extracts.list_decision_letters)
     applicant_contacts.subscribe(extracts.list_applicant_contacts)
     menu.add_item(

@@ -189,7 +189,7 @@ def typed(item: AgendaItem) -> dict[str, Any]:
     same = ("heading", "kind", "background", "presenter", "subordinate", *ItemDetails.__slots__)
     return {
         **{name: getattr(item, name) for name in same},
-        "clauses": [clause.text for clause in item.clauses],
+        "clauses": list(item.free_texts),
         "case_id": item.case_id or _NOBODY,
         "version": item.version_id,
     }

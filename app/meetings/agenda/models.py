@@ -107,6 +107,8 @@ class AgendaItem(Base):
     election_count: Mapped[int | None]
     election_term: Mapped[str] = mapped_column(default="")  # "för mandatperioden 2019–2022"
     secrecy: Mapped[str] = mapped_column(default="")  # the provision that may apply, else empty
+    # The proposed MatterRuling. Its att-satser are the first ones of ``clauses``.
+    ruling: Mapped[dict[str, Any] | None] = mapped_column(JSON(none_as_null=True))
     version_id: Mapped[int] = mapped_column()
 
     meeting: Mapped[Meeting] = relationship(back_populates="items")
@@ -116,6 +118,15 @@ class AgendaItem(Base):
     )
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def ruling_texts(self) -> tuple[str, ...]:
+        return tuple(self.ruling["clauses"]) if self.ruling else ()
+
+    @property
+    def free_texts(self) -> tuple[str, ...]:
+        """The att-satser that are edited as text."""
+        return tuple(clause.text for clause in self.clauses)[len(self.ruling_texts) :]
 
 
 class ItemAuthor(Base):

@@ -1,10 +1,11 @@
 """What may be corrected in attested minutes, and how it is said (rule UNL, FL 36 §). Pure."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from typing import Any, Self
 
+from app.association.register.domain.rulings import MatterRuling
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import format_day
 
@@ -29,6 +30,17 @@ SENTENCES = {
     "correction.same": "Det är samma sak som redan står. Skriv vad det ska stå i stället.",
     "correction.too_long": "Det är för långt för ett skrivfel. Skriv högst {most} tecken, bara det "
     "som är fel. Något annat kräver ett nytt beslut.",
+    "correction.in_ruling": (
+        "Texten hör till beslutet om {matter}. Lämna textfälten tomma och rätta beslutets fält i "
+        "stället, så att belopp, brev och överenskommelse följer rättelsen."
+    ),
+    "correction.beside_ruling": (
+        "Texten står bland att-satserna om {matter}. Rätta beslutets fält, eller kryssa för att "
+        "rättelsen inte ändrar belopp, villkor eller utgång."
+    ),
+    "correction.text_and_ruling": (
+        "Gör en rättelse för beslutets fält och en annan för texten. Lämna textfälten tomma här."
+    ),
     "correction.no_reason": "Skriv varför det är ett uppenbart skrivfel, räknefel eller liknande.",
     "correction.changed": "Rättelsen har fått en annan lydelse sedan du läste den. Läs igenom den "
     "en gång till och skriv under sedan.",
@@ -42,6 +54,8 @@ class WantedCorrection:
     was: str
     should_be: str
     reason: str
+    ruling: MatterRuling | None = None  # in place of the one in effect; it words the correction
+    leaves_ruling: bool = False  # the answer that corrected text does not change the ruling
 
     @classmethod
     def of(cls, was: str, should_be: str, reason: str) -> Self:
@@ -72,6 +86,38 @@ def check(wanted: WantedCorrection, row: Mapping[str, Any]) -> None:
         raise DomainError("correction.same", field="should_be")
     if not wanted.reason:
         raise DomainError("correction.no_reason", field="reason")
+
+
+def check_beside_ruling(
+    wanted: WantedCorrection, row: Mapping[str, Any], ruling: MatterRuling, matter: str
+) -> None:
+    """Refuse corrected text that would make the § say something else than is in effect.
+
+    Raises:
+        DomainError: ``correction.in_ruling``, ``correction.beside_ruling``.
+    """
+    if any(wanted.was in _plain(clause) for clause in ruling.clauses):
+        raise DomainError("correction.in_ruling", field="was", matter=matter)
+    if not wanted.leaves_ruling and any(wanted.was in _plain(text) for text in row["beslut"]):
+        raise DomainError("correction.beside_ruling", field="leaves_ruling", matter=matter)
+
+
+def word_ruling(
+    wanted: WantedCorrection, before: MatterRuling, after: MatterRuling
+) -> WantedCorrection:
+    """Return the correction of a ruling, worded by its att-satser before and after.
+
+    Raises:
+        DomainError: ``correction.text_and_ruling``, ``correction.same``, ``correction.no_reason``.
+    """
+    if wanted.was or wanted.should_be:
+        raise DomainError("correction.text_and_ruling", field="was")
+    if before.clauses == after.clauses:
+        raise DomainError("correction.same", field="ruling_verdict")
+    if not wanted.reason:
+        raise DomainError("correction.no_reason", field="reason")
+    was, should_be = ("; ".join(f"att {text}" for text in r.clauses) for r in (before, after))
+    return replace(wanted, was=was, should_be=should_be)
 
 
 def texts_of(row: Mapping[str, Any]) -> list[str]:

@@ -1,21 +1,26 @@
 """Forms that write a rättelse, and sign it."""
 
-from wtforms import HiddenField
+from dataclasses import replace
+
+from wtforms import BooleanField, HiddenField
 
 from app.kernel.http.forms import Form, LongTextField, ReauthForm, TextField
 from app.meetings.corrections.domain import LONGEST, WantedCorrection
+from app.meetings.minutes.forms.rulings import RulingFields
 
 
 class CorrectionForm(Form):
     """What is wrong in a §, what it should be, and why."""
 
+    ruling: RulingFields | None = None
+
     was = LongTextField(
         "Vad är fel i paragrafen?",
-        "Skriv av det som är fel, så som det står i paragrafen.",
         limit=LONGEST,
         description="Skriv av det ordagrant ur paragrafen, bara det som är fel.",
     )
-    should_be = LongTextField("Vad ska det stå?", "Skriv vad det ska stå i stället.", limit=LONGEST)
+    should_be = LongTextField("Vad ska det stå?", limit=LONGEST)
+    leaves_ruling = BooleanField("Rättelsen av texten ändrar inte belopp, villkor eller utgång")
     reason = TextField(
         "Varför är det ett uppenbart fel?",
         "Skriv varför det är ett uppenbart skrivfel, räknefel eller liknande.",
@@ -26,14 +31,26 @@ class CorrectionForm(Form):
 class SignCorrectionForm(ReauthForm):
     """Sign the very bytes that the page shows, showing again who one is."""
 
+    ruling: RulingFields | None = None
+
     was = HiddenField()
     should_be = HiddenField()
+    leaves_ruling = HiddenField()
     reason = HiddenField()
     sha256 = HiddenField()
 
 
 def wanted(form: CorrectionForm | SignCorrectionForm) -> WantedCorrection:
-    """Return what was typed, or read."""
-    return WantedCorrection.of(
+    """Return what was typed, or read.
+
+    Raises:
+        DomainError: on the field of a corrected ruling that is wrong.
+    """
+    texts = WantedCorrection.of(
         form.was.data or "", form.should_be.data or "", form.reason.data or ""
     )
+    ruling = form.ruling.read(form) if form.ruling and form.ruling.is_answered else None
+    if form.ruling and ruling and not ruling.has_same_effect(form.ruling.shown):
+        form.ruling.check(form, ruling)
+        return replace(texts, ruling=ruling)
+    return replace(texts, leaves_ruling=bool(form.leaves_ruling.data))

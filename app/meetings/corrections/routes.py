@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any, TypeVar
 
-from flask import Blueprint, render_template, url_for
+from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts import domain
@@ -19,6 +19,7 @@ from app.kernel.core.hooks import PanelLink
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
+from app.kernel.http.forms import Form
 from app.kernel.http.web import ViewResponse, download_stored, flash_and_redirect
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import Panel
@@ -29,6 +30,8 @@ from app.meetings.corrections.forms import CorrectionForm, SignCorrectionForm, w
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import ATTESTED, anchor, label
+from app.meetings.minutes.forms.rulings import SETTLING, RulingFields
+from app.meetings.minutes.services.rulings import FIELD_PREFIX
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
@@ -41,6 +44,8 @@ MAKE_CORRECTIONS = permission("correction.make", has_role(Role.DIRECTOR), chairs
 # Read the rättelser of attested minutes, which are public records (rule O5).
 READ_CORRECTIONS = permission("correction.read", is_office, (is_board, in_its_body), is_auditor)
 
+
+F = TypeVar("F", bound=Form)
 
 _ONE = "/rattelser/<int(max=999999):number>"
 _NEW = "/paragraf/<int(max=999999):number>/ratta"
@@ -102,7 +107,8 @@ def index(day: date) -> ViewResponse:
 @requires(MAKE_CORRECTIONS)
 def new(day: date, number: int) -> ViewResponse:
     """Show the § as it was frozen, and ask what is wrong in it."""
-    return _form_page(_correctable(day, number), number, CorrectionForm(formdata=None))
+    meeting = _correctable(day, number)
+    return _form_page(meeting, number, _build(CorrectionForm, meeting, number, formdata=None))
 
 
 @pages.post(_NEW)
@@ -110,14 +116,21 @@ def new(day: date, number: int) -> ViewResponse:
 def review(day: date, number: int) -> ViewResponse:
     """Show the rättelse as it will be signed, or what is wrong with it."""
     meeting = _correctable(day, number)
-    form = CorrectionForm()
+    form = _build(CorrectionForm, meeting, number)
     if form.validate_on_submit():
         with form.catch_domain_errors():
             said = wanted(form)
             made = services.prepare(
                 db.session(), actor=require_actor(), meeting=meeting, number=number, wanted=said
             )
-            signing = SignCorrectionForm(formdata=None, obj=said, sha256=made.sha256)
+            signing = SignCorrectionForm(
+                formdata=None,
+                was=said.was,
+                should_be=said.should_be,
+                reason=said.reason,
+                leaves_ruling="y" if said.leaves_ruling else "",
+                sha256=made.sha256,
+            )
             return _review_page(meeting, number, made, signing)
     return _form_page(meeting, number, form)
 
@@ -127,7 +140,7 @@ def review(day: date, number: int) -> ViewResponse:
 def sign(day: date, number: int) -> ViewResponse:
     """Sign the rättelse."""
     meeting = _correctable(day, number)
-    form = SignCorrectionForm()
+    form = _build(SignCorrectionForm, meeting, number)
     for row in queries.of_meeting(db.session(), meeting.id):
         if row.sha256 == form.sha256.data:
             sentence = f"{title(row.number)} är redan undertecknad."
@@ -152,6 +165,16 @@ def sign(day: date, number: int) -> ViewResponse:
     return _review_page(meeting, number, made, form)
 
 
+def _build(form_class: type[F], meeting: Meeting, number: int, **how: Any) -> F:
+    """Return a form, with the fields of the §'s ruling if that is in effect."""
+    paragraph = services.attested_paragraph(db.session(), meeting, number)[0]
+    matter, in_effect = services.find_ruling(db.session(), paragraph) or (None, None)
+    if matter is None or not matter.accepts_ruling:
+        return form_class(**how)
+    fields = RulingFields(matter, meeting.held_on, in_effect, verdicts=SETTLING)
+    return form_class.with_fields(fields.fields, data=fields.data, **how)
+
+
 def _correctable(day: date, number: int) -> Meeting:
     """Return the meeting whose § may be corrected; 404 before everybody has signed it."""
     meeting = _meeting(day)
@@ -162,12 +185,16 @@ def _correctable(day: date, number: int) -> Meeting:
 
 
 def _form_page(meeting: Meeting, number: int, form: CorrectionForm) -> ViewResponse:
-    _, version, row = services.attested_paragraph(db.session(), meeting, number)
+    paragraph, version, row = services.attested_paragraph(db.session(), meeting, number)
+    form.was.flags.optional = form.should_be.flags.optional = (
+        False  # unless the ruling is corrected
+    )
     return form.render(
         "meetings/corrections/new.html",
         meeting=meeting,
         number=number,
         row=row,
+        has_ruling=services.find_ruling(db.session(), paragraph) is not None,
         decision_first=version.data["beslut_forst"],
     )
 
@@ -182,6 +209,8 @@ def _review_page(
         number=number,
         d=made.context,
         sha256=made.sha256,
+        follows=made.wanted.ruling is not None,
+        terms=[pair for pair in request.form.items() if pair[0].startswith(FIELD_PREFIX)],
         has=accounts.second_factors(session, require_actor().user_id),
     )
 

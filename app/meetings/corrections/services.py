@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import asdict
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from sqlalchemy.orm import Session
@@ -12,6 +11,7 @@ from app.association.accounts.services.strong import confirm_strongly
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import ROLE_WORDS, Charter
 from app.association.register import services as register
+from app.association.register.domain.rulings import MatterRuling, RuledMatter
 from app.documents import kinds
 from app.documents.files import domain
 from app.documents.files import services as files
@@ -19,6 +19,7 @@ from app.documents.sealing import services as sealing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db
 from app.kernel.database.audit_chain import Finding, Verification
 from app.meetings.agenda import queries as agenda_queries
@@ -28,7 +29,14 @@ from app.meetings.corrections.documents import (
     correction_filename,
     correction_properties,
 )
-from app.meetings.corrections.domain import WantedCorrection, check, sentence, title
+from app.meetings.corrections.domain import (
+    WantedCorrection,
+    check,
+    check_beside_ruling,
+    sentence,
+    title,
+    word_ruling,
+)
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.presence import recused_in_part
@@ -40,6 +48,9 @@ if TYPE_CHECKING:
 
 _note = audit_log.Recorder("correction")
 
+ruling_corrected: Hook[[Session, Actor, int, MatterRuling, str], None] = Hook()
+"""Called with a § (its id), its new ruling and the rättelse's name when that has been signed."""
+
 
 class Prepared(NamedTuple):
     """A rättelse as it will be signed: its data and its very bytes, and the § that it is of."""
@@ -50,6 +61,7 @@ class Prepared(NamedTuple):
     sha256: str
     paragraph: Paragraph
     version: MinutesVersion
+    wanted: WantedCorrection  # as it is worded
 
 
 def attested_paragraph(
@@ -71,6 +83,28 @@ def attested_paragraph(
     return paragraph, version, next(row for row in frozen if row["tal"] == number)
 
 
+def find_ruling(session: Session, paragraph: Paragraph) -> tuple[RuledMatter, MatterRuling] | None:
+    """Return the matter of a § and its ruling, if that ruling is in effect."""
+    matter = register.find_matter(session, paragraph.case_id) if paragraph.record_id else None
+    ruling = matter.find_ruling_in_effect(paragraph.record_id or 0) if matter else None
+    return (matter, ruling) if matter and ruling else None
+
+
+def _checked(
+    session: Session, wanted: WantedCorrection, paragraph: Paragraph, row: Mapping[str, Any]
+) -> WantedCorrection:
+    matter, in_effect = find_ruling(session, paragraph) or (None, None)
+    if wanted.ruling is not None:
+        if matter is None or in_effect is None or not matter.accepts_ruling:
+            raise DomainError("decision.no_matter")
+        matter.check_ruling(wanted.ruling)
+        return word_ruling(wanted, in_effect, wanted.ruling)
+    check(wanted, row)
+    if matter and in_effect:
+        check_beside_ruling(wanted, row, in_effect, matter.title)
+    return wanted
+
+
 def prepare(
     session: Session, *, actor: Actor, meeting: Meeting, number: int, wanted: WantedCorrection
 ) -> Prepared:
@@ -85,7 +119,7 @@ def prepare(
     own = (one for one in facts.attendees if one.person_id == actor.person_id)
     if any(recused_in_part(one, facts.by_id(paragraph.id).place) for one in own):
         raise DomainError("correction.recused")
-    check(wanted, row)
+    wanted = _checked(session, wanted, paragraph, row)
     today, following = clock.today(), queries.last_number(session, meeting.id) + 1
     # The chair makes it where the person leads the body, else the director.
     chairs = (Role.CHAIR, meeting.body_id) in actor.seats
@@ -101,7 +135,7 @@ def prepare(
     made = files.render_document(
         session, kinds.RATTELSE, context, correction_properties(context, today)
     )
-    return Prepared(following, context, made.content, made.sha256, paragraph, version)
+    return Prepared(following, context, made.content, made.sha256, paragraph, version, wanted)
 
 
 def correct(
@@ -144,7 +178,9 @@ def correct(
         paragraph_id=made.paragraph.id,
         minutes_version_id=made.version.id,
         number=made.number,
-        **asdict(wanted),
+        was=made.wanted.was,
+        should_be=made.wanted.should_be,
+        reason=wanted.reason,
         made_by_id=actor.person_id,
         made_by=f"{signed['namn']}, {signed['roll']}",
         made_at=clock.now(),
@@ -155,6 +191,9 @@ def correct(
     session.add(kept)
     session.flush()
     _register(session, actor, meeting, kept, made)
+    if wanted.ruling is not None:
+        cause = f"{title(kept.number)} av {made.context['paragraf']}"
+        ruling_corrected(session, actor, made.paragraph.id, wanted.ruling, cause)
     sealing.request_pdf(session, source=file_version, sealed=True)
     return kept
 

@@ -273,12 +273,13 @@ def composed_sentences(facts: MinutesFacts, place: int) -> list[str]:
     ]
 
 
-def _proposal(one: ParagraphFacts) -> list[Value]:
-    """Return the proposal where the decision became another one; standing items have none."""
-    same = one.proposal == tuple(text for text in one.clauses if text != outcomes.IMMEDIATE_CLAUSE)
-    return (
-        [] if same or not one.clauses or one.standing is not StandingPart.NONE else [*one.proposal]
-    )
+def _proposal(paragraph: ParagraphFacts) -> list[Value]:
+    """Return the summons' proposal where the decision became another; standing items have none."""
+    if paragraph.summoned_proposal is not None:
+        return [*paragraph.summoned_proposal]
+    decided = paragraph.clauses[:-1] if paragraph.at_once else paragraph.clauses
+    is_shown = paragraph.clauses and paragraph.standing is StandingPart.NONE
+    return [*paragraph.proposal] if is_shown and decided != paragraph.proposal else []
 
 
 def _lead(words: str) -> str:

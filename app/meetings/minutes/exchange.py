@@ -7,6 +7,7 @@ signatures. Exporting what was imported gives the same file again, byte for byte
 
 from collections.abc import Callable, Iterator
 from datetime import date, time
+from itertools import product
 from typing import BinaryIO
 
 from sqlalchemy import select
@@ -16,6 +17,7 @@ from app.association.accounts.models import Person
 from app.association.organisation.models import Body, MemberOrganisation
 from app.association.register import queries as register_queries
 from app.association.register import services as register
+from app.association.register.domain.rulings import MatterRuling
 from app.association.register.exchange import BODY, CASES, FILES, MEMBER, PEOPLE, twice
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
@@ -47,6 +49,8 @@ from app.meetings.agenda.models import (
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.minutes import models, queries
 from app.meetings.minutes.domain import terms
+from app.meetings.minutes.domain.drafts import Draft
+from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.domain.terms import BallotKind, Capacity, ChangeKind, Choice, Outcome
 from app.meetings.minutes.services.attestation import note_imported
@@ -56,6 +60,7 @@ _DELIBERATION: Parts = {
         model=models.Motion,
         parent="paragraph_id",
         place="position",
+        late=("target_id",),
         parts={
             "movers": FilePart(
                 model=models.MotionMover, parent="motion_id", order=("attendance_id",)
@@ -172,7 +177,10 @@ MEETING = Format(
             model=models.Paragraph,
             parent="meeting_id",
             place="position",
-            left={"series": Omitted("made of the body and the year", _series)},
+            left={
+                "series": Omitted("made of the body and the year", _series),
+                "record_id": Omitted("a case's records stay in its register"),
+            },
             parts={
                 "clauses": FilePart(
                     model=models.DecisionClause,
@@ -224,6 +232,14 @@ MEETING = Format(
         "paragraph.marked_up": 2,
         "paragraph.notes_marked_up": 2,
         "ballot.question": 2,
+        "agenda_item.ruling": 3,
+        **{f"paragraph.{name}": 3 for name in ("draft", "ruling", "summoned_proposal")},
+        **{f"motion.{name}": 3 for name in ("part_keys", "target_id", "ruling", "ending")},
+        **{
+            f"{side}_{name}": 3
+            for side in ("proposition.winner", "proposition.loser", "ballot.yes", "ballot.no")
+            for name in ("kind", "motion_id")
+        },
     },
 )
 
@@ -301,6 +317,27 @@ def _outcomes(document: Json) -> Iterator[JsonProblem]:
         if one["tabled_until"] is not None and one["outcome"] != Outcome.TABLED:
             path = f"$.paragraphs[{place}].tabled_until"
             yield JsonProblem(path, "väntade null, eftersom ärendet inte är bordlagt.")
+
+
+def _decisions(document: Json) -> Iterator[JsonProblem]:
+    """Report drafts and rulings that cannot be read."""
+    places = [(f"$.agenda[{at}]", item) for at, item in enumerate(document["agenda"])]
+    for at, paragraph in enumerate(document["paragraphs"]):
+        path = f"$.paragraphs[{at}]"
+        motions = enumerate(paragraph["deliberation"]["motions"])
+        places += [(path, paragraph)]
+        places += [(f"{path}.deliberation.motions[{number}]", each) for number, each in motions]
+    readers = {
+        "draft": Draft.from_json,
+        "ruling": MatterRuling.from_json,
+        "ending": Ending.from_json,
+    }
+    for (path, row), (name, read) in product(places, readers.items()):
+        try:
+            if row.get(name) is not None:
+                read(row[name])
+        except (KeyError, TypeError, ValueError):
+            yield JsonProblem(f"{path}.{name}", "väntade ett objekt så som Klubba skriver det.")
 
 
 def _ballots(document: Json) -> Iterator[JsonProblem]:
@@ -385,6 +422,7 @@ RULES: tuple[Callable[[Json], Iterator[JsonProblem]], ...] = (
     _summonses,
     _attendance,
     _outcomes,
+    _decisions,
     _ballots,
     _versions,
     _state,

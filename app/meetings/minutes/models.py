@@ -6,6 +6,7 @@ from datetime import date, datetime, time
 from typing import Any
 
 from sqlalchemy import (
+    JSON,
     CheckConstraint,
     Column,
     ForeignKey,
@@ -26,6 +27,8 @@ from app.kernel.database.db import Base, enum_check
 from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.minutes.domain import terms
+
+_JSON = JSON(none_as_null=True)
 
 
 class Minutes(Base):
@@ -186,6 +189,14 @@ class Paragraph(Base):
     behind_closed_doors: Mapped[bool] = mapped_column(default=False)
     at_once: Mapped[bool] = mapped_column(default=False)  # attested at once (rule IMM)
     from_proposal: Mapped[bool] = mapped_column(default=True)  # the decision is not yet touched
+    # ``clauses``, ``ruling`` and the outcome are computed from the draft and the questions, and
+    # written by ``services.decisions.store_decision`` alone. Without a draft the § is only text.
+    draft: Mapped[dict[str, Any] | None] = mapped_column(_JSON)
+    ruling: Mapped[dict[str, Any] | None] = mapped_column(_JSON)
+    summoned_proposal: Mapped[list[Any] | None] = mapped_column(_JSON)  # if it was changed since
+    record_id: Mapped[int | None] = mapped_column(
+        ForeignKey("record.id")
+    )  # in its case, once signed
     version_id: Mapped[int] = mapped_column()
 
     case: Mapped[Case | None] = relationship()
@@ -253,6 +264,10 @@ class Motion(Base):
     kind: Mapped[terms.MotionKind]
     text: Mapped[str] = mapped_column(default="")  # what follows "yrkar att"; empty for the usual
     withdrawn: Mapped[bool] = mapped_column(default=False)
+    part_keys: Mapped[list[Any] | None] = mapped_column(_JSON)  # of the §'s draft; None is all
+    target_id: Mapped[int | None] = mapped_column(ForeignKey("motion.id"))
+    ruling: Mapped[dict[str, Any] | None] = mapped_column(_JSON)
+    ending: Mapped[dict[str, Any] | None] = mapped_column(_JSON)
 
     movers: Mapped[list[Attendance]] = relationship(
         secondary=motion_mover, order_by="Attendance.position, Attendance.id"
@@ -269,12 +284,20 @@ class Proposition(Base):
     """One question as the chair put it, and what the chair found (rule K3)."""
 
     __tablename__ = "proposition"
+    __table_args__ = (
+        enum_check("winner_kind", terms.OptionKind),
+        enum_check("loser_kind", terms.OptionKind),
+    )
 
     id: Mapped[int] = mapped_column(primary_key=True)
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
     position: Mapped[int]
-    asked: Mapped[str]  # "bifall respektive avslag"
-    found: Mapped[str]  # "styrelsen bifaller förslaget"
+    asked: Mapped[str]  # own words, or empty for the standard ones
+    found: Mapped[str]
+    winner_kind: Mapped[terms.OptionKind | None]
+    winner_motion_id: Mapped[int | None] = mapped_column(ForeignKey("motion.id"))
+    loser_kind: Mapped[terms.OptionKind | None]
+    loser_motion_id: Mapped[int | None] = mapped_column(ForeignKey("motion.id"))
 
 
 class Ballot(Base):
@@ -285,6 +308,8 @@ class Ballot(Base):
         enum_check("kind", terms.BallotKind),
         enum_check("majority", terms.Majority),
         enum_check("casting", terms.Choice),
+        enum_check("yes_kind", terms.OptionKind),
+        enum_check("no_kind", terms.OptionKind),
         CheckConstraint("casting IS NULL OR casting <> 'abstains'", name="casting_decides"),
         CheckConstraint("casting IS NULL OR kind = 'question'", name="lots_in_elections"),
         CheckConstraint("lot_fell_on = '' OR kind = 'election'", name="no_lots_in_questions"),
@@ -305,7 +330,11 @@ class Ballot(Base):
     put_before: Mapped[int | None]  # propositions before it; None: all, as before this was kept
     kind: Mapped[terms.BallotKind]
     secret: Mapped[bool] = mapped_column(default=False)
-    yes_means: Mapped[str] = mapped_column(default="")
+    yes_kind: Mapped[terms.OptionKind | None]
+    yes_motion_id: Mapped[int | None] = mapped_column(ForeignKey("motion.id"))
+    no_kind: Mapped[terms.OptionKind | None]
+    no_motion_id: Mapped[int | None] = mapped_column(ForeignKey("motion.id"))
+    yes_means: Mapped[str] = mapped_column(default="")  # own words, or empty for the standard ones
     no_means: Mapped[str] = mapped_column(default="")
     majority: Mapped[terms.Majority] = mapped_column(default=terms.Majority.SIMPLE)
     yes_count: Mapped[int | None]  # of a secret ballot; an open one has its votes

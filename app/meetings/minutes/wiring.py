@@ -21,13 +21,14 @@ from app.meetings.minutes.routes import (  # they bring the others along
     room,
 )
 from app.meetings.minutes.routes.immediate import immediate_links
-from app.meetings.minutes.services import access, attestation, freezing, outcomes, writing
+from app.meetings.minutes.services import access, attestation, freezing, writing
 
 
 def init_app(app: Flask) -> None:
     errors.register_messages(SENTENCES)
     app.register_blueprint(routes.pages)
     app.add_template_global(routes.inside, "inside_meeting")
+    app.add_template_global(reading.confirmations_to_sign)
     cli.init_app(app)
     register_renderer("protokoll", freezing.render_minutes)
     register_renderer("protokollsutdrag", attestation.render_extract)
@@ -36,9 +37,7 @@ def init_app(app: Flask) -> None:
     workspace_panels.subscribe(immediate_links)
     case_panels.subscribe(panel.treatment_panel)
     decisions_read.subscribe(panel.decision_places)
-    services.attested.subscribe(outcomes.bring_back)
     services.attested_immediately.subscribe(freezing.bring_back_immediate)
-    services.attested_immediately.subscribe(outcomes.bring_back)
     services.paragraph_leaving.subscribe(access.leave)
     numbers_given.subscribe(writing_queries.numbers_given)
     number_series.subscribe(freezing.paragraph_series)

@@ -97,19 +97,6 @@ class PlaceForm(Form):
     )
 
 
-class DecisionForm(forms.VersionForm):
-    """What an attested § means."""
-
-    adopts = RadioField(
-        "Vad beslutade styrelsen?",
-        [InputRequired("Välj vad styrelsen beslutade.")],
-        choices={
-            "yes": "Att fastställa dokumentet så som det är låst nu",
-            "no": "Att inte fastställa det",
-        },
-    )
-
-
 class SignForm(ReauthForm):
     """A signature under the bytes that the page showed."""
 

@@ -321,9 +321,11 @@ def paragraph(session: Session, found: YearDocument) -> DecisionRecorded | None:
         record.case_id,
         record.id,
         record.dated,
+        organisation.board(session).id,
         record.counterpart,
         found.paragraph_label,
         tuple(found.clauses),
+        text_only=True,
     )
 
 

@@ -16,18 +16,14 @@ from app.kernel.jobs import worker
 from app.reporting.annual_report import notifications, queries, routes, services
 from app.reporting.annual_report.domain import READ_DOCUMENT, SENTENCES
 from app.reporting.annual_report.routes import deciding, writing  # their views join the blueprint
-from app.reporting.annual_report.services import adopting, sending, signing
+from app.reporting.annual_report.services import adopting, matter, sending, signing
 
 
 def init_app(app: Flask) -> None:
     errors.register_messages(SENTENCES)
     app.register_blueprint(routes.pages)
-    register.decision_recorded.subscribe(adopting.record)
+    register.matter_of_case.subscribe(matter.find_document_matter)
     register.matters_waiting.subscribe(adopting.waiting)
-    register.matter_called.subscribe(adopting.call_up)
-    register.matter_lost.subscribe(adopting.lost)
-    register.matter_moved.subscribe(adopting.moved)
-    register.returns_itself.subscribe(adopting.returns_itself)
     register.case_panels.subscribe(routes.case_panel)
     plan_papers.subscribe(services.plan_for_members)
     book_users.subscribe(queries.made_of)

@@ -193,6 +193,8 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         Held("review_refusal", "person_id", {"reason": "Skriver inte under"}, _MEETING),
         Held("review_reminder", "person_id", {"sent_on": "Påmind"}, _MEETING),
         Held("correction", "made_by_id", {"should_be": "Rättelse"}, _MEETING),
+        Held("signed_ruling", "stated_by_id", {"stated_at": "Angav ett beslut"}),
+        Held("signed_ruling", "confirmed_by_id", {"applied_at": "Bekräftade ett beslut"}),
         Held("delegated_decision", "decided_by_id", {"heading": "Beslut på delegation"}),
         Held(
             "per_capsulam_voter",

@@ -84,6 +84,14 @@ def year_of_case(session: Session, case_id: int) -> BudgetYear | None:
     return session.scalar(select(BudgetYear).filter_by(case_id=case_id))
 
 
+def list_proposed_cases(session: Session) -> list[int]:
+    proposed = select(Budget.year).where(Budget.state == BudgetState.PROPOSED)
+    cases = (
+        select(BudgetYear.case_id).where(BudgetYear.year.in_(proposed)).order_by(BudgetYear.year)
+    )
+    return [case_id for case_id in session.scalars(cases) if case_id]
+
+
 def versions(session: Session, year: int) -> Sequence[Budget]:
     """Return a year's versions, the latest first; only the latest can be open."""
     return sorted(_rows(session, Budget, year), key=lambda one: -one.number)
@@ -161,9 +169,9 @@ def planned_initiative_lines(session: Session, year: int) -> dict[str, str]:
 
 def board_meetings(session: Session) -> list[MeetingAhead]:
     """Return the board's meetings whose agenda can still be written, the nearest first."""
-    board = organisation.board(session).name
+    board = organisation.board(session).id
     ahead = agenda_queries.list_meetings_ahead(session, clock.today())
-    return [meeting for meeting in ahead if meeting.body_name == board]
+    return [meeting for meeting in ahead if meeting.body_id == board]
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from datetime import date, timedelta
-from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, flash, render_template, request, url_for
@@ -12,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register import services as register
 from app.association.register.domain import CasePanel
+from app.decisions.matters.routes import redirect_to_paragraph
 from app.documents.files.domain import DOCX
 from app.finance.budget import documents, forms, queries, routes, services
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET, pasting, weighing
@@ -258,8 +258,6 @@ _ACTS: dict[str, tuple[str, Callable[..., None]]] = {
     "las-upp": ("Versionen är ett utkast igen.", adopting.withdraw),
     "ta-tillbaka": ("Versionen är ett utkast igen.", adopting.take_back),
     "ta-bort": ("Utkastet är borttaget.", services.discard),
-    "faststall": ("Budgeten är fastställd.", partial(adopting.interpret, adopts=True)),
-    "faststall-inte": ("Budgeten är inte fastställd.", partial(adopting.interpret, adopts=False)),
 }
 
 
@@ -267,6 +265,9 @@ _ACTS: dict[str, tuple[str, Callable[..., None]]] = {
 @requires(HANDLE_BUDGET)
 def act(year: int, number: int) -> ViewResponse:
     """Do what one of the buttons of a version says."""
+    if request.form.get("do") in {"faststall", "faststall-inte"}:  # buttons of releases 1 and 2
+        case_id = db.or_404(queries.budget_year(db.session(), year)).case_id
+        return redirect_to_paragraph(case_id, url_for(".year", year=year))
     done, service = db.or_404(_ACTS.get(request.form.get("do", "")))
     routes.press(done, service, row=_version(year, number))
     return redirect_to(".year", year=year)

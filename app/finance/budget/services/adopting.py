@@ -6,6 +6,8 @@ from sqlalchemy.orm import Session
 
 from app.association.register import services as register
 from app.association.register.domain import AgendaMatter, DecisionRecorded, MatterPaper
+from app.association.register.domain.rulings import Verdict
+from app.decisions.matters import services as matters
 from app.finance.budget import documents, queries
 from app.finance.budget.domain import consulting
 from app.finance.budget.domain.plan import BudgetPlan, BudgetState
@@ -13,16 +15,15 @@ from app.finance.budget.models import Budget, BudgetYear
 from app.finance.budget.services import case_of, locked, log
 from app.finance.budget.services.consulting import close
 from app.funding.figures.services import keep_as_word
-from app.funding.rulings.domain import same_words
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.services import frame
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.database import db
 from app.meetings.agenda import services as agenda_services
 from app.meetings.calendar import services as calendar
 from app.meetings.calendar.domain import DutyKind
-from app.meetings.minutes.domain.outcomes import ending_in
 
 
 def _open_plan(session: Session, row: Budget) -> BudgetPlan:
@@ -64,15 +65,16 @@ def propose(session: Session, *, actor: Actor, row: Budget, version: int, meetin
         papers.append(MatterPaper(views.title, annex.id))
         said = consulting.summary([one.answer for one in consulted.views])
         background.append(f"Förslaget har varit på samråd. {said}")
+    board_matter = db.or_404(matters.find_matter(session, case_id))
     matter = AgendaMatter(
         case_id,
         f"{plan.kind} för {row.year}",
         "\n\n".join(filter(None, [*background, plan.in_short])),
-        clauses=(row.clause,),
+        ruling=board_matter.build_ruling(Verdict.ADOPT, {}),
         papers=tuple(papers),
     )
-    agenda_services.take_case_off_agenda(session, actor, case_id)
-    agenda_services.put_case_on_agenda(session, actor, meeting_id, matter)
+    agenda_services.take_case_off_agenda(session, actor, case_id)  # with its earlier annexes
+    matters.place(board_matter, actor=actor, meeting_id=meeting_id, proposal=matter)
     did = f"lade version {row.number} på dagordningen för {meeting.held_on}"
     log(session, actor, year, "proposed", did)
 
@@ -89,47 +91,24 @@ def withdraw(session: Session, *, actor: Actor, row: Budget, version: int) -> No
     log(session, actor, year, "withdrawn", f"låste upp version {row.number} för ändring")
 
 
-def follow_decision(session: Session, _actor: Actor | None, came: DecisionRecorded) -> None:
-    """Adopt a proposal whose att-sats an attested § holds; other words wait (rule DEC)."""
-    found = queries.year_of_case(session, came.case_id)
-    if found is None:
-        return
-    year, row = locked(session, found.year), queries.open_version(session, found.year)
-    if row is None:
-        return
-    if row.clause and same_words(came.clauses, [row.clause]):
-        # Nobody does it: the last signature did.
-        _adopt(session, None, year, row, came.paragraph_label, came.meeting_on, came.record_id)
-        return
-    put_off = ending_in(came.clauses) is not None
-    if not put_off:  # what is put off comes again with its att-sats
-        row.heard = {
-            "record_id": came.record_id,
-            "reference": came.paragraph_label,
-            "day": came.meeting_on.isoformat(),
-            "clauses": list(came.clauses),
-        }
-    said = "; ".join(f"att {one}" for one in came.clauses)
-    did = f"tog emot {came.paragraph_label}, {came.meeting_on}: {said}"
-    where = {"reference": came.paragraph_label, "day": came.meeting_on.isoformat(), "said": said}
-    log(session, None, year, "put_off" if put_off else "heard", did, **where)
+def adopt(session: Session, actor: Actor | None, row: Budget, signed: DecisionRecorded) -> None:
+    """Adopt a version by an attested § (rule DEC); safe to run again."""
+    year = locked(session, row.year)
+    if row.state is not BudgetState.ADOPTED:
+        _adopt(
+            session, actor, year, row, signed.paragraph_label, signed.meeting_on, signed.record_id
+        )
 
 
-def interpret(session: Session, *, actor: Actor, row: Budget, version: int, adopts: bool) -> None:
-    """State whether a § in the board's own words adopts the version as it now stands."""
-    year, heard = locked(session, row.year, version), row.heard
-    if not heard:
-        raise DomainError("budget.changed")
-    if adopts:
-        _open_plan(session, row)
-        day = date.fromisoformat(heard["day"])
-        _adopt(session, actor, year, row, heard["reference"], day, heard["record_id"])
-    else:
-        row.heard = {}
-        if row.clause and not row.held:  # the board has answered, so it is a draft again
-            row.state, row.clause = BudgetState.DRAFT, ""
-        did = f"angav att {heard['reference']} inte fastställer version {row.number}"
-        log(session, actor, year, "not_adopted", did)
+def revoke(session: Session, actor: Actor | None, row: Budget, sentence: str) -> None:
+    """Make a draft again of the latest adopted version; the frames follow."""
+    row.state, row.reference, row.decided_on = BudgetState.DRAFT, "", None
+    row.adopted_by_id, row.clause = None, ""
+    log(session, actor, locked(session, row.year), "taken_back", sentence)
+    if row.number == 1:
+        calendar.unmark_duty(session, actor=actor, year=row.year - 1, kind=DutyKind.BUDGET)
+    for year in queries.plan_of(session, row).years:
+        _set_frame(session, actor, year, row.year)
 
 
 def enter_decision(
@@ -157,17 +136,12 @@ def enter_decision(
 
 def take_back(session: Session, *, actor: Actor | None, row: Budget, version: int) -> None:
     """Make a draft again of the latest version, when its decision was entered by the office."""
-    year = locked(session, row.year, version)
+    locked(session, row.year, version)
     latest = queries.versions(session, row.year)[0]
     if latest is not row or row.state is not BudgetState.ADOPTED or row.adopted_by_id:
         raise DomainError("budget.stands")
     did = f"tog tillbaka att version {row.number} fastställdes {row.decided_on}, {row.reference}"
-    row.state, row.reference, row.decided_on = BudgetState.DRAFT, "", None
-    log(session, actor, year, "taken_back", did)
-    if row.number == 1:
-        calendar.unmark_duty(session, actor=actor, year=row.year - 1, kind=DutyKind.BUDGET)
-    for one in queries.plan_of(session, row).years:
-        _set_frame(session, actor, one, row.year)
+    revoke(session, actor, row, did)
 
 
 def _adopt(
@@ -243,9 +217,5 @@ def unlock(session: Session, *, actor: Actor | None, budget_id: int) -> None:
 def adopt_by(
     session: Session, *, actor: Actor | None, budget_id: int, decision: DecisionRecorded
 ) -> None:
-    """Adopt a version by the attested § that adopts its verksamhetsplan; safe to run again."""
-    row = session.get_one(Budget, budget_id)
-    year = locked(session, row.year)
-    if row.state is not BudgetState.ADOPTED:
-        cited = decision.paragraph_label, decision.meeting_on, decision.record_id
-        _adopt(session, actor, year, row, *cited)
+    """Adopt a version by the attested § that adopts its verksamhetsplan."""
+    adopt(session, actor, session.get_one(Budget, budget_id), decision)

@@ -12,7 +12,7 @@ from app.funding.agreements.models import Agreement
 from app.funding.applications import domain
 from app.funding.applications.models import Application
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter, RecordedDecision
-from app.funding.rulings.queries import CARRYING_RECORD
+from app.funding.rulings.queries import AWAITS_RULING
 from app.kernel.core import clock
 
 _IS_REVISION = ApplicationDecision.cause != ""
@@ -52,7 +52,6 @@ def _rows(
 
 def to_state(session: Session) -> list[WaitingAfterRow]:
     """Return the applications whose attested § the office has not stated the meaning of."""
-    applied = exists().where(RecordedDecision.record_id == CARRYING_RECORD)
     return _rows(
         session,
         select(Application)
@@ -60,7 +59,7 @@ def to_state(session: Session) -> list[WaitingAfterRow]:
         .where(
             Application.state == domain.ApplicationState.ON_AGENDA,
             RecordedDecision.round.is_not(None),
-            ~applied,
+            AWAITS_RULING,
         ),
         since=RecordedDecision.recorded_at.expression,
     )

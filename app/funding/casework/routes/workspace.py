@@ -46,7 +46,6 @@ from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import Ruling, in_full, in_short
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.services import proposals
-from app.funding.rulings.services.decisions import is_unstated
 from app.funding.rulings.services.proposals import worded
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -222,7 +221,6 @@ def board_panel(
     if application.state not in known or not actor.may(policies.READ_PREPARATION, access):
         return None
     row = ruling_queries.proposal(session, application.id)
-    stated = ruling_queries.decision(session, application.id)
     in_effect, paragraph = ruling_queries.effect(session, application.id) or (None, None)
     ruling = ruling_queries.ruling_of(row) if row else None
     sees_money = actor.may(policies.SEE_MONEY)
@@ -238,8 +236,6 @@ def board_panel(
         handles=actor.may(policies.HANDLE_APPLICATION, access),
         proposed=worded(session, application, row),
         row=row,
-        stated=stated,
-        stated_words=in_short(ruling_queries.ruling_of(stated)) if stated else "",
         in_effect=in_effect,
         paragraph=paragraph,
         clauses=ruling_queries.get_clauses(in_effect, paragraph) if in_effect and paragraph else (),
@@ -272,33 +268,12 @@ def matter_panel(session: Session, case_id: int, actor: Actor) -> CasePanel:
     return CasePanel(application.about, tuple(links))
 
 
-def unstated(
-    session: Session, case_id: int, actor: Actor, clauses: Sequence[str]
-) -> PanelLink | None:
-    """Return the way to state the decision, when a § with these att-satser would wait for it."""
-    application = queries.application_of_case(session, case_id)
-    if application is None or not is_unstated(session, application, clauses):
-        return None
-    may = actor.may(policies.HANDLE_APPLICATION, queries.access(session, application))
-    return PanelLink(
-        f"beslutet om ansökan {application.name} är inte angivet så som paragrafen lyder. Ange det "
-        "nu, så gäller det när paragrafen är justerad.",
-        url_for("applications.decision", application_id=application.id) if may else "",
-    )
-
-
 def _for_the_office(session: Session, application: Application) -> list[PanelLink]:
     row = ruling_queries.proposal(session, application.id)
-    stated = ruling_queries.decision(session, application.id)
     links = []
     if row is not None:
         href = url_for("applications.proposal", application_id=application.id)
         links.append(PanelLink("Förslaget", href, note=in_short(ruling_queries.ruling_of(row))))
-    on_agenda = application.state is ApplicationState.ON_AGENDA
-    if on_agenda and proposals.meeting_has_begun(session, application):
-        href = url_for("applications.decision", application_id=application.id)
-        note = f"Angivet: {in_short(ruling_queries.ruling_of(stated))}" if stated else ""
-        links.append(PanelLink("Ange vad styrelsen beslutade", href, note=note))
     return links
 
 

@@ -3,6 +3,7 @@
 from flask import flash
 from sqlalchemy.orm import Session
 
+from app.association.organisation import queries as organisation
 from app.documents import kinds
 from app.funding.applications.domain import Access, ApplicationState
 from app.funding.applications.models import Application
@@ -30,12 +31,22 @@ def put_on_agenda(found: Application, access: Access) -> ViewResponse:
     """Choose the meeting and put the case on its agenda."""
     session = db.session()
     ahead, standing = proposals.meetings_ahead(session), proposals.standing_on(session, found)
-    form = AgendaForm(data={"background": agenda.background(session, found)})
+    form = AgendaForm(
+        data={
+            "background": agenda.background(session, found),
+            "delegated": bool(found.delegated_body_id),
+        }
+    )
     here = {one.meeting_id for one in standing}
     on_agenda = found.state is ApplicationState.ON_AGENDA
-    form.offer([one for one in ahead if one.meeting_id in here] if on_agenda else ahead)
+    form.offer(
+        [one for one in ahead if one.meeting_id in here] if on_agenda else ahead,
+        organisation.board(session).id,
+    )
     if form.validate_on_submit() and form.run_service(_place, form, found):
         done = "Ärendet står på dagordningen med förslaget."
+        if found.state is not ApplicationState.ON_AGENDA:
+            done = "Ärendet står på dagordningen för beredning. Lägg det också på styrelsens."
         for text, category in agenda_notices(db.session(), found, done, placed=True):
             flash(text, category)
         return redirect_to("applications.put_on_agenda", application_id=found.id)
@@ -69,6 +80,7 @@ def _place(session: Session, form: AgendaForm, application: Application) -> None
         background=form.background.data or "",
         presenter=form.presenter.data or "",
         papers=papers,
+        delegated=bool(form.delegated.data),
     )
 
 

@@ -3,26 +3,27 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import date
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation import queries as organisation
 from app.association.register.domain import AgendaMatter, MatterPaper
+from app.decisions.matters import services as matters
 from app.funding.applications import domain
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationEvent, ApplicationState, changes
 from app.funding.applications.domain.tailoring import Start
 from app.funding.applications.models import Application
-from app.funding.applications.services import advance
 from app.funding.preparation import queries
 from app.funding.preparation.services import briefs
 from app.funding.rulings import domain as ruling_domain
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.queries import comparison
-from app.funding.rulings.services.proposals import composed, meetings_ahead
+from app.funding.rulings.services.proposals import meetings_ahead, to_matter_ruling
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.database import db
 from app.meetings.agenda import services as agenda_services
 
 if TYPE_CHECKING:
@@ -38,12 +39,15 @@ def put_on_agenda(
     background: str = "",
     presenter: str = "",
     papers: Sequence[MatterPaper] = (),
+    delegated: bool = False,
 ) -> ApplicationDecision:
     """Put the case with its proposal on a meeting's agenda, or write its item there anew.
 
+    Another body than the board only prepares, unless the decision is ``delegated`` to it.
+
     Raises:
         DomainError: on ``meeting_id``; what the application's machine says no to, above all that
-            there is no proposal or that a completion is waited for; ``board.elsewhere``;
+            there is no proposal or that a completion is waited for; ``matter.meeting_begun``;
             ``board.proposal_outdated`` when a completion has lowered what is applied for.
     """
     application = application_queries.application(session, application_id)
@@ -68,26 +72,20 @@ def put_on_agenda(
         heading=f"{application.about}, {application.name}",
         background=background.strip(),
         presenter=presenter.strip(),
-        clauses=composed(session, application, ruling_queries.ruling_of(row)),
+        ruling=to_matter_ruling(session, application, ruling_queries.ruling_of(row)),
         papers=tuple(papers),
     )
-    agenda_services.put_case_on_agenda(session, actor, meeting.meeting_id, matter)
-    row.meeting_on = meeting.held_on
-    if not placed:
-        _advance_on(session, actor, application, meeting.held_on)
+    if meeting.body_id == organisation.board(session).id:
+        application.delegated_body_id = None
+    elif delegated:
+        application.delegated_body_id = meeting.body_id
+    matters.place(
+        db.or_404(matters.find_matter(session, matter.case_id)),
+        actor=actor,
+        meeting_id=meeting.meeting_id,
+        proposal=matter,
+    )
     return row
-
-
-def _advance_on(
-    session: Session, actor: Actor | None, application: Application, held_on: date
-) -> None:
-    """Say that the case is on an agenda; what is waited for was looked at before it was put there.
-
-    A cancelled meeting that is held after all has it again whatever is waited for.
-    """
-    sentence = f"lade ärendet på dagordningen den {held_on.isoformat()}"
-    event = ApplicationEvent.PUT_ON_AGENDA
-    advance(session, actor, application, event, sentence, proposal_made=True, completion_open=False)
 
 
 def take_off_agenda(session: Session, *, actor: Actor, application_id: int) -> Application:
@@ -103,47 +101,6 @@ def take_off_agenda(session: Session, *, actor: Actor, application_id: int) -> A
     if not agenda_services.take_case_off_agenda(session, actor, case_id):
         raise DomainError("board.meeting_begun")
     return application
-
-
-def lost(session: Session, actor: Actor | None, case_id: int) -> None:
-    """Make an application ready for the board again when its case has left the agenda.
-
-    Nothing happens to one that is not on an agenda, or whose § has come back already.
-    """
-    application = application_queries.application_of_case(session, case_id)
-    if application is None or application.state is not ApplicationState.ON_AGENDA:
-        return
-    if ruling_queries.waiting_paragraph(session, application) is not None:
-        return
-    row = ruling_queries.proposal(session, application.id)
-    if row is not None:
-        row.meeting_on = None
-    sentence = "tog ärendet från dagordningen; det är åter klart för styrelsen"
-    advance(session, actor, application, ApplicationEvent.TAKE_OFF_AGENDA, sentence)
-
-
-def moved(session: Session, case_id: int, held_on: date) -> None:
-    """Let the day that an application comes up follow its meeting."""
-    application = application_queries.application_of_case(session, case_id)
-    row = ruling_queries.proposal(session, application.id) if application else None
-    if row is not None:
-        row.meeting_on = held_on
-
-
-def regained(session: Session, actor: Actor | None, case_id: int, held_on: date) -> bool:
-    """Put an application back on the agenda of a cancelled meeting that is held after all.
-
-    Answers False when it has gone another way since: it is on another agenda, or decided.
-    """
-    application = application_queries.application_of_case(session, case_id)
-    if application is None:
-        return True
-    row = ruling_queries.proposal(session, application.id)
-    if application.state is not ApplicationState.READY_FOR_BOARD or row is None:
-        return False
-    row.meeting_on = held_on
-    _advance_on(session, actor, application, held_on)
-    return True
 
 
 def brief_paper(session: Session, actor: Actor, application: Application) -> MatterPaper:
@@ -193,23 +150,3 @@ def waiting(session: Session) -> tuple[AgendaMatter, ...]:
         )
         for row in queries.ready(session)
     )
-
-
-def call_up(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bool:
-    """Put a waiting application on a meeting's agenda with its brief, and say whether it waited.
-
-    Raises:
-        DomainError: what :func:`put_on_agenda` raises, above all ``board.no_proposal``.
-    """
-    application = application_queries.application_of_case(session, case_id)
-    if application is None or application.state is not ApplicationState.READY_FOR_BOARD:
-        return False
-    put_on_agenda(
-        session,
-        actor=actor,
-        application_id=application.id,
-        meeting_id=meeting_id,
-        background=background(session, application),
-        papers=(brief_paper(session, actor, application), *application_paper(session, application)),
-    )
-    return True

@@ -125,12 +125,8 @@ SENTENCES = {
         "Välj ett av de sammanträden som visas. Dagordningen för de andra går inte att ändra."
     ),
     "board.not_on_agenda": "Ärendet är inte på någon dagordning.",
-    "board.other_words": (
-        "Beslutet lyder inte som den justerade paragrafen, och det går inte att ändra när det är "
-        "sparat. Ändra det, eller skriv varför det ändå är det beslut som paragrafen innehåller."
-    ),
     "board.meeting_begun": (
-        "Sammanträdet har börjat. Ange vad styrelsen beslutade, eller ta bort paragrafen ur "
+        "Sammanträdet har börjat. Ange beslutet i paragrafen, eller ta bort paragrafen ur "
         "protokollet om ärendet utgick."
     ),
     "grant.personal_number": (
@@ -547,19 +543,6 @@ def inside(sentence: str) -> str:
     text = re.sub(r"^att\s+", "", " ".join(sentence.split()), flags=re.IGNORECASE).rstrip(".")
     first = text.split(" ", 1)[0]
     return text[:1].lower() + text[1:] if _STARTERS.fullmatch(first) else text
-
-
-def same_words(attested: Iterable[str], composed: Iterable[str]) -> bool:
-    """Say whether everything that was composed stands in the attested §, whatever the spacing.
-
-    A § may hold more, for instance that it is declared attested at once.
-    """
-    found = {_plain(text) for text in attested}
-    return all(_plain(text) in found for text in composed)
-
-
-def _plain(text: str) -> str:
-    return " ".join(text.split()).rstrip(".").casefold()
 
 
 OUTCOME_SENTENCES = {

@@ -4,9 +4,12 @@ from collections.abc import Sequence
 from datetime import date
 from typing import Any
 
-from sqlalchemy import Select, func, select
+from sqlalchemy import Select, exists, func, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
+from app.association.organisation.domain import BodyKind
+from app.association.organisation.models import Body
+from app.decisions.matters.queries import is_ruled
 from app.funding.applications.domain import DecisionKind, changes, form
 from app.funding.applications.domain.budget import budget_of
 from app.funding.applications.domain.changes import Change, Grant
@@ -17,6 +20,8 @@ from app.funding.rulings import domain, models
 from app.funding.rulings.domain import GRANTING, Ruling, Stage, granted_after
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.kernel.database import db
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.models import Paragraph
 
 _ROUND_ENDS = (DecisionKind.REFER_BACK, DecisionKind.TABLE)
 
@@ -26,6 +31,22 @@ IN_EFFECT = ApplicationDecision.record_id.is_not(None) | ApplicationDecision.mov
 
 CARRYING_RECORD = func.coalesce(ApplicationDecision.record_id, ApplicationDecision.former_record_id)
 """The § that carries a decision, or that did until the decision was superseded."""
+
+
+AWAITS_RULING = ~(
+    exists().where(RecordedDecision.record_id == CARRYING_RECORD)
+    | is_ruled(RecordedDecision.record_id)
+    | select(Paragraph.id)
+    .join(Meeting, Meeting.id == Paragraph.meeting_id)
+    .join(Body, Body.id == Meeting.body_id)
+    .where(
+        Paragraph.record_id == RecordedDecision.record_id,
+        Paragraph.draft.is_(None),
+        Body.kind != BodyKind.BOARD,
+    )
+    .exists()
+)
+"""Holds for a § of a round that has had no ruling. Earlier releases counted any body's §."""
 
 
 def current_round(session: Session, application_id: int) -> int:
@@ -210,17 +231,15 @@ def recorded_by(session: Session, record_id: int) -> RecordedDecision | None:
 
 
 def waiting_paragraph(session: Session, application: Application) -> RecordedDecision | None:
-    """Return an attested § of this round whose decision has not been applied yet, the first one."""
+    """Return the last attested § of this round that has had no ruling yet."""
     return session.scalar(
         select(RecordedDecision)
         .where(
             RecordedDecision.case_id == application.case_id,
             RecordedDecision.round == current_round(session, application.id),
-            RecordedDecision.record_id.not_in(
-                select(CARRYING_RECORD).where(CARRYING_RECORD.is_not(None))
-            ),
+            AWAITS_RULING,
         )
-        .order_by(RecordedDecision.id)
+        .order_by(RecordedDecision.id.desc())
         .limit(1)
     )
 

@@ -1,8 +1,10 @@
 """The office's proposal to the board, and the meetings that it can stand on."""
 
 from sqlalchemy.orm import Session
+from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.register.domain import MeetingAhead
+from app.association.register.domain.rulings import MatterRuling
 from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
@@ -10,7 +12,7 @@ from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.services import IN_DECISION, note, refuse_personal_numbers
 from app.funding.rulings import domain, queries
-from app.funding.rulings.domain import Ruling, Stage
+from app.funding.rulings.domain import Ruling, Stage, terms
 from app.funding.rulings.models import ApplicationDecision, GrantLine
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -105,6 +107,7 @@ def write_ruling(
         )
         fields = [("", "Förslag eller beslut", mine, theirs)]
         editing.ensure_current(session, row, version=version, fields=fields)
+        flag_modified(row, "kind")  # a new version also when only the amounts differ
     row.kind, row.reasons = ruling.kind, ruling.reasons
     row.conditions = "\n".join(ruling.conditions)
     row.refer_to, row.table_to, row.ends_on = ruling.refer_to, ruling.table_to, ruling.ends_on
@@ -168,3 +171,9 @@ def agenda_notices(
         )
         notices.append((sentence, "warning"))
     return notices
+
+
+def to_matter_ruling(session: Session, application: Application, ruling: Ruling) -> MatterRuling:
+    """Return a tidied ruling as an agenda item or a § holds it."""
+    lines = queries.lines_of(session, application.id)
+    return terms.to_matter_ruling(ruling, queries.matter_of(application), lines)

@@ -161,6 +161,14 @@ SENTENCES = {
     ),
     "meeting.no_reason": "Skriv varför sammanträdet ställs in. Skälet står i brevet till alla.",
     "meeting.started": "Sammanträdet har börjat, och uppgifterna rättas i protokollet.",
+    "agenda.has_ruling": (
+        "Punkten har ett förslag till beslut om en ansökan, en budget eller ett av årets dokument, "
+        "så det här går inte att ändra. Ta bort punkten om ärendet inte ska avgöras."
+    ),
+    "agenda.matter_elsewhere": (
+        "Ärendet står på en annan dagordning, är avgjort eller bereds på nytt. Lägg det på "
+        "dagordningen från ärendets egen sida."
+    ),
     "agenda.no_heading": "Fyll i ärendets rubrik.",
     "agenda.author_without_login": (
         "Någon av dem saknar inloggning. Bjud in personen först, under Personer."

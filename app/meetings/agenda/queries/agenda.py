@@ -386,6 +386,8 @@ def list_meetings_for_case(session: Session, case_id: int) -> tuple[MeetingAhead
 
 def _as_ahead(meetings: Iterable[Meeting]) -> tuple[MeetingAhead, ...]:
     return tuple(
-        MeetingAhead(one.id, one.day, one.body.name, one.state is MeetingState.SUMMONED)
+        MeetingAhead(
+            one.id, one.day, one.body_id, one.body.name, one.state is MeetingState.SUMMONED
+        )
         for one in meetings
     )

@@ -154,6 +154,7 @@ def _item_page(meeting: Meeting, form: forms.ItemForm, item: AgendaItem | None) 
         item=items[at] if at is not None else None,
         previous=items[at - 1] if at else None,
         following=items[at + 1] if at is not None and at + 1 < len(items) else None,
+        ruled=item.ruling_texts if item else (),
         lead=organisation_queries.charter(session).proposal_words,
         authors=[name for person_id, name in known.items() if person_id in ids],
         notified=queries.matters_of_item(session, item.id) if item else (),

@@ -8,12 +8,13 @@ from app.meetings.agenda.documents import SinceSent, since_sent
 from app.meetings.agenda.domain import Panel
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.notifications import calendar_event
-from app.meetings.agenda.services.agenda import case_left, previous_changed, step, wait_again
+from app.meetings.agenda.services.agenda import previous_changed, step, update_case, wait_again
 from app.meetings.agenda.services.planning import create_meeting
 from app.meetings.agenda.services.summoning import draft_summons, summons_data
 from app.meetings.agenda.services.waiting import (
     drop,
     put_case_on_agenda,
+    replace_ruling,
     take_case_off_agenda,
     wait,
 )

@@ -13,6 +13,7 @@ from sqlalchemy.orm.attributes import flag_modified
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind
 from app.association.register import services as register
+from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
 from app.documents.word import has_markup
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -133,22 +134,17 @@ def next_number(session: Session, meeting: models.Meeting) -> int:
     return max([0, *present, *frozen]) + 1
 
 
-_MAY_DECIDE = domain.AGENDA_OPEN | _WRITTEN | {domain.MeetingState.FROZEN}
-
-
-def case_left(
-    session: Session, *, actor: Actor | None, case_id: int | None, but_for: int | None = None
-) -> None:
-    """Say that a case has left its agenda, unless a meeting that may decide still has it.
-
-    ``but_for`` is a meeting (its id) whose items no longer count, since its § is gone.
-    """
+def update_case(session: Session, *, actor: Actor | None, case_id: int | None) -> None:
+    """Let the matter of a case follow after the case has come onto or left an agenda."""
     session.flush()
-    if case_id is not None and not any(
-        item.meeting.state in _MAY_DECIDE and item.meeting_id != but_for
-        for item in item_queries.items_about(session, case_id)
-    ):
-        register.matter_lost(session, actor, case_id)
+    if case_id is not None:
+        register.treatment_changed(session, actor, case_id)
+
+
+def may_return(session: Session, case_id: int | None) -> bool:
+    """Tell whether an item with a proposed ruling can be put back: no other agenda has it."""
+    matter = register.find_matter(session, case_id)
+    return matter is None or matter.stage is MatterStage.WAITING
 
 
 def wait_again(session: Session, matters: Iterable[models.WaitingMatter]) -> None:
@@ -205,13 +201,14 @@ def add_item(
     marked_up: bool | None = None,
     once: str = "",
     former_id: int | None = None,
+    ruling: MatterRuling | None = None,
     **values: Unpack[ItemValues],
 ) -> models.AgendaItem:
     """Add an item ahead of the fixed ones at the end; a subordinate one goes last ("13 a").
 
     A background that is copied is read as it was: ``marked_up`` comes along. ``once`` names the
     form that the item came from, for ``queries.item_of_form``. One that is put back has its
-    ``former_id``, by which a summons knows it.
+    ``former_id``, by which a summons knows it. ``clauses`` follow those of the ``ruling``.
 
     Raises:
         DomainError: ``agenda.no_heading`` on ``heading``; what is wrong with the details;
@@ -228,7 +225,8 @@ def add_item(
     if former_id is not None and session.get(models.AgendaItem, former_id) is None:
         item.id = former_id
     item.marked_up = has_markup(item.background) if marked_up is None else marked_up
-    item.clauses = _clauses(clauses)
+    item.ruling = ruling_to_json(ruling)
+    item.clauses = _clauses((*item.ruling_texts, *split_att_clauses(clauses)))
     _place(session, meeting, item, last=wanted.get("subordinate", False))
     origin = {"item": item.id, "form": once} if once else {}
     _note(session, actor, meeting, "item_added", f"lade till ärendet ”{item.heading}”", **origin)
@@ -261,7 +259,7 @@ def details_of(item: models.AgendaItem) -> domain.ItemDetails:
 def _clauses(texts: Iterable[str]) -> list[models.ProposalClause]:
     return [
         models.ProposalClause(position=position, text=text)
-        for position, text in enumerate(split_att_clauses(texts), start=1)
+        for position, text in enumerate(texts, start=1)
     ]
 
 
@@ -319,14 +317,17 @@ def edit_item(
     version: int,
     clauses: Iterable[str] | None = None,
     autosaved: bool = False,
+    ruling: MatterRuling | None = None,
     **values: Unpack[ItemValues],
 ) -> models.AgendaItem:
     """Save what is given of an item; the rest stays, and its earlier wording is in the log.
 
+    ``clauses`` are the free att-satser. Those of a proposed ruling change only with the ``ruling``.
+
     Raises:
         NotFound: when the item is not on this meeting's agenda.
-        DomainError: ``agenda.no_heading``, ``meeting.agenda_closed``; what is wrong with the
-            details.
+        DomainError: ``agenda.no_heading``, ``agenda.has_ruling``, ``meeting.agenda_closed``; what
+            is wrong with the details.
         EditConflict: with both texts, when somebody else saved other ones since ``version``.
     """
     item = item_queries.item(session, meeting_id=meeting.id, item_id=item_id)
@@ -334,8 +335,15 @@ def edit_item(
     open_agenda(session, actor, meeting)
     before = {name: getattr(item, name) for name in wanted}
     earlier = tuple(clause.text for clause in item.clauses)
-    proposal = earlier if clauses is None else split_att_clauses(clauses)
-    texts = editing.pair_clauses(proposal, earlier)
+    if item.ruling and wanted["case_id"] != item.case_id:
+        raise DomainError("agenda.has_ruling", field="case_id")
+    if item.ruling and wanted["kind"] is not domain.ItemKind.DECISION:
+        raise DomainError("agenda.has_ruling", field="kind")
+    free = item.free_texts if clauses is None else split_att_clauses(clauses)
+    proposal = (*(ruling.clauses if ruling else item.ruling_texts), *free)
+    texts = editing.pair_clauses(free, item.free_texts)
+    if ruling:
+        wanted["ruling"] = ruling.to_json()
     saved = editing.save(session, item, wanted, version=version, labels=_LABELS, texts=texts)
     if not saved:
         return item
@@ -351,7 +359,7 @@ def edit_item(
     action = "autosaved" if autosaved else "edited"
     _note_item(session, actor, item, action, f"ändrade ärendet ”{item.heading}”", **was)
     if before["case_id"] != item.case_id:
-        case_left(session, actor=actor, case_id=before["case_id"])
+        update_case(session, actor=actor, case_id=before["case_id"])
     return item
 
 
@@ -419,6 +427,7 @@ def remove_item(
         item_id=item.id,
         order=[one.id for one in item_queries.items(session, meeting.id)],
         clauses=[clause.text for clause in item.clauses],
+        ruling=item.ruling,
         annexes=[paper.title for paper in papers],
         matters=[matter.id for matter in matters],
         papers=[[paper.title, paper.file_version_id, paper.secrecy] for paper in papers],
@@ -430,4 +439,4 @@ def remove_item(
     earlier = item.case_id
     session.delete(item)
     renumber(session, meeting)
-    case_left(session, actor=actor, case_id=earlier)
+    update_case(session, actor=actor, case_id=earlier)

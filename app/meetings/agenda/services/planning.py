@@ -21,7 +21,14 @@ from app.meetings.agenda.domain import Hours, InviteePart, MeetingEvent, Meeting
 from app.meetings.agenda.models import Invitee, Meeting, WaitingMatter
 from app.meetings.agenda.queries import agenda, sending
 from app.meetings.agenda.queries.replies import reply_rows
-from app.meetings.agenda.services.agenda import add_standing_items, following, remove_item, step
+from app.meetings.agenda.services.agenda import (
+    add_standing_items,
+    following,
+    may_return,
+    remove_item,
+    step,
+    update_case,
+)
 
 _note = audit_log.Recorder("meeting")
 
@@ -167,7 +174,7 @@ def edit_meeting(
             meeting.calendar_sequence += 1
     if later:
         for case_id in agenda.cases_on_agenda(session, meeting.id):
-            register.matter_moved(session, case_id, meeting.held_on)
+            update_case(session, actor=actor, case_id=case_id)
     what = join_words([word for name, (_, word) in _NAMES.items() if name in changed])
     _note(session, actor, meeting, "edited", f"ändrade {what}", **noted)
     return meeting
@@ -224,6 +231,11 @@ def reinstate_meeting(session: Session, *, actor: Actor | None, meeting: Meeting
     """
     queries.lock_meeting(session, meeting.id)
     check_free(session, body_id=meeting.body_id, hours=meeting.hours, own_id=meeting.id)
+    taken = {
+        item.id
+        for item in agenda.items(session, meeting.id)
+        if item.ruling and not may_return(session, item.case_id)
+    }
     with following(session, actor=actor, body_id=meeting.body_id):
         sentence = "ångrade att sammanträdet var inställt"
         step(session, actor=actor, meeting=meeting, event=MeetingEvent.REINSTATE, sentence=sentence)
@@ -231,25 +243,20 @@ def reinstate_meeting(session: Session, *, actor: Actor | None, meeting: Meeting
     for reply in reply_rows(session, meeting.id):
         reply.answer = reply.answered_at = reply.serves_for_id = None
         reply.comment = reply.answered_by = ""
-    return _take_back(session, actor, meeting)
+    return _take_back(session, actor, meeting, taken)
 
 
-def _take_back(session: Session, actor: Actor | None, meeting: Meeting) -> list[str]:
+def _take_back(
+    session: Session, actor: Actor | None, meeting: Meeting, taken: set[int]
+) -> list[str]:
     """Take back what left when the meeting was cancelled; what has gone elsewhere is removed."""
-    gone = _matters_elsewhere(session, meeting)
-    lost = {
-        case_id
-        for case_id in agenda.cases_on_agenda(session, meeting.id)
-        if not all(register.matter_regained(session, actor, case_id, meeting.held_on))
-    }
-    elsewhere = [
-        item
-        for item in agenda.items(session, meeting.id)
-        if item.id in gone or item.case_id in lost
-    ]
+    gone = taken | _matters_elsewhere(session, meeting)
+    elsewhere = [item for item in agenda.items(session, meeting.id) if item.id in gone]
     headings = [item.heading for item in elsewhere]
     for item in elsewhere:
         remove_item(session, actor=actor, meeting=meeting, item_id=item.id)
+    for case_id in agenda.cases_on_agenda(session, meeting.id):
+        update_case(session, actor=actor, case_id=case_id)
     return headings
 
 

@@ -5,8 +5,9 @@ The package's ``__init__`` must not import this module: the minutes' services im
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
+from app.association.register.domain.rulings import MatterRuling
 from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda import queries
@@ -22,16 +23,19 @@ def put_back(session: Session, *, actor: Actor, meeting: Meeting, entry_id: int)
 
     Raises:
         NotFound: it was not removed from this meeting, or has been put back.
-        DomainError: the agenda, or the minutes, can no longer be written.
+        DomainError: the agenda, or the minutes, can no longer be written;
+            ``agenda.matter_elsewhere``.
     """
     rows = item_queries.removed(session, meeting.id)
     found = db.or_404(next((row for row in rows if row.id == entry_id), None))
+    case_id = found.details.get("case_id")
+    if found.details.get("ruling") and not agenda.may_return(session, case_id):
+        raise DomainError("agenda.matter_elsewhere")
     if found.action == item_queries.ITEM_REMOVED:
         _put_back_item(session, actor, meeting, found)
     else:
         writing.put_back_paragraph(session, actor, meeting, found)
-    if (case_id := found.details.get("case_id")) and found.details.get("kind") == ItemKind.DECISION:
-        register.matter_regained(session, actor, case_id, meeting.held_on)
+    agenda.update_case(session, actor=actor, case_id=case_id)
     heading = item_queries.heading_of(found)
     sentence = f"lade tillbaka ”{heading}”"
     audit_log.Recorder("meeting")(session, actor, meeting, "put_back", sentence, entry=found.id)
@@ -40,6 +44,7 @@ def put_back(session: Session, *, actor: Actor, meeting: Meeting, entry_id: int)
 
 def _put_back_item(session: Session, actor: Actor, meeting: Meeting, entry: AuditEntry) -> None:
     kept = entry.details
+    ruling = MatterRuling.from_json(kept.get("ruling"))
     item = agenda.add_item(
         session,
         actor=actor,
@@ -49,7 +54,8 @@ def _put_back_item(session: Session, actor: Actor, meeting: Meeting, entry: Audi
         background=kept.get("background", ""),
         marked_up=kept.get("marked_up", False),
         presenter=kept.get("presenter", ""),
-        clauses=kept.get("clauses", ()),
+        clauses=kept.get("clauses", ())[len(ruling.clauses) if ruling else 0 :],
+        ruling=ruling,
         case_id=kept.get("case_id"),
         standing=StandingPart(kept.get("standing", StandingPart.NONE)),
         subordinate=kept.get("subordinate", False),

@@ -46,7 +46,13 @@ from app.meetings.agenda.queries import agenda, sending
 from app.meetings.agenda.queries.meetings import Convenee, RecipientRow
 from app.meetings.agenda.queries.sent import is_moved
 from app.meetings.agenda.services import by_link
-from app.meetings.agenda.services.agenda import begin_agenda, case_left, following, step, wait_again
+from app.meetings.agenda.services.agenda import (
+    begin_agenda,
+    following,
+    step,
+    update_case,
+    wait_again,
+)
 from app.meetings.agenda.services.replying import LinkOf, ask
 
 if TYPE_CHECKING:
@@ -371,7 +377,7 @@ def cancel_meeting(
         )
     meeting.cancelled_because = reason.strip()
     for case_id in agenda.cases_on_agenda(session, meeting.id):
-        case_left(session, actor=actor, case_id=case_id)
+        update_case(session, actor=actor, case_id=case_id)
     wait_again(session, matters)
     newest = sending.last_summons(session, meeting.id)
     if newest is None:

@@ -10,6 +10,7 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import AgendaMatter
+from app.association.register.domain.rulings import MatterRuling
 from app.documents.word import has_markup
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -46,25 +47,46 @@ def put_case_on_agenda(
         "presenter": matter.presenter or (item.presenter if item else ""),
         "case_id": matter.case_id,
     }
-    given: dict[str, Any] = {"actor": actor, "meeting": meeting, "clauses": matter.clauses}
+    given: dict[str, Any] = {"actor": actor, "meeting": meeting, "ruling": matter.ruling}
     if item is None:
-        item = agenda.add_item(session, **given, **words)
+        item = agenda.add_item(session, **given, clauses=matter.clauses, **words)
     else:
+        keeps_free_text = item.ruling and not matter.clauses
+        given["clauses"] = None if keeps_free_text else matter.clauses
         agenda.edit_item(session, **given, item_id=item.id, version=item.version_id, **words)
     papers = [(paper.title, paper.file_version_id, "") for paper in matter.papers]
     annexes.add_stored(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
 
 
-def take_case_off_agenda(session: Session, actor: Actor, case_id: int) -> bool:
-    """Take a case off every agenda that can still be written; say whether it stood on any."""
+def take_case_off_agenda(
+    session: Session, actor: Actor, case_id: int, *, keep: Collection[int] = ()
+) -> bool:
+    """Take a case off every agenda that can still be written; say whether it stood on any.
+
+    ``keep`` are the ids of meetings that keep it.
+    """
     open_items = [
         item
         for item in item_queries.items_about(session, case_id)
-        if item.meeting.state in domain.AGENDA_OPEN
+        if item.meeting.state in domain.AGENDA_OPEN and item.meeting_id not in keep
     ]
     for item in open_items:
         agenda.remove_item(session, actor=actor, meeting=item.meeting, item_id=item.id)
     return bool(open_items)
+
+
+def replace_ruling(session: Session, actor: Actor, item: AgendaItem, ruling: MatterRuling) -> None:
+    """Give an item another proposed ruling, and leave what people have written in it."""
+    agenda.edit_item(
+        session,
+        actor=actor,
+        meeting=item.meeting,
+        item_id=item.id,
+        version=item.version_id,
+        kind=ItemKind.DECISION,
+        clauses=[text for text in item.free_texts if text not in ruling.clauses],
+        ruling=ruling,
+    )
 
 
 def set_authors(

@@ -4,9 +4,28 @@ Here stands what they say no with, from attendance to attestation.
 """
 
 SENTENCES = {
-    "minutes.proposal_fell": (
-        "Enligt {paragraph} i protokollet beslutade styrelsen inte som förslaget. Ange vad den "
-        "beslutade, eller rätta först propositionen eller omröstningen där."
+    "decision.set_by_motion": (
+        "Beslutet följer av ett yrkande som vann. Ändra yrkandet, propositionen eller omröstningen."
+    ),
+    "decision.no_matter": (
+        "Paragrafen kan inte avgöra ärendet. Det bereds fortfarande, är avslutat eller avgörs av "
+        "ett annat organ."
+    ),
+    "decision.not_as_proposed": (
+        "Dina ändringar är sparade, men beslutet är då inte längre förslaget. Läs igenom det."
+    ),
+    "decision.no_verdict": "Välj vad som beslutas.",
+    "decision.changed": "Beslutet har ändrats sedan du öppnade sidan. Läs det och bekräfta igen.",
+    "question.unknown": "Välj vilken fråga det gäller. Yrkandena kan ha ändrats under tiden.",
+    "motion.parts_missing": "Kryssa för de att-satser som yrkandet ersätter.",
+    "motion.parts_gone": "Att-satserna har ändrats. Kryssa för dem som yrkandet gäller.",
+    "motion.target_gone": "Det yrkandet finns inte längre. Välj ett annat, eller förslaget.",
+    "motion.ruling_missing": (
+        "Yrkandet gäller beslutet om ärendet. Välj Ändring och fyll i vad som ska beslutas i "
+        "stället."
+    ),
+    "motion.in_question": (
+        "Yrkandet ingår i en proposition, en omröstning eller ett annat yrkande. Ta bort det först."
     ),
     "minutes.not_open": (
         "Protokollet kan inte ändras nu. Det går från att sammanträdet öppnas tills protokollet "

@@ -8,7 +8,7 @@ from typing import Any
 
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda.domain import minutes_after
-from app.meetings.minutes.domain import ballots, leading, motions, outcomes
+from app.meetings.minutes.domain import ballots, motions, options
 from app.meetings.minutes.domain.facts import (
     NOTHING,
     ActKind,
@@ -23,7 +23,7 @@ from app.meetings.minutes.domain.facts import (
     lines_of,
 )
 from app.meetings.minutes.domain.presence import Attendee
-from app.meetings.minutes.domain.terms import BallotKind, MotionKind, Problem, StatementKind
+from app.meetings.minutes.domain.terms import BallotKind, Problem, StatementKind
 
 
 def deliberation_data(facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any]:
@@ -32,7 +32,7 @@ def deliberation_data(facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any
     What was put after a ballot is told where that ballot ends, so that every template, of whatever
     age, keeps the order.
     """
-    told = iter(motions.proposition_sentences(facts, one.place))
+    told = iter(options.proposition_sentences(facts, one.place))
     first: list[str] = []
     voted: list[dict[str, Any]] = []
     for each in one.deliberation.in_turn:
@@ -43,16 +43,25 @@ def deliberation_data(facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any
         else:
             first.append(next(told))
     return {
-        "yrkanden": motions.motion_sentences(facts, one.place),
+        "yrkanden": [*_changed_proposal(one), *motions.motion_sentences(facts, one.place)],
         "propositionsordning": first,
         "omrostningar": voted,
     }
 
 
+def _changed_proposal(paragraph: ParagraphFacts) -> list[str]:
+    if paragraph.summoned_proposal is None:
+        return []
+    if not paragraph.proposal:
+        return ["Förslaget i kallelsen har dragits tillbaka före sammanträdet."]
+    clauses = "; ".join(f"att {text}" for text in paragraph.proposal)
+    return [f"Förslaget har ändrats efter kallelsen och lyder vid sammanträdet: {clauses}."]
+
+
 def _ballot_data(facts: MinutesFacts, place: int, ballot: BallotFacts) -> dict[str, Any]:
     """Return one ballot: what yes and no meant, who voted how, the result (rules K1, F14, F15)."""
     return {
-        "inledning": ballots.introduction(ballot),
+        "inledning": ballots.introduction(facts, place, ballot),
         "roster": [
             {"namn": row.name, "organisation": row.where, "rost": row.vote}
             for row in ballots.vote_rows(facts, ballot)
@@ -226,8 +235,9 @@ def acts(facts: MinutesFacts, place: int) -> list[Act]:
 def act_words(facts: MinutesFacts, place: int, thing: Thing) -> str:
     """Return one motion, question, ballot, dissent or statement in a few sentences."""
     if isinstance(thing, MotionFacts):
-        words = motions.withdrawn_sentence if thing.withdrawn else motions.motion_sentence
-        return words(facts, thing)
+        if thing.withdrawn:
+            return motions.withdrawn_sentence(facts, thing)
+        return motions.motion_sentence(facts, place, thing)
     if isinstance(thing, PropositionFacts):
         return _put(facts, place, thing)
     if isinstance(thing, BallotFacts):
@@ -240,17 +250,17 @@ def act_words(facts: MinutesFacts, place: int, thing: Thing) -> str:
 def _put(facts: MinutesFacts, place: int, thing: PropositionFacts) -> str:
     put = facts.at(place).deliberation.propositions
     if thing in put:
-        return motions.proposition_sentences(facts, place)[put.index(thing)]
-    return f"Ordföranden ställer proposition på {thing.asked} och finner att {thing.found}."
+        return options.proposition_sentences(facts, place)[put.index(thing)]
+    return options.word_proposition(facts, facts.at(place), thing)
 
 
 def _ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> str:
     votes = ", ".join(f"{row.name} {row.vote.lower()}" for row in ballots.vote_rows(facts, ballot))
-    told = [ballots.introduction(ballot), ballots.result(facts, place, ballot).sentence]
+    told = [
+        ballots.introduction(facts, place, ballot),
+        ballots.result(facts, place, ballot).sentence,
+    ]
     return " ".join(filter(None, [*told, f"({votes})" if votes else ""]))
-
-
-_AGAINST = frozenset(MotionKind) - {MotionKind.APPROVAL}
 
 
 def deliberation_problems(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
@@ -258,17 +268,6 @@ def deliberation_problems(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[
     if one.deliberation == NOTHING:
         return
     yield from _motions(facts, one)
-    yield from _never_put(facts, one)
-    voted = any(ballot.yes_means == motions.ON_THE_PROPOSAL for ballot in one.deliberation.ballots)
-    if not voted and leading.unwritten_amendment(facts, one.place):
-        sentence = "ett ändringsyrkande vann, men beslutet är fortfarande förslaget."
-        yield one.warning("ballot_against", f"{sentence} Skriv vad som beslutades.")
-    elif not voted and (won := leading.winning_amendment(facts, one.place)) and _lacks(one, won):
-        sentence = f"yrkandet att {won.text} vann. Se efter att beslutet följer det."
-        yield one.warning("ballot_against", sentence)
-    if leading.unwritten_finding(facts, one.place):
-        sentence = "beslutet är inte det som ordföranden fann. Skriv vad som beslutades."
-        yield one.warning("ballot_against", sentence)
     several = len(one.deliberation.ballots) > 1
     for number, ballot in enumerate(one.deliberation.ballots, start=1):
         which = f"omröstning {number}" if several else "omröstningen"
@@ -278,43 +277,13 @@ def deliberation_problems(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[
         yield from _dissent(facts, one, dissent)
 
 
-def _lacks(one: ParagraphFacts, motion: MotionFacts) -> bool:
-    """Say whether a decision lacks a figure of a motion; words may have been put otherwise."""
-    decided = " ".join(one.clauses)
-    figures = set(re.findall(r"\d+", motion.text)) - set(re.findall(r"\d+", decided))
-    return bool(figures) and leading.REJECTED not in decided
-
-
 def _motions(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
     standing = one.deliberation.standing_motions
-    put = one.deliberation.propositions or one.deliberation.ballots
-    opposed = any(motion.kind in _AGAINST for motion in standing)
-    if (len(standing) > 1 or opposed) and not put:
-        yield one.warning(
-            "no_proposition",
-            "det finns yrkanden men inte hur ordföranden ställde frågan. Skriv till det.",
-        )
     may = {person.id for person in motions.may_move(facts.table, one.place)}
     wrong = {key for motion in standing for key in motion.movers} - may
     for name in facts.names(wrong):
         sentence = f"{name} har ett yrkande men tjänstgör inte vid ärendet."
         yield one.problem("mover_not_serving", f"{sentence} Rätta närvaron eller yrkandet.")
-
-
-def _never_put(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
-    """Point out a motion that the chair never put, unless questions were put in own words (K3)."""
-    put = one.deliberation.propositions
-    left = motions.still_to_put(facts, one.place)
-    own_words = len(left) + len(put) > len(motions.suggestions(facts, one.place))
-    if not put or own_words or one.outcome in outcomes.RETURNS:
-        return
-    voted = {ballot.no_means for ballot in one.deliberation.ballots}
-    for each in left:
-        if each.no_means in voted or each.asked == motions.ON_THE_PROPOSAL:
-            continue
-        sentence = f"det står inte att ordföranden ställde proposition på {each.asked}."
-        what = "Skriv till det, eller ange att yrkandet är återtaget."
-        yield one.warning("motion_not_put", f"{sentence} {what}")
 
 
 def _ballot_problems(
@@ -334,26 +303,6 @@ def _ballot_problems(
         yield one.problem(
             "ballot_too_many",
             f"{which} har fler röster än det finns röstande. Rätta rösterna eller närvaron.",
-        )
-    lost = found.passed is False and ballot.yes_means == motions.ON_THE_PROPOSAL
-    if lost and one.proposal and one.clauses == one.proposal:
-        yield one.warning(
-            "ballot_against",
-            f"förslaget föll i {which}, men beslutet är fortfarande förslaget. Skriv vad som "
-            "beslutades.",
-        )
-    elif lost and one.clauses and "avslå" not in " ".join(one.clauses):
-        yield one.warning(  # the proposal may have been worded at the meeting
-            "ballot_against",
-            f"förslaget föll i {which}. Se efter att beslutet inte är det förslag som föll.",
-        )
-    elected = found.winner if ballot.kind is BallotKind.ELECTION else ""
-    decided = " ".join(one.clauses).casefold()
-    # Two words are the name; what follows may be a party or a title.
-    if decided and any(word not in decided for word in re.findall(r"\w+", elected.casefold())[:2]):
-        yield one.warning(
-            "ballot_against",
-            f"{elected} valdes i {which}, men nämns inte i beslutet. Skriv vad som beslutades.",
         )
     yield from _voters(facts, one, ballot, which)
 

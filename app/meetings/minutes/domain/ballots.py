@@ -4,15 +4,15 @@ The result is worked out from the votes each time it is asked for; only what the
 the chair's casting vote and whom the lot fell on, is kept.
 """
 
-import re
 from collections import Counter
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from fractions import Fraction
 from math import ceil
 
 from app.association.organisation.domain import spoken
 from app.kernel.text.swedish import join_words, pluralize
+from app.meetings.minutes.domain import options
 from app.meetings.minutes.domain.facts import BallotFacts, MinutesFacts, about
 from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.terms import BallotKind, ChangeKind, Choice, Majority
@@ -29,22 +29,6 @@ _SHARES = {
     Majority.THREE_QUARTERS: Fraction(3, 4),
     Majority.UNANIMOUS: Fraction(1),
 }
-# "bifall till ansökan" as what the body decides to do.
-_VERBS = (
-    (r"(?:bifall|ett bifall) till (.+)", r"att bifalla \1"),
-    (r"avslag på (.+)", r"att avslå \1"),
-    (r"bifall", "att bifalla förslaget"),
-    (r"avslag", "att avslå förslaget"),
-    (r"återremiss", "att återremittera ärendet"),
-    (r"bordläggning", "att bordlägga ärendet"),
-    (r"avgörande i dag", "att avgöra ärendet i dag"),
-    (r"(att .+)", r"\1"),
-    # "Malms yrkande som motförslag": what was moved, whatever it was put against.
-    (
-        r"(.*?(?:yrkande|förslag)(?:e?t)?(?: (?:att|från|av) .+?)?)(?: som \w+förslag)?",
-        r"att bifalla \1",
-    ),
-)
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,14 +96,30 @@ def _question(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Result:
     need = _needed(facts, place, ballot)
     tie = need is None and yes == no and yes + no + abstains > 0
     passed = _passed(ballot, yes, no, abstains, need)
-    means = ballot.yes_means if passed else ballot.no_means
-    winner = means if passed is not None else ""
+    yes_side, no_side = word_sides(facts, place, ballot)
+    won = yes_side if passed else no_side
+    winner = won.means if passed is not None else ""
     told = [f"Resultat: {tally(yes, no, abstains)}."]
     told += _qualified(facts, place, ballot, need, reached=bool(passed))
     told += _cast(ballot) if tie else []
     if winner:
-        told.append(f"{spoken(facts.body_name)} har därmed beslutat {decided_words(winner)}.")
+        told.append(f"{spoken(facts.body_name)} har därmed beslutat {won.decided}.")
     return Result(yes, no, abstains, passed, tie, winner, " ".join(told))
+
+
+def word_sides(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list[options.Wording]:
+    """Return the words for yes and no. Own words label a side, but never say what was decided."""
+    paragraph = facts.at(place)
+    question = options.find_question(paragraph, ballot.yes, ballot.no)
+    sides = []
+    for option, label in ((ballot.yes, ballot.yes_means), (ballot.no, ballot.no_means)):
+        if question and option and question != options.POINT_OF_ORDER:
+            standard = options.word_option(facts, paragraph, question, option)
+            sides.append(replace(standard, means=label or standard.means))
+        else:
+            decided = f"i enlighet med det vinnande förslaget: {label}"
+            sides.append(options.Wording(label, "", decided))
+    return sides
 
 
 def _passed(ballot: BallotFacts, yes: int, no: int, abstains: int, need: int | None) -> bool | None:
@@ -171,14 +171,6 @@ def _cast(ballot: BallotFacts) -> list[str]:
     )
 
 
-def decided_words(meaning: str) -> str:
-    """Return what the winning side meant as what the body does: "att avslå ansökan"."""
-    for pattern, verb in _VERBS:
-        if found := re.fullmatch(pattern, meaning, re.IGNORECASE):
-            return found.expand(verb)
-    return f"i enlighet med det vinnande förslaget: {meaning}"
-
-
 def _election(ballot: BallotFacts) -> Result:
     votes = sum(one.votes for one in ballot.candidates)
     blank = (ballot.abstain_count or 0) if ballot.secret else 0
@@ -217,16 +209,14 @@ def chair_abstains_at_tie(facts: MinutesFacts, place: int, ballot: BallotFacts) 
     return mine and not ballot.secret and result(facts, place, ballot).tie
 
 
-def introduction(ballot: BallotFacts) -> str:
+def introduction(facts: MinutesFacts, place: int, ballot: BallotFacts) -> str:
     """Return what a ballot was about, as the minutes tell it."""
     if ballot.kind is BallotKind.ELECTION:
         how = "med slutna sedlar" if ballot.secret else "genom öppen omröstning"
         return f"Valet{about(ballot.question)} sker {how}."
     how = f"{'Sluten votering' if ballot.secret else 'Votering'} begärs{about(ballot.question)}"
-    return (
-        f"{how} och verkställs. Ja-röst innebär {ballot.yes_means or '–'}; "
-        f"nej-röst innebär {ballot.no_means or '–'}."
-    )
+    yes, no = (side.means or "–" for side in word_sides(facts, place, ballot))
+    return f"{how} och verkställs. Ja-röst innebär {yes}; nej-röst innebär {no}."
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,8 +14,11 @@ from functools import cached_property
 from typing import Any, ClassVar
 
 from app.association.organisation.domain import Charter
+from app.association.register.domain.rulings import MatterRuling
 from app.meetings.agenda.domain import Hours, ItemKind, MeetingState, StandingPart
 from app.meetings.minutes.domain import terms
+from app.meetings.minutes.domain.drafts import Draft, draft_from_text
+from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.presence import Attendee, PresenceTable, presence_table
 from app.meetings.minutes.domain.terms import MendedAt, Problem, Weight
 
@@ -52,21 +55,46 @@ class MotionFacts:
     """What somebody moved; ``text`` follows "yrkar att" and is empty for the usual words."""
 
     part: ClassVar = ActKind.MOTION
+
     id: int
     kind: terms.MotionKind
     movers: tuple[int, ...]
     text: str = ""
     withdrawn: bool = False
+    keys: tuple[int, ...] = ()  # the parts of the proposal that it is about; () is all of it
+    target_id: int | None = None  # the motion that it supports or opposes, if not the proposal
+    ruling: MatterRuling | None = None  # of an amendment that replaces the proposed ruling
+    ending: Ending | None = None  # until when, or what for, it postpones
+
+
+@dataclass(frozen=True, slots=True)
+class Option:
+    """One side of a question."""
+
+    kind: terms.OptionKind
+    motion_id: int | None = None
+
+    @property
+    def token(self) -> str:
+        """The option in forms and addresses."""
+        return f"{self.kind}{self.motion_id or ''}"
 
 
 @dataclass(frozen=True, slots=True)
 class PropositionFacts:
-    """One question that the chair put, and what the chair found."""
+    """A question that the chair put, and which side the chair found had won.
+
+    ``asked`` and ``found`` are own words in place of the standard ones. Releases 1 and 2 stored
+    nothing else.
+    """
 
     part: ClassVar = ActKind.PROPOSITION
+
     id: int
-    asked: str
-    found: str
+    asked: str = ""
+    found: str = ""
+    winner: Option | None = None
+    loser: Option | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,6 +124,8 @@ class BallotFacts:
     lot_fell_on: str = ""
     candidates: tuple[CandidateFacts, ...] = ()
     question: str = ""  # of a § where others take part in it than in the rest
+    yes: Option | None = None  # ``yes_means`` and ``no_means`` only label these two
+    no: Option | None = None
     # How many propositions had been put when it was held; None: all of them. It is no part of what
     # the ballot says, so nobody meets a conflict because the order changed.
     put_before: int | None = field(default=None, compare=False, repr=False)
@@ -220,6 +250,17 @@ class ParagraphFacts:
     at_once: bool = False  # attested at once (rule IMM)
     immediate_version: ImmediateFacts | None = None  # it is not written while it has one
     deliberation: Deliberation = NOTHING
+    stored_draft: Draft | None = None
+    ruling: MatterRuling | None = None  # what takes effect when the § is attested
+    proposed_ruling: MatterRuling | None = None
+    summoned_proposal: tuple[str, ...] | None = None  # when the proposal was changed after it
+
+    @property
+    def draft(self) -> Draft:
+        ending = Ending(self.outcome, self.outcome_reason, self.tabled_until)
+        return self.stored_draft or draft_from_text(
+            self.clauses, ending, proposal=self.proposal, at_once=self.at_once
+        )
 
     def problem(
         self,

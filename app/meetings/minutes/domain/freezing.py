@@ -10,6 +10,7 @@ from app.kernel.text.swedish import format_day
 from app.meetings.agenda.domain import MeetingState, StandingPart
 from app.meetings.minutes.domain.acts import deliberation_problems
 from app.meetings.minutes.domain.attending import duties_at, roster_problems
+from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.facts import (
     ASKS_FOR_DECISION,
     NOTHING,
@@ -196,7 +197,7 @@ def paragraph_problems(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Pro
         yield one.problem("no_decision", "beslutet saknas. Skriv minst en att-sats.")
     if any(not text.strip() for text in one.clauses):
         yield one.problem("empty_clause", "en att-sats är tom. Fyll i den eller ta bort den.")
-    for question in facts.table.asked(one.place) if decides(one) else ():
+    for question in facts.table.asked(one.place) if decides(facts, one) else ():
         quorum = facts.table.quorum(one.place, question)
         if not quorum.reached:
             yield one.problem(
@@ -214,6 +215,7 @@ def paragraph_problems(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Pro
     yield from outcome_problems(one)
     yield from break_problems(facts, one.place)
     yield from deliberation_problems(facts, one)
+    yield from decision_problems(facts, one)
 
 
 def _can_attest(facts: MinutesFacts, place: int) -> list[Attendee]:

@@ -103,6 +103,32 @@ class MotionKind(StrEnum):
     TABLING = "tabling"
 
 
+class OptionKind(StrEnum):
+    """One side of a question that the chair puts."""
+
+    PROPOSAL = "proposal"
+    MOTION = "motion"
+    REJECTION = "rejection"  # of the other side
+    TODAY = "today"  # to decide the matter at this meeting
+    ORDER_FOR = "order_for"  # the two sides of a point of order, which changes no decision
+    ORDER_AGAINST = "order_against"
+
+
+class ClauseSource(StrEnum):
+    """What an att-sats was generated from; only free text is typed as a sentence."""
+
+    FREE = "free"
+    RULING = "ruling"
+    MOTION = "motion"
+    REJECTION = "rejection"
+    TABLING = "tabling"
+    REFERRAL = "referral"
+    NOTED = "noted"
+    FILED = "filed"
+    ASSIGNMENT = "assignment"
+    IMMEDIATE = "immediate"
+
+
 class BallotKind(StrEnum):
     """A vote on yes and no, or between candidates."""
 
@@ -240,6 +266,8 @@ class Problem:
     weight: Weight = Weight.ERROR
     attendee_id: int | None = None  # whom it is about, on a page of several
     held_on: date | None = None  # when it is mended in the minutes of another meeting
+    field: str = ""  # the id of the field that mends it
+    act: tuple[str, int] | None = None  # the kind and id of the motion or question to open
 
 
 Run = tuple[int, int]

@@ -4,20 +4,21 @@ Drafts, notes and the background that the secretary writes are not for the room;
 one that was sent, and a secret ballot gives its numbers alone.
 """
 
-import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain.acts import deliberation_problems
 from app.meetings.minutes.domain.ballots import introduction, result
+from app.meetings.minutes.domain.decision import decide, is_settled
+from app.meetings.minutes.domain.decision_checks import confirmation_problems, decision_problems
 from app.meetings.minutes.domain.facts import ASKS_FOR_DECISION, MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.leading import overturned
 from app.meetings.minutes.domain.motions import motion_sentences
 from app.meetings.minutes.domain.presence import Quorum, recused_in_part
 from app.meetings.minutes.domain.roster import out_at
 from app.meetings.minutes.domain.terms import Outcome, Weight
 
+_CHANGED = "Förslaget, ändrat efter kallelsen:"
 _MOST_MOTIONS = 2  # however short, each takes a line
 _LONG = 420  # characters that fit in large type on a screen of 1080 lines
 
@@ -90,7 +91,7 @@ def wall_of(facts: MinutesFacts, place: int, reader_id: int | None = None) -> Wa
     closed = paragraph.behind_closed_doors
     outside = any(p.person_id == reader_id and recused_in_part(p, place) for p in facts.attendees)
     leader = facts.table.chair(place)
-    hidden = closed or outside or overturned(facts, place)
+    hidden = closed or outside or not is_settled(facts, paragraph)
     ended = "" if hidden else _ENDED.get(paragraph.outcome, "")
     return Wall(
         label=paragraph.label,
@@ -99,7 +100,7 @@ def wall_of(facts: MinutesFacts, place: int, reader_id: int | None = None) -> Wa
         quorum=facts.table.quorum(place),
         closed_doors=closed,
         chair=leader.name if leader else "",
-        lead=facts.charter.proposal_words,
+        lead=facts.charter.proposal_words if paragraph.summoned_proposal is None else _CHANGED,
         proposal=() if closed else paragraph.proposal,
         motions=() if closed or outside else tuple(motion_sentences(facts, place)),
         recused=recused_at(facts, place),
@@ -125,13 +126,12 @@ def recused_at(facts: MinutesFacts, place: int) -> tuple[str, ...]:
 def _ballots(facts: MinutesFacts, paragraph: ParagraphFacts) -> tuple[WallBallot, ...]:
     held = paragraph.deliberation.ballots
     found = (
-        WallBallot(introduction(one), result(facts, paragraph.place, one).sentence) for one in held
+        WallBallot(
+            introduction(facts, paragraph.place, one), result(facts, paragraph.place, one).sentence
+        )
+        for one in held
     )
     return tuple(ballot for ballot in found if ballot.outcome)
-
-
-# What a body without quorum may still do (rule F13): take note, adjourn, postpone.
-_WITHOUT_QUORUM = re.compile(r"(?:att )?(?:bordlägga|ajournera|anteckna informationen)\b")
 
 
 @dataclass(frozen=True, slots=True)
@@ -154,10 +154,18 @@ def _lacking(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Mark]:
         yield Mark("missing", "justerare saknas")
     if lacks_decision(paragraph):
         yield Mark("missing", "beslut saknas")
-    if decides(paragraph) and not facts.table.quorum(paragraph.place).reached:
+    if decides(facts, paragraph) and not facts.table.quorum(paragraph.place).reached:
         yield Mark("warning", "inte beslutsför")
     if any(one.weight is Weight.ERROR for one in deliberation_problems(facts, paragraph)):
         yield Mark("missing", "yrkande eller omröstning")
+    if _disagrees(facts, paragraph):
+        yield Mark("missing", "beslutet behöver rättas")
+    decision = decide(facts, paragraph)
+    is_asked = paragraph.draft.ruling and decision.has_free_text
+    if not paragraph.draft.confirmation and (
+        is_asked or any(confirmation_problems(paragraph, decision))
+    ):
+        yield Mark("missing", "fråga att besvara")
     if paragraph.from_proposal:
         yield Mark("draft", "från dagordningen")
 
@@ -168,9 +176,13 @@ def _done(facts: MinutesFacts, paragraph: ParagraphFacts) -> Mark:
     return Mark("done", "klar, med omröstning" if paragraph.deliberation.ballots else "klar")
 
 
-def decides(paragraph: ParagraphFacts) -> bool:
-    """Say whether the § holds a decision that needs a quorum (rule F13)."""
-    return any(not _WITHOUT_QUORUM.match(text.strip().lower()) for text in paragraph.clauses)
+def _disagrees(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
+    return any(problem.weight is Weight.ERROR for problem in decision_problems(facts, paragraph))
+
+
+def decides(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
+    """Tell whether the § holds a decision that needs a quorum (rule F13)."""
+    return decide(facts, paragraph).needs_quorum
 
 
 def lacks_decision(paragraph: ParagraphFacts) -> bool:
@@ -185,7 +197,7 @@ def undecided(facts: MinutesFacts) -> list[ParagraphFacts]:
         one
         for one in facts.paragraphs
         if (one.from_proposal and one.outcome is Outcome.NONE and one.kind in ASKS_FOR_DECISION)
-        or overturned(facts, one.place)
+        or _disagrees(facts, one)
     ]
 
 

@@ -3,15 +3,29 @@
 from collections.abc import Iterable, Sequence
 from typing import Any, Self
 
-from wtforms import BooleanField, HiddenField, RadioField, SelectField, SelectMultipleField
+from wtforms import (
+    BooleanField,
+    FieldList,
+    HiddenField,
+    RadioField,
+    SelectField,
+    SelectMultipleField,
+)
+from wtforms.utils import unset_value
 from wtforms.validators import InputRequired, Optional
 from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget
 
+from app.association.register.domain.rulings import MatterStage, Verdict
+from app.kernel.database import db
 from app.kernel.http import forms
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.domain.agenda import KIND_WORDS
+from app.meetings.minutes.domain.decision import decide
+from app.meetings.minutes.domain.decision_checks import VERDICT_FIELD
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.presence import Attendee
+from app.meetings.minutes.forms.rulings import SETTLING, RulingFields
+from app.meetings.minutes.services.rulings import FIELD_PREFIX, find_matter
 
 NOBODY = 0
 
@@ -22,13 +36,36 @@ def named(people: Iterable[Attendee], nobody: str = "") -> dict[str, str]:
     return first | {str(person.id): person.name for person in people}
 
 
+class _KeyedText(str):
+    """An att-sats that remembers which stored one it is, also when rows are moved or merged."""
+
+    __slots__ = ("key",)
+    key: int | None
+
+
+def _with_key(text: str, key: int | None) -> _KeyedText:
+    keyed = _KeyedText(text)
+    keyed.key = key
+    return keyed
+
+
+class _ClauseField(forms.LongTextField):
+    def process(self, formdata: Any, data: Any = unset_value, extra_filters: Any = None) -> None:
+        super().process(formdata, data, extra_filters)
+        key = formdata.get(f"{self.name}-key", type=int) if formdata else getattr(data, "key", None)
+        self.data = _with_key(self.data or "", key)
+
+
 class ParagraphForm(forms.ClauseForm, forms.EditForm):
     """One § as it is written; ``paragraph`` says which, should the order change meanwhile."""
 
     autosaved = True
+    linked_prefixes = (FIELD_PREFIX,)
+    ruling: RulingFields | None = None
+
     heading = forms.TextField("Rubrik", "Skriv en rubrik för paragrafen.")
     background = forms.RichTextField("Bakgrund")
-    clauses = forms.clauses_field()
+    clauses = FieldList(_ClauseField("Att-sats", limit=4000), "Beslut", min_entries=1)
     notes = forms.RichTextField(
         "Anteckningar efter beslutet",
         description="Yttranden och reservationer skrivs in längre ned.",
@@ -40,21 +77,56 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
     paragraph = forms.WholeNumberField("Paragraf", widget=HiddenInput())
 
     @classmethod
-    def of(cls, paragraph: ParagraphFacts, **how: Any) -> Self:
-        """Return the form filled from a §."""
-        return cls(obj=paragraph, paragraph=paragraph.id, **how)
+    def of(cls, facts: MinutesFacts, paragraph: ParagraphFacts, **how: Any) -> Self:
+        """Return the form filled from a §, with the ruling's fields if it can rule on a matter."""
+        decision = decide(facts, paragraph)
+        same = ("heading", "background", "notes", "dispatch_to", "kind", "version")
+        data = {name: getattr(paragraph, name) for name in same} | {
+            "paragraph": paragraph.id,
+            "clauses": [_with_key(clause.text, clause.key) for clause in decision.typed],
+        }
+        matter = find_matter(db.session(), facts.body_id, paragraph.case_id)
+        if matter is None or decision.ruling_motion or paragraph.immediate_version:
+            return cls(data=data, **how)
+        is_decided = matter.stage is MatterStage.DECIDED
+        is_postponed = decision.ruling is not None and decision.ruling.verdict.postpones
+        no_ruling = "Ändrar inte beslutet" if is_decided else "Avgör inte ärendet"
+        is_expected = matter.stage is MatterStage.ON_AGENDA and paragraph.kind is ItemKind.DECISION
+        ruling = RulingFields(
+            matter,
+            facts.held_on,
+            shown=decision.ruling,
+            proposed=paragraph.proposed_ruling,
+            base=paragraph.draft.ruling,
+            verdicts=SETTLING if is_decided and not is_postponed else tuple(Verdict),
+            no_ruling="" if paragraph.proposed_ruling or is_expected else no_ruling,
+        )
+        return cls.with_fields(ruling.fields, data=data | ruling.data, **how)
 
     @property
     def whole_text(self) -> str:
         """Return everything that was typed, to be read."""
         clauses = [f"att {text}" for text in self.clause_texts if text.strip()]
-        parts = (self.heading.data, self.background.data, "\n".join(clauses), self.notes.data)
+        terms = [
+            f"{field.label.text}: {field.raw_data[0]}"
+            for field in self
+            if field.name.startswith(FIELD_PREFIX)
+            and field.name != VERDICT_FIELD
+            and field.raw_data
+            and field.raw_data[0]
+        ]
+        decision = "\n".join([*terms, *clauses])
+        parts = (self.heading.data, self.background.data, decision, self.notes.data)
         return "\n\n".join(part for part in parts if part)
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was typed, as the services want it."""
-        return {**self.service_kwargs_except("paragraph"), "clauses": self.clause_texts}
+        """Return what was typed but for the ruling, as the services want it."""
+        ruling = [field.name for field in self if field.name.startswith(FIELD_PREFIX)]
+        return self.service_kwargs_except("paragraph", *ruling) | {
+            "clauses": [str(text) for text in self.clause_texts],
+            "keys": [getattr(text, "key", None) for text in self.clauses.data],
+        }
 
 
 class NewParagraphForm(forms.Form):

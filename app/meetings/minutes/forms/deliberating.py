@@ -14,7 +14,7 @@ from wtforms.validators import InputRequired, NumberRange, Optional
 from wtforms.widgets import HiddenInput
 
 from app.kernel.core import clock
-from app.kernel.database import editing
+from app.kernel.database import db, editing
 from app.kernel.http import forms, ui
 from app.kernel.http.forms import (
     DateField,
@@ -27,22 +27,38 @@ from app.kernel.http.forms import (
     WholeNumberField,
 )
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.minutes.domain import acts, ballots, outcomes, terms
+from app.meetings.minutes.domain import acts, ballots, options, outcomes, terms
+from app.meetings.minutes.domain.decision import decide
+from app.meetings.minutes.domain.drafts import RULING_KEY
+from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.facts import (
     BallotFacts,
     CandidateFacts,
     DissentFacts,
     MinutesFacts,
     MotionFacts,
+    Option,
     ParagraphFacts,
     PropositionFacts,
     StatementFacts,
     Thing,
 )
-from app.meetings.minutes.domain.motions import MOTION_WORDS, may_move, motion_sentence, offered
+from app.meetings.minutes.domain.motions import (
+    MOTION_WORDS,
+    TAKES_SIDES,
+    may_move,
+    motion_sentence,
+    overlap,
+)
+from app.meetings.minutes.domain.questions import list_pending
 from app.meetings.minutes.forms import NOBODY, named
+from app.meetings.minutes.forms.rulings import SETTLING, RulingFields
+from app.meetings.minutes.services.rulings import FIELD_PREFIX, find_matter
 
-_OWN = "egen"
+Sides = tuple[options.Question, Option]
+"""A question, and the side that won or that yes stands for."""
+
+_POINT_OF_ORDER = "En ordningsfråga som inte påverkar beslutet, med egna ord"
 
 
 class AtParagraphForm(Form):
@@ -59,85 +75,164 @@ class AtParagraphForm(Form):
 class ActForm(AtParagraphForm, forms.EditForm):
     """A form about something that happened at a §, with a mark of how it was shown."""
 
+    ruling: RulingFields | None = None
+
     @classmethod
-    def filled(cls, one: ParagraphFacts, stored: Thing | None, **values: Any) -> Self:
+    def filled(
+        cls,
+        one: ParagraphFacts,
+        stored: Thing | None,
+        ruling: RulingFields | None = None,
+        /,
+        **values: Any,
+    ) -> Self:
         """Return the form as it was posted, or filled with what is stored and these values."""
-        data = {**(asdict(stored) if stored else {}), **values}
-        form = cls(data=data, paragraph=one.id, version=stored and editing.content_version(stored))
+        names: Iterable[str] = stored.__match_args__ if stored else ()
+        data = {name: getattr(stored, name) for name in names}
+        data |= values | (ruling.data if ruling else {})
+        version = stored and editing.content_version(stored)
+        fields = ruling.fields if ruling else {}
+        form = cls.with_fields(fields, data=data, paragraph=one.id, version=version)
         form.prevent_double_submit = stored is None
         return form
 
 
 class MotionForm(ActForm):
-    """Who moves what."""
+    """Who moves what, and about which parts of the proposal."""
+
+    linked_prefixes = ("kind", "parts", "target", FIELD_PREFIX)
 
     movers = MultiCheckboxField("Vem yrkar", coerce=forms.coerce_id)
     kind = EnumRadioField("Vad som yrkas", MOTION_WORDS, "Välj vad som yrkas.")
+    target = SelectField("Bifall till eller avslag på", [Optional()], coerce=forms.coerce_id)
+    parts = MultiCheckboxField(
+        "Att-satser som yrkandet gäller",
+        description="En ändring ersätter dem som du kryssar för. Avslag, återremiss och "
+        "bordläggning gäller hela förslaget om du inte kryssar för någon.",
+        coerce=int,
+    )
     text = LongTextField(
         "Yrkar att",
         limit=2000,
-        description=(
-            "Behövs för ändring och tillägg. Skriv en hel att-sats, eftersom den kan bli beslutet: "
-            "bevilja insatsen 400 000 kr för 2027. Lämnas tomt för de vanliga orden."
-        ),
+        description="Behövs för ändring och tillägg. Skriv en hel att-sats, eftersom den blir en "
+        "del av beslutet om yrkandet vinner.",
     )
+    reason = LongTextField("Återremiss till vem eller varför", limit=1000)
+    until = DateField("Bordläggning till", description="Lämna tomt för nästa sammanträde.")
     withdrawn = BooleanField("Yrkandet är återtaget")
 
     @classmethod
     def of(cls, facts: MinutesFacts, one: ParagraphFacts, motion: MotionFacts | None) -> Self:
         """Return the form of a motion, or an empty one; who has moved it can still be chosen."""
-        form, people = cls.filled(one, motion), may_move(facts.table, one.place)
+        parts = one.draft.parts
+        replaces_all = motion and motion.kind is terms.MotionKind.AMENDMENT and not motion.keys
+        form = cls.filled(
+            one,
+            motion,
+            _ruling_fields(facts, one, motion),
+            parts=list(parts if replaces_all else motion.keys if motion else ()),
+            target=(motion and motion.target_id) or NOBODY,
+            reason=motion.ending.reason if motion and motion.ending else "",
+            until=motion.ending.until if motion and motion.ending else None,
+        )
         moved = [person for person in facts.attendees if motion and person.id in motion.movers]
-        form.movers.choices = named([*people, *moved])
+        form.movers.choices = named([*may_move(facts.table, one.place), *moved])
+        form.parts.choices = {str(key): f"att {text}" for key, text in parts.items()}
+        form.target.choices = {str(NOBODY): "Förslaget"} | {
+            str(other.id): motion_sentence(facts, one.place, other)
+            for other in one.deliberation.standing_motions
+            if other != motion and other.kind not in TAKES_SIDES
+        }
         return form
 
     def to_fact(self, motion_id: int) -> MotionFacts:
-        """Return what was typed, as the services want it."""
-        movers = tuple(self.movers.data or ())
-        withdrawn = bool(self.withdrawn.data)
-        return MotionFacts(motion_id, self.kind.data, movers, self.text.data or "", withdrawn)
+        """Return what was typed, as the services want it.
+
+        Raises:
+            DomainError: on the field of the moved ruling that is wrong.
+        """
+        keys, ruling = tuple(self.parts.data or ()), None
+        amends = self.kind.data is terms.MotionKind.AMENDMENT
+        if self.ruling and amends and overlap(keys, [RULING_KEY]):
+            ruling = self.ruling.read(self)
+            if ruling is not None:
+                self.ruling.check(self, ruling)
+        return MotionFacts(
+            motion_id,
+            self.kind.data,
+            tuple(self.movers.data or ()),
+            self.text.data or "",
+            withdrawn=bool(self.withdrawn.data),
+            keys=keys,
+            target_id=self.target.data or None,
+            ruling=ruling,
+            ending=Ending(reason=self.reason.data or "", until=self.until.data),
+        )
+
+
+def _ruling_fields(
+    facts: MinutesFacts, paragraph: ParagraphFacts, motion: MotionFacts | None
+) -> RulingFields | None:
+    proposed = paragraph.draft.ruling
+    matter = find_matter(db.session(), facts.body_id, paragraph.case_id) if proposed else None
+    if matter is None:
+        return None
+    shown = motion.ruling if motion else None
+    return RulingFields(matter, facts.held_on, shown, proposed, verdicts=SETTLING)
+
+
+def _list_pairs(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Sides]:
+    """Return each question both ways round by its token, those left to put first."""
+    ordered = dict.fromkeys([*list_pending(facts, paragraph), *options.list_questions(paragraph)])
+    return {
+        f"{side.token}-{question.opposite(side).token}": (question, side)
+        for question in ordered
+        for side in question.sides
+        if question != options.POINT_OF_ORDER or side == question.first
+    }
+
+
+def _token(side: Option | None, other: Option | None) -> str | None:
+    return f"{side.token}-{other.token}" if side and other else None
 
 
 class PropositionForm(ActForm):
-    """How the chair put the question: one of the usual ways, or in own words."""
+    """Which question the chair put, and what the chair found."""
 
-    usual = RadioField("Så här ställde ordföranden frågan", [Optional()])
+    linked_prefixes = ("finding", "asked", "found")
+    pairs: Mapping[str, Sides] = MappingProxyType({})
+
+    finding = RadioField(
+        "Så här ställde ordföranden frågan", [InputRequired("Välj hur frågan ställdes.")]
+    )
     asked = TextField(
         "Ordföranden ställer proposition på",
         limit=1000,
-        description="Till exempel: bifall respektive avslag",
+        description="Till exempel: förslaget mot yrkandet om en mindre lokal",
     )
     found = TextField(
         "Ordföranden finner att",
         limit=1000,
-        description="Till exempel: styrelsen bifaller förslaget",
+        description="Står före det som du har valt här ovanför.",
     )
 
     @classmethod
     def of(cls, facts: MinutesFacts, one: ParagraphFacts, put: PropositionFacts | None) -> Self:
-        """Return the form of a question; a new one offers the usual ways and findings."""
-        form, usual = cls.filled(one, put), () if put else offered(facts, one.place)
-        # By its words, not its place: a motion may be written in while somebody chooses.
-        form.pairs = {
-            f"Proposition på {each.asked}: {found}.": (each.asked, found)
-            for each in usual
-            for found in each.findings
+        form = cls.filled(one, put, finding=put and _token(put.winner, put.loser))
+        form.pairs = _list_pairs(facts, one)
+        form.finding.choices = {
+            token: _POINT_OF_ORDER
+            if question == options.POINT_OF_ORDER
+            else f"Proposition på {options.word_question(facts, one, question)}: "
+            f"{options.word_option(facts, one, question, side).found}."
+            for token, (question, side) in form.pairs.items()
         }
-        form.usual.choices = {each: each for each in form.pairs} | {_OWN: "Med egna ord, se nedan"}
-        for field in (form.usual, form.asked, form.found):  # one way or the other is needed
-            field.flags.optional = False
-        if not form.is_submitted():
-            form.usual.data = _OWN if put or not form.pairs else None
         return form
 
-    pairs: Mapping[str, tuple[str, str]] = MappingProxyType({})
-
     def to_fact(self, proposition_id: int) -> PropositionFacts:
-        """Return what was chosen or typed; own words go before a choice."""
+        question, winner = self.pairs[self.finding.data]
         asked, found = self.asked.data or "", self.found.data or ""
-        if not (asked or found):
-            asked, found = self.pairs.get(self.usual.data or "", ("", ""))
-        return PropositionFacts(proposition_id, asked, found)
+        return PropositionFacts(proposition_id, asked, found, winner, question.opposite(winner))
 
 
 class DissentForm(ActForm):
@@ -169,7 +264,8 @@ class DissentForm(ActForm):
             form = cls.filled(one, dissent, person=dissent.attendee_id, motion=motion)
         form.person.choices = named(acts.may_dissent(facts, one.place))
         form.motion.choices = {str(NOBODY): "Inget yrkande"} | {
-            str(each.id): motion_sentence(facts, each) for each in one.deliberation.standing_motions
+            str(each.id): motion_sentence(facts, one.place, each)
+            for each in one.deliberation.standing_motions
         }
         return form
 
@@ -287,6 +383,10 @@ class BallotForm(ActForm):
     """A whole ballot."""
 
     service_lists_conflicts = True  # its rows know people by their ids only
+    inseparable = True
+    pairs: Mapping[str, Sides] = MappingProxyType({})
+
+    sides = RadioField("Vad omröstningen gäller", validate_choice=False)
     yes_means = TextField("Ja-röst innebär", limit=500)
     no_means = TextField("Nej-röst innebär", limit=500)
     majority = SelectField(
@@ -322,13 +422,16 @@ class BallotForm(ActForm):
         values = asdict(ballot) | {
             "votes": [{"person": p.id, "choice": voted.get(p.id, "")} for p in people],
             "casting": _SENT[ballot.casting] if ballot.casting else "",
+            "sides": _token(ballot.yes, ballot.no),
         }
         if ballot.kind is terms.BallotKind.ELECTION and not ballot.candidates:
             values["candidates"] = [{"name": "", "votes": None}] * _SPARE
         form = cls.filled(one, stored, **values)
         form.way, form.question = way_of(ballot), ballot.question
-        for field in (form.yes_means, form.no_means):  # needed in a question, absent in an election
-            field.flags.optional = False
+        form.pairs = _list_pairs(facts, one)
+        form.sides.choices = {
+            token: _describe_sides(facts, one, *sides) for token, sides in form.pairs.items()
+        }
         return form
 
     def all_yes(self) -> None:
@@ -348,10 +451,13 @@ class BallotForm(ActForm):
     def to_fact(self, ballot_id: int) -> BallotFacts:
         """Return what was typed, as the services want it."""
         kind, secret = _WAYS[self.way]
+        question, yes = self.pairs.get(self.sides.data or "", (None, None))
         return BallotFacts(
             **self.service_kwargs_except(
-                "paragraph", "version", "votes", "casting", "lot_fell_on", "candidates"
+                "paragraph", "version", "sides", "votes", "casting", "lot_fell_on", "candidates"
             ),
+            yes=yes,
+            no=question.opposite(yes) if question and yes else None,
             id=ballot_id,
             kind=kind,
             secret=secret,
@@ -359,7 +465,7 @@ class BallotForm(ActForm):
             votes=tuple(
                 (row["person"], _CHOICES[row["choice"]])
                 for row in self.votes.data
-                if row["person"] and row["choice"]
+                if row["person"] and row["choice"] in _CHOICES
             ),
             casting=_CHOICES.get(self.casting.data or ""),
             lot_fell_on=self.lot_fell_on.data or "",
@@ -369,12 +475,24 @@ class BallotForm(ActForm):
         )
 
 
-def new_ballot(way: str, yes_means: str, no_means: str) -> BallotFacts:
-    """Return a ballot that nobody has voted in, held in a way; an unknown way is open."""
+def _describe_sides(
+    facts: MinutesFacts, paragraph: ParagraphFacts, question: options.Question, yes: Option
+) -> str:
+    if question == options.POINT_OF_ORDER:
+        return _POINT_OF_ORDER
+    first, second = (
+        options.word_option(facts, paragraph, question, side).decided
+        for side in (yes, question.opposite(yes))
+    )
+    return f"Ja: {first}. Nej: {second}."
+
+
+def new_ballot(way: str, like: BallotFacts) -> BallotFacts:
+    """Return a ballot without votes on the question of another; an unknown way is open."""
     kind, secret = _WAYS.get(way, _WAYS[OPEN])
     if kind is terms.BallotKind.ELECTION:
-        return BallotFacts(0, kind=kind, secret=secret)
-    return BallotFacts(0, kind=kind, secret=secret, yes_means=yes_means, no_means=no_means)
+        return BallotFacts(0, kind, secret)
+    return BallotFacts(0, kind, secret, like.yes_means, like.no_means, yes=like.yes, no=like.no)
 
 
 _NEXT = ""
@@ -390,11 +508,6 @@ def _day(value: Any) -> date | None:
         return None
 
 
-def _on_one_line(text: Any) -> str:
-    """Return an att-sats as a value that a browser sends back unchanged."""
-    return " ".join(str(text).split())
-
-
 class OutcomeForm(AtParagraphForm, forms.InlineConflictForm):
     """What became of the matter."""
 
@@ -403,7 +516,7 @@ class OutcomeForm(AtParagraphForm, forms.InlineConflictForm):
         "Bara en del av beslutet",
         description="Kryssa för de att-satser som bordläggs eller återremitteras. De andra står "
         "kvar. Utan kryss gäller det hela ärendet.",
-        coerce=_on_one_line,
+        coerce=int,
     )
     meeting = SelectField("Till", [Optional()], coerce=_day)
     until = DateField("Eller en annan dag")
@@ -415,16 +528,22 @@ class OutcomeForm(AtParagraphForm, forms.InlineConflictForm):
 
     @classmethod
     def of(
-        cls, paragraph: ParagraphFacts, days: Iterable[date], *, quorum: bool, chosen: str = ""
+        cls,
+        facts: MinutesFacts,
+        paragraph: ParagraphFacts,
+        days: Iterable[date],
+        *,
+        quorum: bool,
+        chosen: str = "",
     ) -> OutcomeForm:
         """Return the form with what is offered (rule F13) and the days of the coming meetings."""
         planned = list(days)
         until = paragraph.tabled_until
-        about = outcomes.matters(paragraph.clauses)
+        postponed = decide(facts, paragraph).postponements
         form = cls(
             data={
                 "outcome": str(paragraph.outcome),
-                "part": outcomes.put_off_already(about),
+                "part": list(postponed[0].keys) if postponed else [],
                 "meeting": until if until in planned else None,
                 "until": None if until in planned else until,
                 "reason": paragraph.outcome_reason,
@@ -437,7 +556,7 @@ class OutcomeForm(AtParagraphForm, forms.InlineConflictForm):
         form.outcome.choices = {
             str(one): word for one, word in outcomes.OUTCOME_WORDS.items() if one in offered
         }
-        form.part.choices = {_on_one_line(text): f"att {text}" for text in about}
+        form.part.choices = {str(key): f"att {text}" for key, text in paragraph.draft.parts.items()}
         form.meeting.choices = {_NEXT: "Nästa sammanträde"} | {
             day.isoformat(): f"Sammanträdet {ui.long_date(day)}" for day in planned
         }

@@ -8,5 +8,10 @@ from app.meetings.minutes.queries.frozen import (
     version_behind,
     voided_versions,
 )
-from app.meetings.minutes.queries.whole import minutes_whole
+from app.meetings.minutes.queries.treatments import (
+    Treatment,
+    list_open_treatments,
+    list_signed_treatments,
+)
+from app.meetings.minutes.queries.whole import has_deliberation, minutes_whole
 from app.meetings.minutes.queries.writing import numbers_in, paragraph, paragraphs_of, unsaved

@@ -10,6 +10,7 @@ from app.association.accounts.models import Person
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind, Charter
 from app.association.organisation.models import MemberOrganisation
+from app.association.register.domain.rulings import MatterRuling
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
 from app.kernel.database import counters, db
@@ -17,8 +18,10 @@ from app.meetings.agenda.domain.agenda import item_labels
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, ProposalClause
 from app.meetings.minutes import models
 from app.meetings.minutes.domain import facts
+from app.meetings.minutes.domain.drafts import Draft
+from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.presence import Attendee, Change
-from app.meetings.minutes.domain.terms import counter_name, label, series_of
+from app.meetings.minutes.domain.terms import OptionKind, counter_name, label, series_of
 from app.meetings.minutes.queries.frozen import immediate_facts
 from app.meetings.minutes.queries.writing import adjournments, changes_of
 
@@ -74,14 +77,34 @@ def _of_kind(session: Session, meeting_id: int, kind: str) -> dict[int, list[Any
 def _ballot(row: models.Ballot) -> facts.BallotFacts:
     votes = tuple((vote.attendance_id, vote.choice) for vote in row.votes)
     candidates = tuple(facts.CandidateFacts(one.name, one.votes) for one in row.candidates)
-    return db.from_row(facts.BallotFacts, row, votes=votes, candidates=candidates)
+    yes, no = _option(row.yes_kind, row.yes_motion_id), _option(row.no_kind, row.no_motion_id)
+    return db.from_row(facts.BallotFacts, row, votes=votes, candidates=candidates, yes=yes, no=no)
+
+
+def _option(kind: OptionKind | None, motion_id: int | None) -> facts.Option | None:
+    return facts.Option(kind, motion_id) if kind else None
+
+
+def _motion(row: models.Motion) -> facts.MotionFacts:
+    return db.from_row(
+        facts.MotionFacts,
+        row,
+        movers=tuple(mover.id for mover in row.movers),
+        keys=tuple(row.part_keys or ()),
+        ruling=MatterRuling.from_json(row.ruling),
+        ending=Ending.from_json(row.ending) if row.ending else None,
+    )
+
+
+def _proposition(row: models.Proposition) -> facts.PropositionFacts:
+    winner = _option(row.winner_kind, row.winner_motion_id)
+    loser = _option(row.loser_kind, row.loser_motion_id)
+    return db.from_row(facts.PropositionFacts, row, winner=winner, loser=loser)
 
 
 _FACTS: dict[str, Callable[[Any], Any]] = {
-    "motions": lambda row: db.from_row(
-        facts.MotionFacts, row, movers=tuple(one.id for one in row.movers)
-    ),
-    "propositions": lambda row: db.from_row(facts.PropositionFacts, row),
+    "motions": _motion,
+    "propositions": _proposition,
     "ballots": _ballot,
     "not_taking_part": lambda row: row.attendance_id,
     "dissents": lambda row: db.from_row(facts.DissentFacts, row, attendee_id=row.attendance_id),
@@ -95,6 +118,13 @@ def happened_at(session: Session, paragraph_id: int) -> bool:
         select(table.paragraph_id).where(table.paragraph_id == paragraph_id)
         for table in _TABLES.values()
     ]
+    return session.scalar(select(union_all(*each).exists())) is True
+
+
+def has_deliberation(session: Session, paragraph_id: int) -> bool:
+    """Tell whether anything was moved, put or voted on at a §."""
+    tables = (models.Motion, models.Proposition, models.Ballot)
+    each = [select(table.id).where(table.paragraph_id == paragraph_id) for table in tables]
     return session.scalar(select(union_all(*each).exists())) is True
 
 
@@ -212,6 +242,7 @@ def _paragraphs(
             models.Paragraph,
             AgendaItem.added_late,
             AgendaItem.presenter,
+            AgendaItem.ruling.label("proposed_ruling"),
             Case.number.label("case_number"),
             AgendaItem.position.label("agenda_position"),
         )
@@ -247,6 +278,12 @@ def _paragraphs(
             annexes=tuple(annexes.get(row.agenda_item_id, ())),
             version=row.version_id,
             immediate_version=frozen.get(row.id),
+            stored_draft=Draft.from_json(row.draft) if row.draft else None,
+            ruling=MatterRuling.from_json(row.ruling),
+            proposed_ruling=MatterRuling.from_json(about.proposed_ruling),
+            summoned_proposal=None
+            if row.summoned_proposal is None
+            else tuple(row.summoned_proposal),
             deliberation=happened.get(row.id, facts.Deliberation()),
         )
         for place, (row, about, number) in enumerate(

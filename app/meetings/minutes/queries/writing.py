@@ -13,7 +13,7 @@ from app.association.organisation.models import Seat
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Statement, prepared
-from app.meetings.agenda.domain import AGENDA_OPEN, InviteePart, ItemKind, MeetingState
+from app.meetings.agenda.domain import AGENDA_OPEN, InviteePart, MeetingState
 from app.meetings.agenda.models import AgendaItem, Invitee, Meeting
 from app.meetings.minutes import models
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts
@@ -89,29 +89,6 @@ def paragraphs_of(session: Session, meeting_id: int) -> Sequence[models.Paragrap
 def paragraph(session: Session, paragraph_id: int) -> models.Paragraph:
     """Return the row of one §; raises NotFound."""
     return db.or_404(session.get(models.Paragraph, paragraph_id))
-
-
-def open_paragraphs_about(session: Session, case_id: int) -> list[models.Paragraph]:
-    """Return the §§ about a case in minutes that are being written, one for each meeting.
-
-    The first that decides goes before one that only informs.
-    """
-    decides = models.Paragraph.kind == ItemKind.DECISION
-    rows = session.scalars(
-        select(models.Paragraph)
-        .join(Meeting, Meeting.id == models.Paragraph.meeting_id)
-        .where(models.Paragraph.case_id == case_id, Meeting.state.in_(WRITING_STATES))
-        .order_by(
-            models.Paragraph.meeting_id,
-            decides.desc(),
-            models.Paragraph.position,
-            models.Paragraph.id,
-        )
-    )
-    first: dict[int, models.Paragraph] = {}
-    for row in rows:
-        first.setdefault(row.meeting_id, row)
-    return list(first.values())
 
 
 def changes_of(session: Session, meeting_id: int) -> Sequence[models.AttendanceChange]:

@@ -15,6 +15,7 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, View, ViewResponse, flash_and_redirect, redirect_to
 from app.meetings.minutes import queries, routes
+from app.meetings.minutes.domain import options, questions
 from app.meetings.minutes.domain.acts import (
     ACT_WORDS,
     Act,
@@ -24,15 +25,16 @@ from app.meetings.minutes.domain.acts import (
     tie_words,
 )
 from app.meetings.minutes.domain.ballots import entitled, result
+from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.facts import (
     WRITING_STATES,
     ActKind,
     BallotFacts,
     MinutesFacts,
     ParagraphFacts,
+    PropositionFacts,
     Thing,
 )
-from app.meetings.minutes.domain.motions import meanings
 from app.meetings.minutes.domain.terms import BallotKind, Weight
 from app.meetings.minutes.forms import deliberating as forms
 from app.meetings.minutes.policies import WRITE_MINUTES
@@ -142,10 +144,14 @@ def _write_in(
     """Show the form, of a ``kind``, of something that happened, and save it."""
     stored = at.stored(part, row_id)
     form = kind.of(at.facts, at.one, stored)
-    if form.validate_on_submit() and at.written(
-        form, save, **{part.name.lower(): form.to_fact(row_id)}
-    ):
-        return back_to(at, part, sentence)
+    if form.validate_on_submit():
+        try:
+            thing = form.to_fact(row_id)
+        except DomainError as error:
+            form.add_domain_error(error)
+        else:
+            if at.written(form, save, **{part.name.lower(): thing}):
+                return back_to(at, part, sentence)
     return act_page(at, part, stored, form)
 
 
@@ -239,7 +245,8 @@ def move_act(day: date, place: int, path: str, row_id: int) -> ViewResponse:
 def deliberation_section(facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any]:
     """Return what the page of a § shows of what happened there, and what is missing in it."""
     at: dict[str, Any] = {"day": facts.held_on, "place": one.place}
-    problems = deliberation_problems(facts, one)
+    about_acts = (each for each in decision_problems(facts, one) if not each.field)
+    problems = [*deliberation_problems(facts, one), *about_acts]
     return {
         "id": SECTION,
         "acts": [_act(one, act, at) for act in acts(facts, one.place)],
@@ -309,13 +316,27 @@ def _shown(at: Here, stored: BallotFacts | None) -> BallotFacts:
     asked = request.args.get("fraga", stored.question if stored else "")
     question = asked if asked in at.facts.table.asked(at.one.place) else ""
     if stored is None:
-        means = meanings(at.facts, at.one.place, request.args.get("om", ""))
-        made = forms.new_ballot(way or forms.OPEN, *means)
+        yes, no = _likely_question(at).sides
+        made = forms.new_ballot(way or forms.OPEN, BallotFacts(0, yes=yes, no=no))
         return replace(made, question=question)
     if way not in forms.WAY_WORDS or way == forms.way_of(stored):
         return replace(stored, question=question)
-    other = forms.new_ballot(way, stored.yes_means, stored.no_means)
+    other = forms.new_ballot(way, stored)
     return replace(other, id=stored.id, question=question)
+
+
+def _likely_question(at: Here) -> options.Question:
+    """Return the question to preselect: the address's, the one just put, or the next."""
+    named = [q for q in options.list_questions(at.one) if q.token == request.args.get("om")]
+    last = [act for act in at.one.deliberation.in_turn[-1:] if isinstance(act, PropositionFacts)]
+    just_put = filter(None, (questions.question_of(at.one, act) for act in last))
+    return next(
+        iter([*named, *just_put, *questions.list_pending(at.facts, at.one)]), options.MAIN_QUESTION
+    )
+
+
+def act_address(day: date, place: int | None, part: str, row_id: int) -> str:
+    return url_for(_endpoint(ActKind(part)), day=day, place=place, row_id=row_id)
 
 
 def _saved(at: Here, row_id: int) -> ViewResponse:

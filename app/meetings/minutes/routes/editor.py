@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from dataclasses import asdict
 from datetime import date
 from typing import TYPE_CHECKING, Any
@@ -35,12 +35,13 @@ from app.meetings.minutes.domain.presence import (
     tried,
 )
 from app.meetings.minutes.domain.sentences import additions, agenda_clause
-from app.meetings.minutes.domain.terms import CAPACITY_WORDS, MendedAt, Problem, Weight
+from app.meetings.minutes.domain.terms import CAPACITY_WORDS, Weight
 from app.meetings.minutes.domain.wall import first_unfinished, mark_of
 from app.meetings.minutes.forms import NewParagraphForm, ParagraphForm
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.policies import FREEZE_MINUTES, WRITE_MINUTES
-from app.meetings.minutes.routes import deliberating, immediate, outcomes
+from app.meetings.minutes.routes import decisions, deliberating, immediate, outcomes
+from app.meetings.minutes.routes.problems import listed
 from app.meetings.minutes.services import freezing, writing
 
 if TYPE_CHECKING:
@@ -53,7 +54,7 @@ def save_typed(
     form: ParagraphForm,
     *,
     confirmed: bool,
-    also: Callable[[Session], object] = lambda _session: None,
+    also: Callable[[Session], object],
 ) -> Paragraph | None:
     """Save a § and return it; None when the form is refused.
 
@@ -71,6 +72,7 @@ def save_typed(
                     paragraph_id=paragraph.id,
                     confirmed=confirmed,
                     **form.service_kwargs,
+                    **decisions.ruling_arguments(form, by_hand=not wants_json()),
                 )
                 writing.forget_unsaved(session, actor=require_actor(), paragraph_id=paragraph.id)
                 if form.skipped_fields:
@@ -92,67 +94,6 @@ def _keep_unsaved(paragraph: ParagraphFacts, typed: str) -> None:
         writing.keep_unsaved(session, actor=require_actor(), paragraph_id=paragraph.id, text=typed)
 
 
-COURSE = "arendets-gang"  # the section of the matter's course on the page of the §
-IMMEDIATE = "omedelbar"  # the section of an immediate attestation there
-QUORUM = "kvorum"
-
-_PAGES = {
-    MendedAt.ATTENDANCE: ("minutes.attendance", "people"),
-    MendedAt.DISTANCE: ("minutes.distance", "basis"),
-    MendedAt.DUTIES: ("minutes.duties", "attesters"),
-    MendedAt.CLOSING: ("minutes.close_meeting", "closed_at"),
-    MendedAt.NEW_PARAGRAPH: ("minutes.add_paragraph", "heading"),
-    MendedAt.MEETING: ("meetings.workspace", "innehall"),
-}
-ANCHORS = {
-    "no_chair": "chair",
-    "no_secretary": "secretary",
-    "no_attester": "attesters",
-    "two_roles": "attesters",
-    "nobody_to_attest": "attesters",
-    "no_attestation_place": "attestation_place",
-    "no_attestation_time": "attestation_on",
-    "no_decision": "clauses",
-    "empty_clause": "clauses",
-    "untouched": "clauses",
-    "earlier_not_frozen": "heading",
-    "withdrawn_decides": "clauses",
-    "immediate_not_said": "clauses",
-    "immediate_differs": IMMEDIATE,
-    "immediate_not_frozen": IMMEDIATE,
-    "immediate_not_attested": IMMEDIATE,
-    "no_quorum": QUORUM,
-    "break_outside": COURSE,
-    "tabled_no_day": COURSE,
-    "referred_no_reason": COURSE,
-    "outcome_not_said": COURSE,
-    "outcome_missing": COURSE,
-}
-
-
-def place_of(day: date, problem: Problem) -> str:
-    """Return the address where a problem is mended, with what takes focus there."""
-    day = problem.held_on or day
-    anchor = ANCHORS.get(problem.code.partition(".")[2])
-    if problem.place is MendedAt.PARAGRAPH:  # most that is missing there is something that happened
-        return url_for(
-            "minutes.edit", day=day, place=problem.position, _anchor=anchor or deliberating.SECTION
-        )
-    endpoint, first = _PAGES[problem.place]
-    person = f"person-{problem.attendee_id}" if problem.attendee_id else None
-    return url_for(endpoint, day=day, _anchor=anchor or person or first)
-
-
-def listed(day: date, problems: Iterable[Problem], weight: Weight) -> list[dict[str, Any]]:
-    """Return the problems of a weight as lines that lead to their places (rule K6)."""
-    kind = "missing" if weight is Weight.ERROR else "warning"
-    return [
-        {"text": one.sentence, "href": place_of(day, one), "kind": kind}
-        for one in problems
-        if one.weight is weight
-    ]
-
-
 _PAGE = "/<day:day>/protokoll/skriv"
 
 
@@ -168,7 +109,7 @@ def edit(day: date, place: int) -> ViewResponse:
     if not facts.writable:
         return redirect_to("signing.attestation", day=day)
     paragraph = routes.paragraph_at(facts, place or first_unfinished(facts))
-    return _page(meeting, facts, paragraph, ParagraphForm.of(paragraph))
+    return _page(meeting, facts, paragraph, ParagraphForm.of(facts, paragraph))
 
 
 @routes.pages.post(routes.ONE)
@@ -181,27 +122,29 @@ def save(day: date, place: int) -> ViewResponse:
     paragraph = facts.paragraph(form.paragraph.data or 0)
     if paragraph is None:
         return gone(meeting, form)
-    form = ParagraphForm.of(paragraph)
+    form = ParagraphForm.of(facts, paragraph)
     act = request.form.get("do", "")
     if form.apply_row_action(act):
         return _page(meeting, facts, paragraph, form)
-    row = save_typed(meeting, paragraph, form, confirmed=not wants_json())
+    moves_on = act in {"next", decisions.AS_PROPOSED}
+
+    def press(session: Session) -> None:
+        nonlocal moves_on
+        if not wants_json() and not decisions.apply_button(session, meeting, paragraph):
+            moves_on = False
+
+    row = save_typed(meeting, paragraph, form, confirmed=not wants_json(), also=press)
+    if row is not None and wants_json():
+        return autosave_ok(
+            form, version=row.version_id, **decisions.autosave_parts(meeting, row.id)
+        )
     if row is not None:
-        return _saved(facts, paragraph, row, form)
+        flash(f"{paragraph.label} är sparad.", "success")
+        following = min(paragraph.place + moves_on, len(facts.paragraphs))
+        return redirect_to("minutes.edit", day=facts.held_on, place=following)
     if wants_json():
         return autosave_failed(form)
     return _page(meeting, facts, paragraph, form)
-
-
-def _saved(
-    facts: MinutesFacts, paragraph: ParagraphFacts, row: Paragraph, form: ParagraphForm
-) -> ViewResponse:
-    if wants_json():
-        return autosave_ok(form, version=row.version_id)
-    flash(f"{paragraph.label} är sparad.", "success")
-    step = 1 if request.form.get("do") == "next" else 0
-    place = min(paragraph.place + step, len(facts.paragraphs))
-    return redirect_to("minutes.edit", day=facts.held_on, place=place)
 
 
 def gone(meeting: Meeting, form: ParagraphForm) -> ViewResponse:
@@ -215,7 +158,7 @@ def _page(
     meeting: Meeting, facts: MinutesFacts, paragraph: ParagraphFacts, form: ParagraphForm
 ) -> ViewResponse:
     items = _items(facts, paragraph)
-    problems = freezing.missing(db.session(), facts)
+    problems = freezing.missing(db.session(), facts, only=paragraph)
     beside = register.beside(db.session(), paragraph.case_id, require_actor())
     return form.render(
         "meetings/minutes/editor.html",
@@ -225,6 +168,7 @@ def _page(
         number=paragraph.label if paragraph.numbered else f"{paragraph.label} (preliminärt)",
         action=url_for("minutes.save", day=meeting.day, place=paragraph.place),
         untouched=_untouched(paragraph, form),
+        decision=decisions.describe_decision(facts, paragraph, form),
         items=items,
         done=sum(item["state"] == "done" for item in items),
         may_freeze=require_actor().may(FREEZE_MINUTES, meeting),

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import date
 from typing import TYPE_CHECKING, Any
@@ -11,7 +10,6 @@ from flask import render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import Charter
-from app.association.register import services as register
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.kernel.core.actor import Actor
@@ -27,14 +25,13 @@ from app.meetings.agenda.domain import Panel
 from app.meetings.minutes import policies, queries, services
 from app.meetings.minutes.documents import signed_context
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.freezing import stops
-from app.meetings.minutes.domain.immediate import immediate_problems, signers_at
-from app.meetings.minutes.domain.outcomes import put_off_whole
-from app.meetings.minutes.domain.terms import SIGNER_WORDS, MendedAt, Problem, label
+from app.meetings.minutes.domain.immediate import signers_at
+from app.meetings.minutes.domain.terms import SIGNER_WORDS, Weight, label
 from app.meetings.minutes.forms import FreezeForm, UnlockParagraphForm
 from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.queries.frozen import WaitingRow
 from app.meetings.minutes.routes import pages
+from app.meetings.minutes.routes.problems import listed
 from app.meetings.minutes.services import access, freezing
 
 if TYPE_CHECKING:
@@ -43,7 +40,6 @@ if TYPE_CHECKING:
 
 _PAGE = "/<day:day>/paragraf/<int(max=999999):number>/omedelbar"
 _RULE = "omedelbar justering"
-_PAGES = {MendedAt.ATTENDANCE: "minutes.attendance", MendedAt.DUTIES: "minutes.duties"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -250,38 +246,16 @@ def _draft(
     context = freezing.immediate_context(db.session(), facts, one)
     form = FreezeForm.submitted_or_blank(wrong)
     form.version.data = freezing.fingerprint_of(context)
-    found = stops(immediate_problems(facts, one))
+    problems = freezing.missing_immediately(db.session(), facts, one)
     return {
         "d": context,
         "people": [
             {"name": s.name, "note": SIGNER_WORDS[s.role]} for s in signers_at(facts, one.place)
         ],
-        "errors": [_listed(meeting, one, problem) for problem in found],
-        "warnings": unstated([one]),
+        "errors": listed(meeting.day, problems, Weight.ERROR),
+        "warnings": listed(meeting.day, problems, Weight.WARNING),
         "form": form,
     }
-
-
-def unstated(paragraphs: Iterable[ParagraphFacts]) -> list[dict[str, Any]]:
-    """Return lines for the §§ that would have no effect on their cases once they are attested."""
-    return [
-        {"text": f"{one.label}: {link.text}", "href": link.href, "kind": "warning"}
-        for one in paragraphs
-        if one.case_id and one.clauses and not put_off_whole(one)
-        for link in register.decision_unstated(
-            db.session(), one.case_id, require_actor(), one.clauses
-        )
-        if link
-    ]
-
-
-def _listed(meeting: Meeting, one: ParagraphFacts, problem: Problem) -> dict[str, str]:
-    """Return the problem with the page where it is mended."""
-    day = meeting.day
-    endpoint = _PAGES.get(problem.place)
-    place = url_for(endpoint, day=day) if endpoint else None
-    href = place or url_for("minutes.edit", day=day, place=one.place)
-    return {"text": problem.sentence, "href": href, "kind": "missing"}
 
 
 @pages.get("/<day:day>/lydelse/<int:version_id>")

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING, Any
 
 from flask import flash, render_template, request, url_for
 
-from app.association.register import services as register
 from app.association.register.domain import RecusalHint
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
@@ -38,7 +37,7 @@ def course_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, An
     """Return what the § page shows of the matter's course; what hangs at it costs a statement."""
     election = paragraph.kind is ItemKind.ELECTION and paragraph.standing is StandingPart.NONE
     return {
-        "ending": course_words(paragraph),
+        "ending": course_words(facts, paragraph),
         "breaks": [
             (one.id, break_words(one)) for one in facts.breaks if one.place == paragraph.place
         ],
@@ -62,7 +61,7 @@ def outcome(day: date, place: int) -> ViewResponse:
     one = _chosen(facts, place)
     quorum = facts.table.quorum(one.place)
     chosen = request.args.get("utfall", "")  # what the chair has just found
-    form = OutcomeForm.of(one, _coming(meeting), quorum=quorum.reached, chosen=chosen)
+    form = OutcomeForm.of(facts, one, _coming(meeting), quorum=quorum.reached, chosen=chosen)
     if form.run_on_submit(outcomes.set_outcome, meeting=meeting, paragraph_id=one.id):
         sentence = f"Utfallet av {one.label} är angivet. Läs igenom beslutet."
         return routes.back_to_paragraph(sentence, day, one.place)
@@ -73,8 +72,7 @@ def outcome(day: date, place: int) -> ViewResponse:
         back=routes.paragraph_address(day, one.place),
         quorum=quorum,
         body_name=facts.body_name,
-        beside=register.beside(db.session(), one.case_id, require_actor()),
-        returns=one.case_id is not None and any(register.returns_itself(db.session(), one.case_id)),
+        returns=one.draft.ruling is not None,
     )
 
 

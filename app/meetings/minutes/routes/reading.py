@@ -34,10 +34,11 @@ from app.meetings.minutes.domain import outcomes, terms
 from app.meetings.minutes.domain.freezing import UnlistedNumber, gaps, signers
 from app.meetings.minutes.domain.terms import ParagraphNote, Weight, label
 from app.meetings.minutes.forms import ExtractForm, FreezeForm
+from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.queries import frozen, writing
 from app.meetings.minutes.queries.frozen import DecisionRow
-from app.meetings.minutes.routes import editor
-from app.meetings.minutes.routes.immediate import unstated
+from app.meetings.minutes.queries.treatments import list_confirmations
+from app.meetings.minutes.routes.problems import listed as list_problems
 from app.meetings.minutes.services import access, attestation, freezing
 from app.meetings.minutes.services.writing import dismiss
 
@@ -75,6 +76,12 @@ def read(day: date) -> ViewResponse:
         if actor.may(policies.FREEZE_MINUTES, meeting)
         else [],
     )
+
+
+def confirmations_to_sign(version: MinutesVersion | None) -> dict[int, str]:
+    """Return the answers about free text by § number, while somebody has yet to sign."""
+    is_waiting = version is not None and version.voided_at is None and version.waiting
+    return list_confirmations(db.session(), version.meeting_id) if version and is_waiting else {}
 
 
 def _notes(meeting: Meeting) -> dict[int, tuple[ParagraphNote, ...]]:
@@ -239,8 +246,8 @@ def _page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
         "meetings/minutes/freeze.html",
         meeting=meeting,
         facts=facts,
-        errors=editor.listed(meeting.day, problems, Weight.ERROR),
-        warnings=unstated(facts.paragraphs) + editor.listed(meeting.day, problems, Weight.WARNING),
+        errors=list_problems(meeting.day, problems, Weight.ERROR),
+        warnings=list_problems(meeting.day, problems, Weight.WARNING),
         unsaved=queries.unsaved(session, meeting.id),
         left_out=freezing.not_in_word(session, facts),
         closed=meeting.state is MeetingState.MINUTES_DRAFTING,

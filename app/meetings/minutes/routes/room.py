@@ -21,24 +21,18 @@ from app.meetings.agenda.domain import AGENDA_OPEN, MeetingState, StandingPart
 from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.minutes import documents, queries, routes
 from app.meetings.minutes.domain.acts import acts, deliberation_problems
+from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.freezing import stops
-from app.meetings.minutes.domain.leading import (
-    Consequence,
-    Side,
-    may_undo,
-    next_words,
-    unwritten_amendment,
-)
-from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.domain.leading import SIDES, may_undo, next_words
+from app.meetings.minutes.domain.terms import Outcome, Weight
 from app.meetings.minutes.domain.wall import Wall, mark_of, recused_at, undecided, wall_of
 from app.meetings.minutes.forms import ParagraphForm
 from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.minutes.queries import whole
 from app.meetings.minutes.queries.writing import planned_minutes, room_of, wall_stamp
-from app.meetings.minutes.routes import editor, immediate
-from app.meetings.minutes.services import access
-from app.meetings.minutes.services.outcomes import AtParagraph
+from app.meetings.minutes.routes import decisions, editor, immediate
+from app.meetings.minutes.routes.problems import listed
+from app.meetings.minutes.services import access, outcomes
 from app.meetings.reader import queries as reader_queries
 
 if TYPE_CHECKING:
@@ -47,7 +41,12 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 _PAGE = "/<day:day>/motet"
-_BY_HAND = {"save", "next"}  # somebody has read the decision and pressed the button
+_BY_HAND = {
+    "save",
+    "next",
+    decisions.AS_PROPOSED,
+    decisions.CONFIRM,
+}  # somebody has read the decision and pressed the button
 
 
 class RoomView:
@@ -69,10 +68,12 @@ class RoomView:
         """Return what the template of one § needs; ``form`` when something was typed in it."""
         facts, place = self.facts, paragraph.place
         here = self.at is not None and self.at.paragraph_id == paragraph.id
+        form = form or ParagraphForm.of(facts, paragraph, formdata=None)
         return {
             "meeting": self.meeting,
             "facts": facts,
-            "form": form or ParagraphForm.of(paragraph, formdata=None),
+            "form": form,
+            "decision": decisions.describe_decision(facts, paragraph, form),
             "paragraph": paragraph,
             "room": self.at,
             "here": here,
@@ -166,12 +167,13 @@ def room_save(day: date) -> ViewResponse:
     paragraph = facts.paragraph(form.paragraph.data or 0)
     if paragraph is None:
         return editor.gone(meeting, form)
-    form = ParagraphForm.of(paragraph)
+    form = ParagraphForm.of(facts, paragraph)
     act = request.form.get("do", "")
     target = None if wants_json() else _target_of(facts, paragraph, act)
 
     def go(session: Session) -> None:
-        if target:
+        is_done = wants_json() or decisions.apply_button(session, meeting, paragraph)
+        if target and is_done:
             access.go_to(session, actor=require_actor(), meeting=meeting, paragraph_id=target)
 
     if paragraph.immediate_version is not None and not wants_json():  # nothing to save (rule IMM)
@@ -180,9 +182,11 @@ def room_save(day: date) -> ViewResponse:
         return redirect_to("minutes.room", day=day)
     if not form.apply_row_action(act):
         row = editor.save_typed(meeting, paragraph, form, confirmed=act in _BY_HAND, also=go)
+        if row is not None and wants_json():
+            parts = decisions.autosave_parts(meeting, row.id)
+            return autosave_ok(form, version=row.version_id, **parts)
         if row is not None:
-            done = autosave_ok(form, version=row.version_id) if wants_json() else None
-            return done or redirect_to("minutes.room", day=day)
+            return redirect_to("minutes.room", day=day)
     if wants_json():
         return autosave_failed(form)
     return _page(RoomView(meeting), paragraph, form)
@@ -194,7 +198,7 @@ def _target_of(facts: MinutesFacts, paragraph: ParagraphFacts, act: str) -> int 
     found = None
     if what == "go" and number.isdecimal():
         found = facts.paragraph(int(number))
-    elif step := {"next": 1, "previous": -1}.get(what):
+    elif step := {"next": 1, decisions.AS_PROPOSED: 1, "previous": -1}.get(what):
         found = facts.beside(paragraph, step)
     return found.id if found else None
 
@@ -259,10 +263,11 @@ def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
     here, actor = RoomView(meeting), require_actor()
     facts, paragraph = here.facts, here.paragraph
     notes = reader_queries.notes_by_item(db.session(), meeting.id, actor.person_id)
-    amended = unwritten_amendment(facts, paragraph.place)
-    problems = list(deliberation_problems(facts, paragraph))
-    decided = paragraph.outcome is Outcome.DECIDED and not amended
-    against = [one for one in problems if decided and one.code == "freeze.ballot_against"]
+    unput = "freeze.motion_not_put"  # the page asks for that itself
+    problems = [
+        *deliberation_problems(facts, paragraph),
+        *(each for each in decision_problems(facts, paragraph) if each.code != unput),
+    ]
     return {
         "meeting": meeting,
         "wall": wall_of(facts, paragraph.place),
@@ -270,13 +275,14 @@ def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
         "planned": here.planned.get(paragraph.id),
         "begun": here.at is not None,
         "undecided": [one for one in undecided(facts) if one.place < paragraph.place],
-        "amended": amended,
-        "lacking": [one.sentence for one in (*stops(problems), *against)],
-        "undoable": may_undo(facts, paragraph.place),
+        "lacking": listed(meeting.day, problems, Weight.ERROR),
+        "undoable": may_undo(paragraph),
         "attesters": [one.name for one in facts.attesters]
         if paragraph.standing is StandingPart.ATTESTERS
         else [],
-        "say": next_words(facts, paragraph.place) if paragraph.proposal else None,
+        "say": next_words(facts, paragraph.place)
+        if paragraph.draft.parts or paragraph.deliberation.standing_motions
+        else None,
         "notes": [text for item_id, text in notes if item_id == paragraph.agenda_item_id],
         "others": [one for one in facts.paragraphs if one.id != paragraph.id],
         "previous": facts.beside(paragraph, -1),
@@ -292,31 +298,33 @@ def lead_on(day: date) -> ViewResponse:
     paragraph = routes.paragraph_sent(facts)
     if paragraph is None:
         return redirect_to("minutes.lead", day=day)
-    act, follows = request.form.get("do", ""), Consequence()
+    act, decision = request.form.get("do", ""), None
+    where: dict[str, Any] = {
+        "actor": require_actor(),
+        "meeting": meeting,
+        "paragraph_id": paragraph.id,
+    }
     try:
         with db.transaction() as session:
-            at = AtParagraph(session, require_actor(), meeting, paragraph.id)
-            if act in set(Side):
-                follows = at.save_finding(Side(act), request.form.get("asked"))
+            if act in SIDES:
+                asked = request.form.get("asked", "")
+                decision = outcomes.save_finding(session, side=act, asked=asked, **where)
             elif act == "undo":
-                follows = at.undo()
+                outcomes.undo_finding(session, **where)
                 flash("Ångrat. Läs förslaget som det lyder nu innan du frågar igen.", "info")
-            elif act in {Outcome.NOTED, Outcome.DECIDED}:
-                at.set_outcome(Outcome(act))
+            elif act == Outcome.DECIDED:
+                outcomes.approve(session, **where)
+            elif act == Outcome.NOTED:
+                outcomes.set_outcome(session, outcome=Outcome.NOTED, **where)
             elif target := _target_of(facts, paragraph, act):
-                access.go_to(session, actor=require_actor(), meeting=meeting, paragraph_id=target)
+                access.go_to(session, **where | {"paragraph_id": target})
     except DomainError as error:
         flash(format_error(error), "error")
-    if not follows.by_hand:
-        return redirect_to("minutes.lead", day=day)
-    if follows.outcome is Outcome.REFERRED_BACK:
+    ending = decision.ending if decision and act == SIDES[1] else None
+    if ending and ending.outcome is Outcome.REFERRED_BACK and not ending.reason:
         flash("Skriv varför ärendet återremitteras.", "info")
-        asked = {"utfall": follows.outcome, **routes.FROM_LEADING}
-        return redirect_to("minutes.outcome", day=day, place=paragraph.place, **asked)
-    if act == Side.NO:  # an amendment won: the page points it out, and may have more to ask
-        return redirect_to("minutes.lead", day=day)
-    flash("Skriv in hur beslutet lyder.", "info")
-    return redirect_to("minutes.room", day=day)
+        return redirect_to("minutes.outcome", day=day, place=paragraph.place, **routes.FROM_LEADING)
+    return redirect_to("minutes.lead", day=day)
 
 
 _WALL_PAGE = "/<day:day>/motet/vagg"

@@ -1,6 +1,11 @@
 """What other packages may do with minutes."""
 
-from app.meetings.minutes.services.access import paragraph_leaving, paragraph_panels, unlocked
+from app.meetings.minutes.services.access import (
+    lock_checks,
+    paragraph_leaving,
+    paragraph_panels,
+    unlocked,
+)
 from app.meetings.minutes.services.attestation import (
     Proof,
     attested,
@@ -13,5 +18,6 @@ from app.meetings.minutes.services.attestation import (
     own_signer,
     sign,
 )
+from app.meetings.minutes.services.decisions import add_clause, remove_clause
 from app.meetings.minutes.services.freezing import unlock, unlock_immediate
-from app.meetings.minutes.services.outcomes import add_clause, remove_clause, write_case_decision
+from app.meetings.minutes.services.rulings import check_ruling, confirm_text, state_ruling

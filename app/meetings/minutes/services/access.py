@@ -20,7 +20,7 @@ from app.meetings.corrections import services as corrections
 from app.meetings.minutes import documents, queries
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.immediate import differences, named
-from app.meetings.minutes.domain.terms import ParagraphNote, ParagraphPanel
+from app.meetings.minutes.domain.terms import ParagraphNote, ParagraphPanel, Problem
 from app.meetings.minutes.models import Attendance, Minutes, MinutesVersion, Paragraph, Room
 from app.meetings.minutes.queries import whole
 from app.meetings.minutes.queries.frozen import has_immediate_version, immediate_facts
@@ -32,6 +32,7 @@ if TYPE_CHECKING:
 
 
 note = audit_log.Recorder("minutes")
+_DELIBERATION = ("yrkanden", "propositionsordning", "omrostningar")
 
 
 def writable(session: Session, meeting: Meeting) -> Minutes:
@@ -75,9 +76,14 @@ def _compared(
     immediate = any(one.immediate_version for one in facts.paragraphs)
     for version in queries.immediate_versions(session, facts.meeting_id) if immediate else ():
         one = facts.by_id(version.paragraph_id or 0)
+        # Releases 1 and 2 worded motions and questions otherwise; the signed words stand.
+        signed = version.data["paragrafer"][0]
+        kept = {name: signed[name] for name in _DELIBERATION if one.stored_draft is None}
+        now["paragrafer"][one.place - 1] |= kept
         if differences(version.data, now, one.place):
             as_then = named(facts, former_names(session, version.frozen_at))
             then: dict[str, Any] = documents.minutes_context(as_then, head)
+            then["paragrafer"][one.place - 1] |= kept
             now["paragrafer"][one.place - 1] = then["paragrafer"][one.place - 1]
             found[one.id] = differences(version.data, then, one.place)
     return now, found
@@ -128,6 +134,9 @@ def leave(session: Session, paragraph_id: int) -> None:
 
 paragraph_panels: Hook[[Session, MinutesFacts, ParagraphFacts, Actor], ParagraphPanel] = Hook()
 """Answers with what stands at a § on the page where a person writes it."""
+
+lock_checks: Hook[[Session, MinutesFacts], list[Problem]] = Hook()
+"""Answers with what other packages find wrong in the §§ before they are locked."""
 
 paragraph_leaving: Hook[[Session, int], None] = Hook()
 """Called before a § (its id) is removed; whoever still needs it raises a DomainError."""

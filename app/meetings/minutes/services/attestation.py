@@ -12,6 +12,8 @@ from sqlalchemy.orm import Session
 from app.association.organisation import domain
 from app.association.organisation import queries as organisation
 from app.association.register import services as register
+from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.rulings import MatterStage
 from app.documents import kinds
 from app.documents.files import services as files
 from app.documents.word import Value
@@ -27,9 +29,9 @@ from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingEvent
 from app.meetings.minutes import queries
 from app.meetings.minutes.documents import Context, extract_context
+from app.meetings.minutes.domain.decision import decide
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import AttestedMinutes
-from app.meetings.minutes.domain.outcomes import put_off_whole
 from app.meetings.minutes.domain.terms import (
     ATTESTED,
     METHOD_SHORT,
@@ -38,6 +40,7 @@ from app.meetings.minutes.domain.terms import (
 )
 from app.meetings.minutes.models import Attestation, Extract, MinutesVersion, Signer
 from app.meetings.minutes.queries.frozen import frozen_versions, logged, signatures
+from app.meetings.minutes.services import returning, rulings
 from app.meetings.minutes.services.access import locked_meeting, note, notes_of
 
 if TYPE_CHECKING:
@@ -232,47 +235,60 @@ def _register(
         file_version_ids=[version.file_version_id],
     )
     clauses = _signed_clauses(version)
-    decided = [one for one in facts.paragraphs if clauses[one.number]]
-    for one in decided:
+    for paragraph in facts.paragraphs:
         # What was attested at once has come back already (rule IMM).
-        if one.immediate_version is None:
-            record_decision(session, actor, facts, one, version)
-    _release_undecided(session, actor, facts, {one.case_id for one in decided})
+        if clauses[paragraph.number] and paragraph.immediate_version is None:
+            record_decision(session, actor, facts, paragraph, version)
+    for case_id in sorted({each.case_id for each in facts.paragraphs if each.case_id}):
+        agenda_services.update_case(session, actor=actor, case_id=case_id)
 
 
 def record_decision(
     session: Session,
     actor: Actor | None,
     facts: MinutesFacts,
-    one: ParagraphFacts,
+    paragraph: ParagraphFacts,
     version: MinutesVersion,
 ) -> None:
-    """Bring the decision of a § back to its case, if it has one, in the words signed."""
-    if one.case_id is not None:
-        register.record_decision(
+    """Let an attested § take effect in its case, and queue what it postponed (rule DEC)."""
+    text_only = paragraph.stored_draft is None
+    ruling = decide(facts, paragraph).ruling if text_only else paragraph.ruling
+    matter = rulings.find_matter(session, facts.body_id, paragraph.case_id)
+    is_pending = matter is not None and matter.stage in {MatterStage.WAITING, MatterStage.ON_AGENDA}
+    # A matter that is postponed comes back with its own proposal and papers.
+    returns_itself = (is_pending or paragraph.proposed_ruling) and (
+        text_only or (ruling and ruling.verdict.postpones)
+    )
+    if paragraph.case_id is not None:
+        record = register.register_decision(
             session,
             actor=actor,
-            case_id=one.case_id,
+            case_id=paragraph.case_id,
             meeting_on=facts.held_on,
             body_name=facts.body_name,
-            paragraph_label=one.label,
-            clauses=_signed_clauses(version)[one.number],
+            paragraph_label=paragraph.label,
             file_version_id=version.file_version_id,
-            put_off=put_off_whole(one),
         )
+        queries.paragraph(session, paragraph.id).record_id = record.id
+        signed = DecisionRecorded(
+            case_id=paragraph.case_id,
+            record_id=record.id,
+            meeting_on=facts.held_on,
+            body_id=facts.body_id,
+            body_name=facts.body_name,
+            paragraph_label=paragraph.label,
+            clauses=tuple(_signed_clauses(version)[paragraph.number]),
+            paragraph_id=paragraph.id,
+            ruling=ruling,
+            text_only=text_only,
+        )
+        register.decision_recorded(session, actor, signed)
+    if not returns_itself:
+        returning.queue_postponed(session, facts, paragraph)
 
 
 def _signed_clauses(version: MinutesVersion) -> dict[int, list[str]]:
     return {row["tal"]: row["beslut"] for row in version.data["paragrafer"]}
-
-
-def _release_undecided(
-    session: Session, actor: Actor | None, facts: MinutesFacts, decided: set[int | None]
-) -> None:
-    """Say of every case that the meeting had and nothing was decided about that it goes on."""
-    treated = {one.case_id for one in facts.paragraphs if one.case_id is not None}
-    for case_id in sorted(treated - decided):
-        agenda_services.case_left(session, actor=actor, case_id=case_id)
 
 
 notice_sentence: Hook[[Session, int], str] = Hook()

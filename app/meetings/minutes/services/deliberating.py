@@ -1,26 +1,28 @@
 """What happened at a §: motions, questions, ballots, dissents and statements are written in.
 
-Everything is checked against who serves at that § when it is saved. The text of a § is saved
-elsewhere and its version is left alone, so nobody who writes it meets a conflict because of this.
+Everything is checked against who serves at that § when it is saved. The decision follows each
+motion, question and ballot that is saved, moved or removed.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, replace
+from dataclasses import astuple, dataclass, replace
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from sqlalchemy import delete, select, update
+from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
+from app.association.register.domain.rulings import ruling_to_json
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import editing
-from app.kernel.text.swedish import format_time, join_words
+from app.kernel.text.swedish import format_day, format_time, join_words
 from app.meetings.agenda.domain.agenda import moved
 from app.meetings.minutes import models, queries
-from app.meetings.minutes.domain import acts, ballots, motions
+from app.meetings.minutes.domain import acts, ballots, motions, options
+from app.meetings.minutes.domain.drafts import RULING_KEY
 from app.meetings.minutes.domain.facts import (
     ActKind,
     BallotFacts,
@@ -29,13 +31,16 @@ from app.meetings.minutes.domain.facts import (
     DissentFacts,
     MinutesFacts,
     MotionFacts,
+    ParagraphFacts,
     PropositionFacts,
     StatementFacts,
     Thing,
 )
 from app.meetings.minutes.domain.presence import Attendee
-from app.meetings.minutes.domain.terms import BallotKind, Majority
+from app.meetings.minutes.domain.questions import question_of
+from app.meetings.minutes.domain.terms import BallotKind, Majority, MotionKind
 from app.meetings.minutes.services.access import note, open_paragraph, own_attendance, writable
+from app.meetings.minutes.services.decisions import make_ending, store_decision
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -111,6 +116,7 @@ class LockedParagraph:
         session.flush()
         verb, before = ("ändrade", [self._worded(theirs)]) if theirs else ("skrev in", [])
         self.note(session, actor, f"{part}_saved", f"{verb} {_NAMES[part]}", replaced=before)
+        self._update_decision(session, part)
         return row
 
     def _both(self, mine: Thing, theirs: Thing) -> list[tuple[str, str, str, str]]:
@@ -120,7 +126,7 @@ class LockedParagraph:
             for name, label in _TEXTS[mine.part].items()
             if getattr(mine, name) != getattr(theirs, name)
         ]
-        if not differing or mine.part is ActKind.BALLOT:
+        if not differing or mine.part in {ActKind.BALLOT, ActKind.PROPOSITION}:
             differing.append(("", *self._worded(mine), self._worded(theirs)[1]))
         return differing
 
@@ -128,10 +134,15 @@ class LockedParagraph:
         """Take the row away and tell what it said in the log (rule O4)."""
         said = self._worded(self.happened.find(part, row_id))
         if part is ActKind.PROPOSITION:
-            self.keep_turns(session, row_id)
+            self.close_gap(session, row_id)
         session.delete(session.get_one(_ROWS[part], row_id))
         session.flush()
         self.note(session, actor, f"{part}_removed", f"tog bort {_NAMES[part]}", replaced=[said])
+        self._update_decision(session, part)
+
+    def _update_decision(self, session: Session, part: ActKind) -> None:
+        if part in {ActKind.MOTION, ActKind.PROPOSITION, ActKind.BALLOT}:
+            store_decision(session, self.paragraph)
 
     def _worded(self, thing: Thing) -> tuple[str, str]:
         return acts.ACT_WORDS[thing.part], acts.act_words(self.facts, self.place, thing)
@@ -160,17 +171,37 @@ class LockedParagraph:
                 before = last[ActKind.PROPOSITION]
                 row.put_before = before if before < len(self.happened.propositions) else None
         self.note(session, actor, f"{part}_moved", f"ändrade ordningen: {_NAMES[part]}")
+        self._update_decision(session, part)
 
-    def keep_turns(self, session: Session, proposition_id: int = 0) -> None:
-        """Keep the ballots in their turn when a new proposition comes last, or one is removed."""
-        put = [one.id for one in self.happened.propositions]
-        gone = put.index(proposition_id) if proposition_id else None
+    def close_gap(self, session: Session, proposition_id: int) -> None:
+        """Keep the ballots in their turn when a proposition is removed."""
+        index = [each.id for each in self.happened.propositions].index(proposition_id)
         for ballot in self.happened.ballots:
-            row, before = session.get_one(models.Ballot, ballot.id), ballot.put_before
-            if gone is None and before is None:
-                row.put_before = max(1, len(put))  # a vote is called on something that was put
-            elif gone is not None and before is not None and before > gone:
-                row.put_before = before - 1
+            if ballot.put_before is not None and ballot.put_before > index:
+                session.get_one(models.Ballot, ballot.id).put_before = ballot.put_before - 1
+
+    def make_room(self, session: Session, question: options.Question) -> None:
+        """Keep the ballots before a new proposition, but for one that was called on it."""
+        paragraph, count = self.facts.at(self.place), len(self.happened.propositions)
+        is_put = any(
+            question_of(paragraph, each) == question for each in self.happened.propositions
+        )
+        follows = False
+        for ballot in self.happened.ballots:
+            if ballot.put_before is None:
+                follows = follows or (question_of(paragraph, ballot) == question and not is_put)
+                session.get_one(models.Ballot, ballot.id).put_before = count + follows
+
+    def turn_of(self, ballot: BallotFacts) -> int | None:
+        """Return how many propositions come before a new ballot; None is all of them."""
+        paragraph, put = self.facts.at(self.place), self.happened.propositions
+        question = question_of(paragraph, ballot)
+        same = [
+            number
+            for number, each in enumerate(put, start=1)
+            if question and question_of(paragraph, each) == question
+        ]
+        return same[-1] if same and same[-1] < len(put) else None
 
     def note(
         self, session: Session, actor: Actor | None, action: str, sentence: str, **details: Any
@@ -188,9 +219,8 @@ def lock_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> Loc
     """
     writable(session, meeting)
     paragraph = open_paragraph(session, meeting, paragraph_id)
-    session.execute(
-        select(models.Paragraph.id).where(models.Paragraph.id == paragraph_id).with_for_update()
-    )
+    session.flush()
+    session.refresh(paragraph, with_for_update=True)
     _forget(session)
     facts = queries.minutes_whole(session, meeting.id)
     return LockedParagraph(facts, facts.by_id(paragraph_id).place, paragraph)
@@ -213,7 +243,8 @@ def checked_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Ball
     Raises:
         DomainError: as :func:`app.meetings.minutes.services.save_ballot` says.
     """
-    kept = _election(ballot) if ballot.kind is BallotKind.ELECTION else _question(ballot)
+    is_election = ballot.kind is BallotKind.ELECTION
+    kept = _election(ballot) if is_election else _question(facts.at(place), ballot)
     wrong = [person.name for person in ballots.not_entitled(facts, place, kept)]
     if wrong:
         raise DomainError("ballot.not_serving", name=join_words(wrong))
@@ -233,10 +264,13 @@ def _check_strangers(facts: MinutesFacts, ballot: BallotFacts) -> None:
         raise DomainError("ballot.not_serving", name=_STRANGER)
 
 
-def _question(ballot: BallotFacts) -> BallotFacts:
+def _question(paragraph: ParagraphFacts, ballot: BallotFacts) -> BallotFacts:
+    question = question_of(paragraph, ballot)
+    if question is None:
+        raise DomainError("question.unknown", field="sides")
     yes, no = ballot.yes_means.strip().rstrip("."), ballot.no_means.strip().rstrip(".")
     for name, text in (("yes_means", yes), ("no_means", no)):
-        if not text:
+        if not text and question == options.POINT_OF_ORDER:
             raise DomainError("ballot.meaning_missing", field=name)
     kept = replace(ballot, yes_means=yes, no_means=no, candidates=(), lot_fell_on="")
     if ballot.secret:
@@ -257,6 +291,8 @@ def _election(ballot: BallotFacts) -> BallotFacts:
         ballot,
         yes_means="",
         no_means="",
+        yes=None,
+        no=None,
         majority=Majority.SIMPLE,
         votes=(),
         yes_count=None,
@@ -302,23 +338,70 @@ def save_motion(
     Raises:
         EditConflict: when somebody else changed it since ``version``.
         DomainError: ``motion.mover_missing`` or ``motion.mover_not_serving`` on ``movers``,
-            ``motion.text_missing`` on ``text``; ``minutes.not_open``.
+            ``motion.text_missing`` on ``text``; on ``parts``, ``target`` or ``until``;
+            ``minutes.not_open``.
     """
     at = lock_paragraph(session, meeting, paragraph_id)
-    mine = replace(motion, text=_phrase(motion.text), movers=tuple(sorted(set(motion.movers))))
+    mine = _tidy_motion(at.facts.at(at.place), motion)
     _check_motion(at.facts, at.place, mine)
+    if mine.ending:
+        chosen = mine.ending
+        if chosen.until is not None and chosen.until <= meeting.held_on:
+            raise DomainError("outcome.day_passed", field="until", day=format_day(meeting.held_on))
+        ending = make_ending(
+            session, meeting, motions.POSTPONING[mine.kind], chosen.reason, chosen.until
+        )
+        mine = replace(mine, ending=ending if ending.reason or ending.until else None)
 
     def write(row: models.Motion) -> None:
         row.kind, row.text, row.withdrawn = mine.kind, mine.text, mine.withdrawn
+        row.part_keys, row.target_id = list(mine.keys) or None, mine.target_id
+        row.ruling = ruling_to_json(mine.ruling)
+        row.ending = mine.ending.to_json() if mine.ending else None
         row.movers = [own_attendance(session, meeting, key) for key in mine.movers]
 
     return at.save(session, actor, mine, version, write)
 
 
+def _tidy_motion(paragraph: ParagraphFacts, motion: MotionFacts) -> MotionFacts:
+    """Return the motion without what its kind has no use for.
+
+    An amendment must name what it replaces, unless there is only one thing that it can replace.
+    """
+    kind, parts = motion.kind, paragraph.draft.parts
+    target_id = motion.target_id if kind in motions.TAKES_SIDES else None
+    names_parts = kind not in {MotionKind.APPROVAL, MotionKind.ADDITION} and target_id is None
+    keys = motion.keys if names_parts else ()
+    if not set(keys) <= parts.keys():
+        raise DomainError("motion.parts_gone", field="parts")
+    if kind is MotionKind.AMENDMENT and not keys and len(parts) > 1 and not motion.withdrawn:
+        raise DomainError("motion.parts_missing", field="parts")
+    keys = paragraph.draft.narrow(keys)
+    others = {other.id for other in paragraph.deliberation.motions if other.id != motion.id}
+    if target_id not in {None, *others}:
+        raise DomainError("motion.target_gone", field="target")
+    replaces_ruling = kind is MotionKind.AMENDMENT and motions.overlap(keys, [RULING_KEY])
+    needs_ruling = RULING_KEY in parts and (
+        replaces_ruling or (kind is MotionKind.REJECTION and RULING_KEY in keys)
+    )
+    ruling = motion.ruling if replaces_ruling else None
+    if needs_ruling and ruling is None and not motion.withdrawn:
+        raise DomainError("motion.ruling_missing", field="ruling_verdict")
+    return replace(
+        motion,
+        text=_phrase(motion.text),
+        movers=tuple(sorted(set(motion.movers))),
+        keys=keys,
+        target_id=target_id,
+        ruling=ruling,
+        ending=motion.ending if kind in motions.POSTPONING else None,
+    )
+
+
 def _check_motion(facts: MinutesFacts, place: int, motion: MotionFacts) -> None:
     if not motion.movers:
         raise DomainError("motion.mover_missing", field="movers")
-    if motion.kind in motions.NEEDS_TEXT and not motion.text:
+    if motion.kind in motions.NEEDS_TEXT and not (motion.text or motion.ruling):
         raise DomainError("motion.text_missing", field="text")
     if not motion.withdrawn:
         may = motions.may_move(facts.table, place)
@@ -346,28 +429,33 @@ def save_proposition(
 ) -> models.Proposition:
     """Write in a question as the chair put it, and what the chair found (rule K3).
 
-    ``asked`` follows "ställer proposition på", ``found`` follows "finner att".
+    Own words are optional but in a point of order: ``asked`` follows "ställer proposition på",
+    ``found`` follows "finner att".
 
     Raises:
         EditConflict: when somebody else changed it since ``version``.
         DomainError: ``proposition.asked_missing`` on ``asked``, ``proposition.found_missing`` on
-            ``found``; ``minutes.not_open``.
+            ``found``, ``question.unknown`` on ``finding``; ``minutes.not_open``.
     """
     at = lock_paragraph(session, meeting, paragraph_id)
     asked, found = proposition.asked.strip().rstrip("."), _phrase(proposition.found)
-    if not asked:
+    question = question_of(at.facts.at(at.place), proposition)
+    if question is None or proposition.winner is None or proposition.loser is None:
+        raise DomainError("question.unknown", field="finding")
+    winner, loser = proposition.winner, proposition.loser
+    if not asked and question == options.POINT_OF_ORDER:
         raise DomainError("proposition.asked_missing", field="asked")
-    if not found:
+    if not found and question == options.POINT_OF_ORDER:
         raise DomainError("proposition.found_missing", field="found")
 
     def write(row: models.Proposition) -> None:
         if at.happened.find(proposition.part, proposition.id) is None:
-            at.keep_turns(session)
-            for ballot_id in motions.voted_before(at.facts, at.place, asked):
-                session.get_one(models.Ballot, ballot_id).put_before = 0
+            at.make_room(session, question)
         row.asked, row.found = asked, found
+        row.winner_kind, row.winner_motion_id = winner.kind, winner.motion_id
+        row.loser_kind, row.loser_motion_id = loser.kind, loser.motion_id
 
-    return at.save(session, actor, PropositionFacts(proposition.id, asked, found), version, write)
+    return at.save(session, actor, replace(proposition, asked=asked, found=found), version, write)
 
 
 def save_ballot(
@@ -386,7 +474,8 @@ def save_ballot(
 
     Raises:
         EditConflict: when somebody else changed it since ``version``.
-        DomainError: ``ballot.meaning_missing``, ``ballot.not_serving``, ``ballot.too_many``,
+        DomainError: ``question.unknown``, ``ballot.meaning_missing``,
+            ``ballot.not_serving``, ``ballot.too_many``,
             ``ballot.chair_abstains`` (rule K1), ``ballot.candidate_twice``,
             ``ballot.lot_outside``, ``ballot.majority_not_in_charter`` on ``majority`` (rule F15);
             ``minutes.not_open``.
@@ -396,9 +485,12 @@ def save_ballot(
 
     def write(row: models.Ballot) -> None:
         if at.happened.find(mine.part, mine.id) is None:
-            row.put_before = motions.put_before(at.facts, at.place, mine)
-        for name in set(mine.__match_args__) - {"id", "put_before", "votes", "candidates"}:
+            row.put_before = at.turn_of(mine)
+        apart = {"id", "put_before", "votes", "candidates", "yes", "no"}
+        for name in set(mine.__match_args__) - apart:
             setattr(row, name, getattr(mine, name))
+        row.yes_kind, row.yes_motion_id = astuple(mine.yes) if mine.yes else (None, None)
+        row.no_kind, row.no_motion_id = astuple(mine.no) if mine.no else (None, None)
         _write_votes(row, mine)
         _write_candidates(session, row, mine)
 
@@ -556,14 +648,26 @@ def remove_from_paragraph(
     """Remove a motion, a question, a ballot, a dissent or a statement; gone already is no error.
 
     What it said stays in the log (rule O4). A dissent in favour of a removed motion stands alone.
+
+    Raises:
+        DomainError: ``motion.in_question``.
     """
     at = lock_paragraph(session, meeting, paragraph_id)
     if at.happened.find(part, row_id) is None:
         return
     if part is ActKind.MOTION:
+        if row_id in _referenced_motions(at.happened):
+            raise DomainError("motion.in_question")
         speaks_for = models.Dissent.motion_id == row_id
         session.execute(update(models.Dissent).where(speaks_for).values(motion_id=None))
     at.removed(session, actor, part, row_id)
+
+
+def _referenced_motions(happened: Deliberation) -> set[int | None]:
+    sides = [side for each in happened.propositions for side in (each.winner, each.loser)]
+    sides += [side for ballot in happened.ballots for side in (ballot.yes, ballot.no)]
+    targets = {motion.target_id for motion in happened.motions}
+    return targets | {side.motion_id for side in sides if side}
 
 
 def move_in_paragraph(

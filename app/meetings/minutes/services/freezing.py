@@ -36,23 +36,52 @@ from app.meetings.minutes.domain.immediate import (
     signers_at,
     whole_problems,
 )
-from app.meetings.minutes.domain.outcomes import IMMEDIATE_CLAUSE
 from app.meetings.minutes.domain.terms import Problem, counter_name, label, series_of
 from app.meetings.minutes.models import MinutesVersion, Paragraph, Signer
 from app.meetings.minutes.queries import writing
 from app.meetings.minutes.queries.frozen import items_left_out, unnumbered, versions
-from app.meetings.minutes.services import access, attestation, outcomes
+from app.meetings.minutes.services import access, attestation, rulings
+from app.meetings.minutes.services.decisions import open_decision, store_decision
 from app.meetings.review import notifications as review_notifications
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 
-def missing(session: Session, facts: MinutesFacts) -> list[Problem]:
-    """Return everything that is missing before the minutes can be frozen (rule K6)."""
+def missing(
+    session: Session, facts: MinutesFacts, only: ParagraphFacts | None = None
+) -> list[Problem]:
+    """Return everything that is missing before the minutes can be frozen (rule K6).
+
+    The checks that ask other packages can be limited to ``only`` one §.
+    """
     left_out = items_left_out(session, facts.meeting_id)
     immediate = whole_problems(facts, access.differing(session, facts))
-    return [*freezing.freezing_problems(facts, left_out), *immediate]
+    effects = _effect_problems(session, facts, [only] if only else facts.paragraphs)
+    return [*freezing.freezing_problems(facts, left_out), *effects, *immediate]
+
+
+def missing_immediately(
+    session: Session, facts: MinutesFacts, paragraph: ParagraphFacts
+) -> list[Problem]:
+    """Return what is missing before one § can be frozen by itself (rule IMM)."""
+    return [*immediate_problems(facts, paragraph), *_effect_problems(session, facts, [paragraph])]
+
+
+def _effect_problems(
+    session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]
+) -> list[Problem]:
+    """List where what would take effect is not known to be what the §§ say (rule DEC)."""
+    places = {each.place for each in paragraphs if each.immediate_version is None}
+    others = (problem for answer in access.lock_checks(session, facts) for problem in answer)
+    return [
+        *(
+            problem
+            for each in paragraphs
+            for problem in rulings.list_problems(session, facts, each)
+        ),
+        *(problem for problem in others if problem.position in places),
+    ]
 
 
 def to_freeze_first(session: Session, facts: MinutesFacts) -> list[Problem]:
@@ -321,7 +350,9 @@ def freeze_immediate(
     facts = queries.minutes_whole(session, meeting.id)
     one = facts.by_id(paragraph.id)
     context = immediate_context(session, facts, one)
-    _refuse("immediate", immediate_problems(facts, one), version, context, label=one.label)
+    _refuse(
+        "immediate", missing_immediately(session, facts, one), version, context, label=one.label
+    )
     made = _add_version(
         session,
         actor,
@@ -376,6 +407,7 @@ def bring_back_immediate(session: Session, actor: Actor | None, told: AttestedMi
     content = f"Omedelbart justerad {one.label}, justerad"
     _register(session, actor, facts.case_id, version, content)
     attestation.record_decision(session, actor, facts, one, version)
+    agenda_services.update_case(session, actor=actor, case_id=one.case_id)
 
 
 def declare_immediate(
@@ -403,9 +435,7 @@ def declare_immediate(
         raise DomainError("immediate.no_quorum", body=facts.body_name)
     _give_numbers(session, meeting, upto=paragraph)
     paragraph.at_once = True
-    outcomes.add_clause(
-        session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, clause=IMMEDIATE_CLAUSE
-    )
+    store_decision(session, paragraph, here.draft)
     sentence = f"angav att paragrafen justeras omedelbart; den fick nummer {paragraph.number}"
     access.note(session, actor, paragraph, "at_once", sentence)
     return paragraph
@@ -419,14 +449,11 @@ def revoke_immediate(
     Raises:
         DomainError: ``minutes.not_open``.
     """
-    access.writable(session, meeting)
-    paragraph = access.open_paragraph(session, meeting, paragraph_id)
+    paragraph, _, stored = open_decision(session, meeting, paragraph_id)
     if not paragraph.at_once:
         return paragraph
     paragraph.at_once = False
-    outcomes.remove_clause(
-        session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, clause=IMMEDIATE_CLAUSE
-    )
+    store_decision(session, paragraph, stored.draft)
     sentence = "angav att paragrafen justeras med de andra"
     access.note(session, actor, paragraph, "with_the_others", sentence)
     return paragraph

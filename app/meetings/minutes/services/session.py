@@ -7,9 +7,9 @@ from datetime import date, time
 from typing import TYPE_CHECKING, NamedTuple
 
 from sqlalchemy.orm import Session
-from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.organisation import queries as organisation_queries
+from app.association.register.domain.rulings import MatterRuling
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError, NotFound
@@ -19,13 +19,14 @@ from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import Hours, ItemKind, MeetingEvent, StandingPart, agenda
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import outcomes, sentences
+from app.meetings.minutes.domain.drafts import draft_from_proposal
 from app.meetings.minutes.domain.facts import Break, MinutesFacts
 from app.meetings.minutes.domain.terms import BOARD, Capacity, ChangeKind
 from app.meetings.minutes.models import Adjournment, Attendance, DecisionClause, Minutes, Paragraph
 from app.meetings.minutes.queries import frozen, writing
 from app.meetings.minutes.services.access import note, note_roster, open_paragraph, writable
 from app.meetings.minutes.services.attendance import OUTSIDE, begin_from_replies
-from app.meetings.minutes.services.writing import write_clauses
+from app.meetings.minutes.services.decisions import list_typed, rewrite_typed
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import AgendaItem, Meeting
@@ -160,6 +161,10 @@ def _rank(person: Attendance) -> tuple[bool, int]:
 def _paragraphs(session: Session, meeting: Meeting) -> list[Paragraph]:
     """Make the §§: one for each item; information under another item becomes part of its text."""
     made: list[Paragraph] = []
+    summons = agenda_queries.last_document(session, meeting.id)
+    summoned = {
+        sent["id"]: sent["att"] for sent in (summons.data.get("arenden", ()) if summons else ())
+    }
     for item in writing.agenda(session, meeting.id):
         if made and _belongs_above(item):
             above = made[-1]
@@ -167,7 +172,7 @@ def _paragraphs(session: Session, meeting: Meeting) -> list[Paragraph]:
             above.background = f"{above.background}\n\n{text}".strip()
             above.marked_up = above.marked_up or item.marked_up
         else:
-            made.append(_paragraph(item, len(made) + 1))
+            made.append(_paragraph(item, len(made) + 1, summoned.get(item.id)))
     return made
 
 
@@ -175,7 +180,9 @@ def _belongs_above(item: AgendaItem) -> bool:
     return item.subordinate and item.kind is ItemKind.INFORMATION and not item.clauses
 
 
-def _paragraph(item: AgendaItem, position: int) -> Paragraph:
+def _paragraph(item: AgendaItem, position: int, summoned: list[str] | None) -> Paragraph:
+    proposal, ruling = [clause.text for clause in item.clauses], MatterRuling.from_json(item.ruling)
+    is_changed = summoned != proposal and item.standing is StandingPart.NONE
     opening = item.standing is StandingPart.OPENING and not item.background
     return Paragraph(
         meeting_id=item.meeting_id,
@@ -188,6 +195,9 @@ def _paragraph(item: AgendaItem, position: int) -> Paragraph:
         background=sentences.OPENING if opening else item.background,
         marked_up=item.marked_up,
         from_proposal=True,
+        draft=draft_from_proposal(proposal, ruling).to_json() if ruling else None,
+        ruling=item.ruling,
+        summoned_proposal=summoned if is_changed else None,
         clauses=[
             DecisionClause(position=number, text=clause.text)
             for number, clause in enumerate(item.clauses, start=1)
@@ -467,19 +477,16 @@ class _Attesting(NamedTuple):
 def _write_attesters(session: Session, meeting: Meeting, told: _Attesting, now: _Attesting) -> None:
     """Write ``now`` where the § reads as proposed or as ``told`` before, read through or not."""
     for row in queries.paragraphs_of(session, meeting.id):
-        clauses = [one.text for one in row.clauses]
+        if row.standing is not StandingPart.ATTESTERS:
+            continue
+        clauses = list_typed(session, row)
         words = {_PROPOSED, told.clause}
         wanted = [now.clause if text in words else text for text in clauses]
         own = row.from_proposal or words.intersection(clauses)
-        if (
-            row.standing is StandingPart.ATTESTERS
-            and own
-            and not frozen.has_immediate_version(session, row.id)
-        ):
+        if own and not frozen.has_immediate_version(session, row.id):
             wanted = wanted if now.clause in wanted else [now.clause]
             if clauses != wanted:
-                write_clauses(row, wanted)
-                flag_modified(row, "heading")  # a new version for whoever has the § open
+                rewrite_typed(session, row, wanted)
             proposed = row.agenda_item.background if row.agenda_item and row.from_proposal else ""
             if row.background in {"", proposed}:
                 row.background = now.background

@@ -4,27 +4,35 @@ from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterable, Sequence
 from datetime import timedelta
+from itertools import chain, repeat
 from typing import TYPE_CHECKING
 
 from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
-from sqlalchemy.orm.attributes import flag_modified
 
+from app.association.register.domain.rulings import MatterRuling
 from app.documents.word import has_markup, parse_prose_lines
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, editing
 from app.kernel.text.cleaning import split_att_clauses
-from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.agenda.domain.agenda import clean_heading, moved
 from app.meetings.minutes import queries
+from app.meetings.minutes.domain.decision import decide, with_ruling
 from app.meetings.minutes.domain.sentences import APPROVE_AGENDA, additions, agenda_clause
-from app.meetings.minutes.models import DecisionClause, Paragraph, UnsavedText
+from app.meetings.minutes.models import Paragraph, UnsavedText
 from app.meetings.minutes.queries import whole, writing
 from app.meetings.minutes.services.access import note, open_paragraph, paragraph_leaving, writable
+from app.meetings.minutes.services.decisions import (
+    list_typed,
+    open_decision,
+    rewrite_typed,
+    store_decision,
+    write_clauses,
+)
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -42,65 +50,69 @@ def save_paragraph(
     heading: str,
     background: str = "",
     clauses: Iterable[str] = (),
+    keys: Iterable[int | None] = (),
     notes: str = "",
     dispatch_to: str = "",
     kind: ItemKind | None = None,
     confirmed: bool = False,
+    ruling: MatterRuling | None = None,
+    remove_ruling: bool = False,
 ) -> Paragraph:
-    """Save one §; ``clauses`` are the att-satser, with or without the word "att".
+    """Save one §; ``clauses`` are its typed att-satser, with or without the word "att".
+
+    ``keys`` says which stored att-sats each of them is. Generated att-satser are left alone, and so
+    is the ruling unless one is given. It need not be complete: the locks check it.
 
     ``confirmed`` says that a person has read the decision and pressed save: it no longer counts as
     copied from the proposal, changed or not. The log gets one row per person and sitting.
 
     Raises:
         EditConflict: when somebody else saved another text since ``version``.
-        DomainError: ``minutes.heading_missing`` on ``heading``; ``minutes.not_open``.
+        DomainError: ``minutes.heading_missing`` on ``heading``; ``decision.set_by_motion``;
+            ``minutes.not_open``.
     """
-    writable(session, meeting)
-    paragraph = open_paragraph(session, meeting, paragraph_id)
+    row, facts, stored = open_decision(session, meeting, paragraph_id)
     if not heading.strip():
         raise DomainError("minutes.heading_missing", field="heading")
-    values = {
+    values: dict[str, object] = {
         "heading": clean_heading(heading),
         "background": background.strip(),
         "notes": notes.strip(),
         "dispatch_to": dispatch_to.strip(),
-        "kind": kind or paragraph.kind,
+        "kind": kind or row.kind,
     }
-    decision = split_att_clauses(clauses)
-    touched = paragraph.from_proposal and (confirmed or decision != paragraph.texts)
-    texts = editing.pair_clauses(decision, paragraph.texts)
-    earlier = editing.save(session, paragraph, values, version=version, labels=_LABELS, texts=texts)
+    decision, typed = decide(facts, stored), _split(clauses, keys)
+    shown = [clause.key or 0 for clause in decision.typed]
+    draft = stored.draft.with_typed(typed, shown=shown, additional=decision.replaces_all)
+    texts = editing.pair_clauses((text for _, text in typed), (c.text for c in decision.typed))
+    if ruling or remove_ruling:
+        draft = with_ruling(draft, decision, ruling)
+        texts.append(("", "Beslut", _format_ruling(ruling), _format_ruling(decision.ruling)))
+    if draft != stored.draft:
+        values["draft"] = draft.to_json()
+    earlier = editing.save(session, row, values, version=version, labels=_LABELS, texts=texts)
+    touched = row.from_proposal and (confirmed or draft != stored.draft)
     if earlier:
-        _mark_up(paragraph, earlier["before"])
-        write_clauses(paragraph, decision)
+        _mark_up(row, earlier["before"])
+    if touched:
+        row.from_proposal = False
+    store_decision(session, row, draft)
     if earlier or touched:
-        paragraph.from_proposal = paragraph.from_proposal and not touched
-        session.flush()
-        _note_once(session, actor, paragraph, earlier["replaced"] if earlier else [])
-    return paragraph
+        _note_once(session, actor, row, earlier["replaced"] if earlier else [])
+    return row
 
 
-def decide(
-    session: Session,
-    actor: Actor | None,
-    paragraph: Paragraph,
-    clauses: Iterable[str],
-    *,
-    confirmed: bool = True,
-) -> Paragraph:
-    """Let the decision be these att-satser; the rest of the § stays as it is."""
-    session.flush()  # what has been set on the row gives it its version now
-    return save_paragraph(
-        session,
-        actor=actor,
-        meeting=agenda_queries.meeting(session, paragraph.meeting_id),
-        paragraph_id=paragraph.id,
-        version=paragraph.version_id,
-        clauses=clauses,
-        confirmed=confirmed,
-        **{name: getattr(paragraph, name) for name in _LABELS},
-    )
+def _split(texts: Iterable[str], keys: Iterable[int | None]) -> list[tuple[int | None, str]]:
+    """Split several att-satser that were pasted into one field; the first keeps its key."""
+    return [
+        (None if index else key, clause)
+        for text, key in zip(texts, chain(keys, repeat(None)), strict=False)
+        for index, clause in enumerate(split_att_clauses([text]))
+    ]
+
+
+def _format_ruling(ruling: MatterRuling | None) -> str:
+    return "\n".join(f"att {text}" for text in (ruling.clauses if ruling else ()))
 
 
 _LABELS = {
@@ -120,16 +132,6 @@ def _mark_up(paragraph: Paragraph, changed: Container[str]) -> None:
         paragraph.notes_marked_up = parse_prose_lines(notes, marked=True) != parse_prose_lines(
             notes
         )
-
-
-def write_clauses(paragraph: Paragraph, texts: Sequence[str]) -> None:
-    """Let the decision be exactly these att-satser; rows are reused, so positions stay unique."""
-    rows = paragraph.clauses
-    for row, text in zip(rows, texts, strict=False):
-        row.text = text
-    for position in range(len(rows) + 1, len(texts) + 1):
-        rows.append(DecisionClause(position=position, text=texts[position - 1]))
-    del rows[len(texts) :]
 
 
 def _note_once(
@@ -256,6 +258,8 @@ def remove_paragraph(
         subject=meeting,
         sentence=f"tog bort paragrafen ”{paragraph.heading}”",
         clauses=list(paragraph.texts),
+        draft=paragraph.draft,
+        ruling=paragraph.ruling,
         kind=paragraph.kind,
         agenda_item_id=paragraph.agenda_item_id,
         case_id=paragraph.case_id,
@@ -268,8 +272,7 @@ def remove_paragraph(
     session.flush()
     rows = queries.paragraphs_of(session, meeting.id)
     _write_order(session, [row.id for row in rows])
-    if case_id is not None and all(row.case_id != case_id for row in rows):
-        agenda_services.case_left(session, actor=actor, case_id=case_id, but_for=meeting.id)
+    agenda_services.update_case(session, actor=actor, case_id=case_id)
 
 
 def put_back_paragraph(
@@ -293,7 +296,8 @@ def put_back_paragraph(
     on_agenda = {item.id for item in writing.agenda(session, meeting.id)}
     if kept.get("agenda_item_id") in on_agenda - taken:
         made.agenda_item_id = kept["agenda_item_id"]
-    session.flush()
+    made.draft = kept.get("draft")
+    store_decision(session, made)
 
 
 def name_additions(session: Session, *, actor: Actor | None, meeting: Meeting) -> Paragraph:
@@ -311,9 +315,13 @@ def name_additions(session: Session, *, actor: Actor | None, meeting: Meeting) -
     if not added:
         raise DomainError("minutes.no_additions")
     clause = agenda_clause(added, facts.paragraphs)
-    kept = [text for text in agenda.clauses if not text.startswith(APPROVE_AGENDA)]
-    row = queries.paragraph(session, agenda.id)
-    return decide(session, actor, row, [clause, *kept], confirmed=False)
+    row = open_paragraph(session, meeting, agenda.id)
+    typed = list_typed(session, row)
+    kept = [text for text in typed if not text.startswith(APPROVE_AGENDA)]
+    rewrite_typed(session, row, [clause, *kept])
+    row.from_proposal = False
+    _note_once(session, actor, row, [("Att-sats", text) for text in typed if text not in kept])
+    return row
 
 
 def keep_unsaved(session: Session, *, actor: Actor, paragraph_id: int, text: str) -> None:
@@ -360,8 +368,5 @@ def follow(session: Session, meeting_id: int, anew: Callable[[str], str]) -> Non
     for paragraph in queries.paragraphs_of(session, meeting_id):
         if paragraph.standing is not StandingPart.PREVIOUS_MINUTES:
             continue
-        wrong = [one for one in paragraph.clauses if anew(one.text) != one.text]
-        for clause in wrong:
-            clause.text = anew(clause.text)
-        if wrong:
-            flag_modified(paragraph, "heading")  # a new version for whoever has the § open
+        if any(anew(text) != text for text in paragraph.texts):
+            rewrite_typed(session, paragraph, [*map(anew, list_typed(session, paragraph))])

@@ -139,37 +139,6 @@ def background(kind: PaperKind, year: int) -> str:
     return f"Kansliet har upprättat ett förslag till {KIND_WORDS[kind].lower()} för {year}. {after}"
 
 
-class Meaning(Enum):
-    """What an attested § says about a document."""
-
-    ADOPTS = auto()
-    RETURNS = auto()
-    TABLES = auto()
-    UNCLEAR = auto()
-
-
-_RETURNS = re.compile(r"(återremittera|avslå|(inte|ej) (fastställa|godkänna|anta))\b")
-_ADOPTS = r"(fastställa|godkänna|anta) (förbundets )?{what}( för)?( år)?( {year})?"
-_NAMES = {
-    PaperKind.PLAN: r"verksamhetsplan(en)? (och|med) budget(en)?",
-    PaperKind.INTERIM: r"delårsrapport(en)?",
-    PaperKind.ANNUAL: r"årsredovisning(en)?",
-}
-
-
-def meaning(kind: PaperKind, year: int, clauses: Iterable[str]) -> Meaning:
-    """Read a §. Only plain words adopt; what else a board may write, a person reads (rule DEC)."""
-    said = [" ".join(clause.split()).rstrip(".,").casefold() for clause in clauses]
-    adopting = re.compile(_ADOPTS.format(what=_NAMES[kind], year=year))
-    found = {
-        Meaning.ADOPTS: any(adopting.fullmatch(clause) for clause in said),
-        Meaning.RETURNS: any(_RETURNS.match(clause) for clause in said),
-        Meaning.TABLES: any(clause.startswith("bordlägga") for clause in said),
-    }
-    meant = [one for one, holds in found.items() if holds]
-    return meant[0] if len(meant) == 1 else Meaning.UNCLEAR
-
-
 def decided_in(paragraph_label: str, day: date) -> str:
     """Return "§ 12 den 24 mars 2025"."""
     return f"{paragraph_label} den {format_day(day)}"

@@ -1,8 +1,9 @@
 """A document's way from draft to ansvarsfrihet: frozen, adopted, signed, sent and audited."""
 
-from flask import render_template, request
+from flask import render_template, request, url_for
 
 from app.association.accounts import queries as accounts
+from app.decisions.matters.routes import redirect_to_paragraph
 from app.documents.screening import queries as screening
 from app.finance.budget import queries as budget
 from app.kernel.core.errors import NotFound
@@ -79,20 +80,9 @@ def place(year: int, name: str) -> ViewResponse:
 @pages.route(f"{ONE}/beslut", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def decision(year: int, name: str) -> ViewResponse:
-    """Show the attested § that waits, and ask what it means."""
-    found = _in(year, name, DocumentState.PROPOSED)
-    form = forms.DecisionForm(version=found.frozen_id)
-    came = queries.paragraph(db.session(), found)
-    if came is None:
-        return web.redirect_to("annual_report.document", year=year, name=name)
-    if form.is_stale():
-        return web.redirect_to("annual_report.decision", year=year, name=name)
-    adopts = form.adopts.data == "yes"
-    if form.validate_on_submit() and form.run_service(
-        adopting.state_decision, actor=require_actor(), document_id=found.id, adopts=adopts
-    ):
-        return done("Dokumentet är fastställt." if adopts else "Dokumentet är upplåst.", found)
-    return form.render("reporting/annual_report/decision.html", found=found, came=came)
+    """Lead to the §, where the ruling is entered (rule DEC)."""
+    own_page = url_for("annual_report.document", year=year, name=name)
+    return redirect_to_paragraph(load(year, name, WRITE_DOCUMENT).case_id, own_page)
 
 
 def _after_signing(found: YearDocument, sentence: str) -> ViewResponse:

@@ -7,10 +7,11 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
 from app.association.register import services as register
 from app.association.register.domain import AgendaMatter, DecisionRecorded, MatterPaper
+from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.association.reminders.services import queue_letter
+from app.decisions.matters import services as matters
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.finance.budget.queries import board_meetings
@@ -26,7 +27,7 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.services.annexes import add_stored, edit_annex
 from app.reporting.annual_report import documents, domain, notifications, queries
-from app.reporting.annual_report.domain import DocumentEvent, DocumentState, Meaning, PaperKind
+from app.reporting.annual_report.domain import DocumentEvent, DocumentState, PaperKind
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.services import advance, draft_of, locked_in, note, signing
 
@@ -71,7 +72,8 @@ def _renew_annex(session: Session, actor: Actor, found: YearDocument) -> None:
         at = {"meeting_id": ahead.meeting_id, "case_id": db.or_404(found.case_id)}
         if item := agenda_queries.item_about(session, **at):
             _exchange(session, actor, found, item, summoned=ahead.summoned)
-            _stands_on(found, ahead.held_on)
+            agenda_services.replace_ruling(session, actor, item, build_ruling(found, Verdict.ADOPT))
+            stand_on(found, ahead.held_on)
 
 
 def _exchange(
@@ -129,33 +131,41 @@ def place(session: Session, *, actor: Actor, document_id: int, meeting_id: int) 
     if agenda_queries.item_about(session, meeting_id=meeting_id, case_id=matter.case_id):
         _renew_annex(session, actor, found)
     else:
-        agenda_services.take_case_off_agenda(session, actor, matter.case_id)
-        agenda_services.put_case_on_agenda(session, actor, meeting_id, matter)
-    _stands_on(found, meeting.held_on)
+        board_matter = db.or_404(matters.find_matter(session, matter.case_id))
+        matters.place(board_matter, actor=actor, meeting_id=meeting_id, proposal=matter)
+    stand_on(found, meeting.held_on)
     sentence = f"satte upp ärendet på dagordningen den {format_day(meeting.held_on)}"
     note(session, actor, found, "placed", sentence)
 
 
-def _stands_on(found: YearDocument, day: date) -> None:
+def stand_on(found: YearDocument, day: date) -> None:
     found.meeting_on = date(day.year, day.month, day.day)
-    _forget_paragraph(found)
+    forget_paragraph(found)
 
 
-def _forget_paragraph(found: YearDocument) -> None:
+def forget_paragraph(found: YearDocument) -> None:
     found.record_id, found.paragraph_label, found.clauses = None, "", []
+
+
+def build_ruling(document: YearDocument, verdict: Verdict) -> MatterRuling:
+    """Return the adoption or the rejection of the file that is frozen now."""
+    clauses = domain.proposal(document.kind, document.year)
+    if verdict is Verdict.REJECT:
+        clauses = (f"inte {clauses[0]}",)
+    elif document.replaces:
+        clauses += (
+            f"låta den rättade versionen ersätta den som fastställdes i {document.replaces}",
+        )
+    return MatterRuling(verdict, {}, clauses, document.frozen.sha256 if document.frozen else "")
 
 
 def _matter(session: Session, found: YearDocument) -> AgendaMatter:
     background = domain.background(found.kind, found.year)
-    replacing = f"låta den rättade versionen ersätta den som fastställdes i {found.replaces}"
     return AgendaMatter(
         db.or_404(found.case_id),
         found.title,
         background=f"{queries.withdrawn(session, found)} {background}".strip(),
-        clauses=(
-            *domain.proposal(found.kind, found.year),
-            *([replacing] if found.replaces else []),
-        ),
+        ruling=build_ruling(found, Verdict.ADOPT),
         papers=(MatterPaper(found.title, db.or_404(found.frozen_id)),),
     )
 
@@ -170,88 +180,7 @@ def waiting(session: Session) -> tuple[AgendaMatter, ...]:
     return tuple(_matter(session, one) for one in proposed if _waits(one))
 
 
-def call_up(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bool:
-    """Put a waiting proposal on an agenda, and say whether the case was one."""
-    found = queries.of_case(session, case_id)
-    if found is None or not _waits(found):
-        return False
-    place(session, actor=actor, document_id=found.id, meeting_id=meeting_id)
-    return True
-
-
-def _on_agenda(session: Session, case_id: int) -> YearDocument | None:
-    found = queries.of_case(session, case_id)
-    return found if found and found.meeting_on and not found.adopted_on else None
-
-
-def lost(session: Session, actor: Actor | None, case_id: int) -> None:
-    """Let a proposal wait again when its case has left the agenda."""
-    if found := _on_agenda(session, case_id):
-        found.meeting_on = None
-        note(session, actor, found, "left_agenda", "tog ärendet från dagordningen")
-
-
-def moved(session: Session, case_id: int, held_on: date) -> None:
-    """Let the day that a proposal comes up follow its meeting."""
-    if found := _on_agenda(session, case_id):
-        _stands_on(found, held_on)
-
-
-def returns_itself(session: Session, case_id: int) -> bool:
-    """Say whether a case is a document's: put off, it comes back with its newest file."""
-    found = queries.of_case(session, case_id)
-    return found is not None and found.adopted_on is None
-
-
-def record(session: Session, _actor: Actor | None, came: DecisionRecorded) -> None:
-    """Let the board's attested § adopt the file that it had before it, or send it back.
-
-    A § in other words, or about an earlier version, waits for the office to say what it means.
-    """
-    found = queries.of_case(session, came.case_id)
-    if found is None or found.replaced_on or came.body_name != organisation.board(session).name:
-        return
-    found = queries.document(session, found.id, locked=True)
-    if found.adopted_on is not None:
-        return
-    meant = domain.meaning(found.kind, found.year, came.clauses)
-    had_it = found.meeting_on is not None and found.meeting_on == came.meeting_on
-    where = domain.decided_in(came.paragraph_label, came.meeting_on)
-    if found.meeting_on is not None and not had_it:
-        note(session, None, found, "overtaken", f"tog emot {where}; ärendet tas upp på nytt")
-        return
-    found.meeting_on = None
-    if meant is Meaning.RETURNS and had_it:
-        _send_back(session, None, found, came)
-    elif meant in {Meaning.RETURNS, Meaning.TABLES}:
-        note(session, None, found, "put_off", f"tog emot {where}, som inte fastställer dokumentet")
-    else:
-        found.record_id, found.paragraph_label = came.record_id, came.paragraph_label
-        found.clauses = list(came.clauses)
-        if meant is Meaning.ADOPTS and had_it:
-            _adopt(session, None, found, came)
-        else:
-            note(session, None, found, "to_read", f"tog emot {where}, som kansliet behöver läsa")
-
-
-def state_decision(session: Session, *, actor: Actor, document_id: int, adopts: bool) -> None:
-    """Say whether the attested § that waits adopts the frozen version; if not, it is reopened.
-
-    Raises:
-        DomainError: ``year_document.not_proposed``, ``.no_paragraph``.
-    """
-    found = locked_in(session, document_id, DocumentState.PROPOSED)
-    came = queries.paragraph(session, found)
-    if came is None:
-        raise DomainError("year_document.no_paragraph")
-    if adopts:
-        _adopt(session, actor, found, came)
-        return
-    _forget_paragraph(found)
-    _send_back(session, actor, found, came)
-
-
-def _send_back(
+def send_back(
     session: Session, actor: Actor | None, found: YearDocument, came: DecisionRecorded
 ) -> None:
     where = domain.decided_in(came.paragraph_label, came.meeting_on)
@@ -260,7 +189,7 @@ def _send_back(
     _reopen(session, actor, found, sentence, sent_back=why if came.clauses else "")
 
 
-def _adopt(
+def adopt(
     session: Session, actor: Actor | None, found: YearDocument, came: DecisionRecorded
 ) -> None:
     day = came.meeting_on

@@ -9,6 +9,7 @@ from datetime import date, datetime
 from enum import StrEnum
 from typing import Any, NamedTuple
 
+from app.association.register.domain.rulings import MatterRuling
 from app.kernel.core.actor import is_auditor, is_office, permission
 from app.kernel.core.days import count_working_days, next_working_day
 from app.kernel.core.errors import DomainError
@@ -254,25 +255,23 @@ def days_late(direction: RecordDirection, *, dated: date, registered_on: date) -
     return max(0, count_working_days(dated, registered_on) - 1)
 
 
-class PutOff(NamedTuple):
-    """How a § puts off the whole matter: tabled until a day, or referred back for a purpose."""
-
-    tabled: bool
-    until: date | None  # None is the next meeting
-    purpose: str
-
-
 @dataclass(frozen=True, slots=True)
 class DecisionRecorded:
-    """A decision that an attested or frozen § sends back to its case."""
+    """An attested § about a case.
+
+    ``text_only`` is true of a § that was locked before rulings were stored with it.
+    """
 
     case_id: int
     record_id: int
     meeting_on: date
+    body_id: int
     body_name: str
     paragraph_label: str
     clauses: tuple[str, ...]
-    put_off: PutOff | None = None
+    paragraph_id: int | None = None
+    ruling: MatterRuling | None = None
+    text_only: bool = False
 
 
 class DecisionCited(NamedTuple):
@@ -311,6 +310,7 @@ class MeetingAhead:
 
     meeting_id: int
     held_on: date
+    body_id: int
     body_name: str
     summoned: bool = False  # others read its agenda as it was sent
 
@@ -327,7 +327,8 @@ class MatterPaper:
 class AgendaMatter:
     """A case as it stands on an agenda; ``clauses`` are att-satser without the word "att".
 
-    ``lacks`` says in a few words what keeps a waiting one from being taken up.
+    ``clauses`` follow those of the ``ruling``. ``lacks`` says in a few words what keeps a
+    waiting one from being taken up.
     """
 
     case_id: int
@@ -337,6 +338,7 @@ class AgendaMatter:
     clauses: tuple[str, ...] = ()
     papers: tuple[MatterPaper, ...] = ()
     lacks: str = ""
+    ruling: MatterRuling | None = None
 
 
 @dataclass(frozen=True, slots=True)

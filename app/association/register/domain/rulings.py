@@ -1,0 +1,129 @@
+"""A ruling as data, and what a meeting may ask of the matter that it rules on (ADR 52). Pure."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from enum import Enum, StrEnum, auto
+from typing import Any, Protocol, Self
+
+from app.kernel.core.actor import Actor
+
+Terms = Mapping[str, int | str | None]
+"""The values of a ruling's fields by name: whole öre, text, or an ISO date."""
+
+
+class Verdict(StrEnum):
+    ADOPT = "adopt"
+    REJECT = "reject"
+    REFER_BACK = "refer_back"
+    TABLE = "table"
+
+    @property
+    def postpones(self) -> bool:
+        return self in {Verdict.REFER_BACK, Verdict.TABLE}
+
+
+@dataclass(frozen=True, slots=True)
+class MatterRuling:
+    """What is proposed, moved or decided about a matter, and the att-satser generated from it.
+
+    ``version`` identifies the content of the budget or document that was ruled on. A ruling that
+    postpones has the terms ``reason`` and ``until``.
+    """
+
+    verdict: Verdict
+    terms: Terms = field(default_factory=dict)
+    clauses: tuple[str, ...] = ()
+    version: str = ""
+
+    def has_same_effect(self, other: "MatterRuling | None") -> bool:
+        """Compare everything but the wording."""
+        mine = (self.verdict, self.terms, self.version)
+        return other is not None and mine == (other.verdict, other.terms, other.version)
+
+    def to_json(self) -> dict[str, Any]:
+        return {
+            "verdict": str(self.verdict),
+            "terms": dict(self.terms),
+            "clauses": list(self.clauses),
+            "version": self.version,
+        }
+
+    @classmethod
+    def from_json(cls, stored: Mapping[str, Any] | None) -> Self | None:
+        if stored is None:
+            return None
+        verdict, clauses = Verdict(stored["verdict"]), tuple(map(str, stored["clauses"]))
+        return cls(verdict, dict(stored["terms"]), clauses, str(stored["version"]))
+
+
+def ruling_to_json(ruling: MatterRuling | None) -> dict[str, Any] | None:
+    return ruling.to_json() if ruling else None
+
+
+class TermType(Enum):
+    MONEY = auto()
+    TEXT = auto()
+    DATE = auto()
+
+
+@dataclass(frozen=True, slots=True)
+class TermField:
+    """One field of a ruling, and the verdicts that use it."""
+
+    name: str
+    label: str
+    type: TermType
+    verdicts: tuple[Verdict, ...]
+    help: str = ""
+    default: int | str | None = None
+
+
+class MatterStage(Enum):
+    """The life cycle that applications, budgets and the year's documents share."""
+
+    PREPARING = auto()
+    WAITING = auto()
+    ON_AGENDA = auto()
+    DECIDED = auto()
+    ENDED = auto()
+
+
+class RuledMatter(Protocol):
+    """The part of a matter that agendas and minutes use; ``decisions.matters`` has the rest."""
+
+    @property
+    def title(self) -> str:
+        """The matter in running text: "ansökan Nästa steg"."""
+
+    @property
+    def stage(self) -> MatterStage: ...
+
+    @property
+    def version(self) -> str: ...
+
+    @property
+    def accepts_ruling(self) -> bool: ...
+
+    @property
+    def verdict_labels(self) -> Mapping[Verdict, str]:
+        """What adopting and rejecting are called."""
+
+    @property
+    def fields(self) -> tuple[TermField, ...]: ...
+
+    def is_decided_by(self, body_id: int) -> bool: ...
+
+    def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling:
+        """Word an adoption or a rejection, whether or not its terms are valid."""
+
+    def check_ruling(self, ruling: MatterRuling) -> None:
+        """Raise a DomainError, on the name of a term if one is wrong, unless it can take effect."""
+
+    def summarize(self, ruling: MatterRuling) -> str:
+        """Return a line that helps to check the terms, such as their sum."""
+
+    def approve_numbers(self, actor: Actor, ruling: MatterRuling, reason: str) -> None:
+        """Record why something in the terms only looks like a personnummer."""
+
+    def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:
+        """Return the ruling in effect, if it rests on the § with this record."""

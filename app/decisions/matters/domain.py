@@ -1,0 +1,42 @@
+"""Where a ruling on a signed § comes from, and who may enter one. Pure."""
+
+from enum import StrEnum
+
+from app.kernel.core.actor import is_auditor, is_board, is_office, permission
+
+SENTENCES = {
+    "matter.meeting_begun": (
+        "Ärendet är uppe på ett sammanträde som har börjat. Vänta tills paragrafen är justerad, "
+        "eller ta bort den ur protokollet om ärendet utgick."
+    ),
+    "matter.not_open": (
+        "Paragrafen kan inte avgöra ärendet. Den är ett annat organs, eller så är ärendet avslutat "
+        "eller bereds på nytt."
+    ),
+    "matter.later_ruling": (
+        "Ärendet har avgjorts igen i en senare paragraf. Det är det beslutet som gäller."
+    ),
+    "matter.in_effect": (
+        "Ett beslut gäller redan med stöd av paragrafen. Ange vad paragrafen beslutar i stället."
+    ),
+    "matter.signed_with_ruling": (
+        "Paragrafen justerades med sitt beslut. Det ändras genom en rättelse eller ett nytt beslut."
+    ),
+    "matter.same_ruling": "Det beslutet gäller redan med stöd av paragrafen.",
+    "matter.same_person": "Beslutet ska bekräftas av någon annan än den som har angett det.",
+    "matter.changed": (
+        "Beslutet eller ärendet har ändrats sedan du öppnade sidan. Läs det som gäller nu."
+    ),
+    "matter.outdated": "Ärendet har ändrats sedan beslutet angavs. Ange beslutet på nytt.",
+}
+
+
+class Origin(StrEnum):
+    MINUTES = "minutes"  # signed with the §
+    CORRECTION = "correction"  # signed with a rättelse
+    STATED = "stated"  # read from the signed text by two people
+
+
+READ_RULING = permission("matters.read", is_office, is_board, is_auditor)
+STATE_RULING = permission("matters.state", is_office)
+CONFIRM_RULING = permission("matters.confirm", is_office, is_board)

@@ -1,0 +1,52 @@
+"""The rulings of signed §§."""
+
+from datetime import datetime
+from typing import Any
+
+from sqlalchemy import JSON, CheckConstraint, ForeignKey
+from sqlalchemy.orm import Mapped, mapped_column
+
+from app.decisions.matters.domain import Origin
+from app.kernel.database.append_only import freeze_once_set
+from app.kernel.database.db import Base, enum_check
+
+
+class SignedRuling(Base):
+    """A ruling of an attested §. Of those applied to a case, the last one is in effect.
+
+    One that is stated waits for a second person. Without ``content`` it says that the § does not
+    decide the matter.
+    """
+
+    __tablename__ = "signed_ruling"
+    __table_args__ = (
+        enum_check("origin", Origin),
+        CheckConstraint(
+            "origin <> 'stated' OR applied_at IS NULL OR "
+            "(stated_by_id IS NOT NULL AND confirmed_by_id IS NOT NULL "
+            "AND stated_by_id <> confirmed_by_id)",
+            name="stated_by_two",
+        ),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"), index=True)
+    record_id: Mapped[int] = mapped_column(ForeignKey("record.id"), index=True)
+    # None when the case was imported without its minutes.
+    paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id"))
+    origin: Mapped[Origin]
+    content: Mapped[dict[str, Any] | None] = mapped_column(
+        JSON(none_as_null=True)
+    )  # a MatterRuling
+    clauses: Mapped[list[Any]]  # the whole decision, as it reads with this ruling
+    stated_at: Mapped[datetime]
+    stated_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    stated_by: Mapped[str] = mapped_column(default="")
+    confirmed_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    confirmed_by: Mapped[str] = mapped_column(default="")
+    applied_at: Mapped[datetime | None]
+
+
+freeze_once_set(
+    SignedRuling, "applied_at", "case_id", "record_id", "origin", "stated_by_id", "confirmed_by_id"
+)

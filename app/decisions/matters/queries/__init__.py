@@ -1,0 +1,87 @@
+"""The signed §§ about a matter, and their rulings."""
+
+from collections.abc import Sequence
+
+from sqlalchemy import ColumnElement, exists, select
+from sqlalchemy.orm import InstrumentedAttribute, Session
+
+from app.association.organisation import queries as organisation
+from app.association.register.domain import DecisionRecorded
+from app.association.register.models import Case
+from app.decisions.matters.models import SignedRuling
+from app.kernel.database.audit_log import AuditEntry
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.domain.terms import label
+from app.meetings.minutes.models import MinutesVersion
+
+
+def list_signed(session: Session, case_id: int) -> list[DecisionRecorded]:
+    """List the attested §§ that are registered in a case, in the order they were decided."""
+    charter, signed = organisation.charter(session), []
+    for treatment in minutes.list_signed_treatments(session, case_id):
+        meeting, paragraph = treatment.meeting, treatment.paragraph
+        if paragraph is None or paragraph.record_id is None:
+            continue
+        year = meeting.held_on.year
+        pattern = charter.pattern_of(meeting.body_id, year)
+        signed.append(
+            DecisionRecorded(
+                case_id=case_id,
+                record_id=paragraph.record_id,
+                meeting_on=meeting.day,
+                body_id=meeting.body_id,
+                body_name=meeting.body.name,
+                paragraph_label=label(pattern, paragraph.number or 0, year),
+                clauses=paragraph.texts,
+                paragraph_id=paragraph.id,
+                ruling=treatment.ruling,
+                text_only=paragraph.draft is None,
+            )
+        )
+    return signed
+
+
+def list_applied(session: Session, case_id: int) -> Sequence[SignedRuling]:
+    """List the rulings that have been applied to a case, the one in effect last."""
+    applied = SignedRuling.applied_at.is_not(None)
+    return session.scalars(
+        select(SignedRuling)
+        .where(SignedRuling.case_id == case_id, applied)
+        .order_by(SignedRuling.id)
+    ).all()
+
+
+def list_unconfirmed(session: Session, record_id: int | None = None) -> Sequence[SignedRuling]:
+    """List the stated rulings that wait for a second person, of one § or of all."""
+    statement = select(SignedRuling).where(SignedRuling.applied_at.is_(None))
+    if record_id is not None:
+        statement = statement.where(SignedRuling.record_id == record_id)
+    return session.scalars(statement.order_by(SignedRuling.id)).all()
+
+
+def is_ruled(record_id: InstrumentedAttribute[int]) -> ColumnElement[bool]:
+    """Hold for the record of a § that has had its ruling, or is known to have none."""
+    return exists().where(SignedRuling.record_id == record_id, SignedRuling.applied_at.is_not(None))
+
+
+def list_case_ids(session: Session) -> Sequence[int]:
+    return session.scalars(select(Case.id).where(Case.struck_at.is_(None)).order_by(Case.id)).all()
+
+
+def list_locked_meetings(session: Session) -> Sequence[int]:
+    """List the ids of the meetings whose minutes, or some § of them, are locked."""
+    holding = select(MinutesVersion.meeting_id).where(MinutesVersion.voided_at.is_(None))
+    return session.scalars(holding.distinct().order_by(MinutesVersion.meeting_id)).all()
+
+
+def is_imported(session: Session, meeting_id: int) -> bool:
+    return (
+        session.scalar(
+            select(
+                exists().where(
+                    AuditEntry.action == "minutes.import", AuditEntry.subject_id == meeting_id
+                )
+            )
+        )
+        is True
+    )

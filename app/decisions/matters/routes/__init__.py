@@ -1,0 +1,163 @@
+"""The way from a matter to its §, and the page where two people state a signed §'s ruling."""
+
+from dataclasses import replace
+from datetime import date
+
+from flask import Blueprint, flash, make_response, redirect, request, url_for
+from sqlalchemy.orm import Session
+
+from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.rulings import MatterRuling
+from app.decisions.matters import queries
+from app.decisions.matters.domain import CONFIRM_RULING, READ_RULING, STATE_RULING
+from app.decisions.matters.forms import StateRulingForm
+from app.decisions.matters.services import lifecycle, stating
+from app.decisions.matters.services.matter import Matter, find_matter
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, format_error
+from app.kernel.core.hooks import Task
+from app.kernel.database import db
+from app.kernel.http.authz import authorize, require_actor, requires
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda.policies import READ_MEETINGS
+from app.meetings.corrections import services as corrections
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.domain.facts import WRITING_STATES
+from app.meetings.minutes.domain.terms import ATTESTED, anchor
+from app.meetings.minutes.forms.rulings import RulingFields
+
+pages = Blueprint("matters", __name__, url_prefix="/sammantraden/beslut/arende/<int:case_id>")
+
+
+def find_paragraph_url(session: Session, case_id: int | None) -> str | None:
+    """Return the address of the § that decides a matter, or of the last one that did."""
+    matter = find_matter(session, case_id)
+    if matter is None:
+        return None
+    if awaiting := matter.find_awaiting():
+        return url_for("matters.ruling", case_id=case_id, record_id=awaiting.record_id)
+    for treatment in lifecycle.list_deciding(matter):
+        meeting, paragraph = treatment.meeting, treatment.paragraph
+        if paragraph is None:
+            return url_for("meetings.agenda", day=meeting.day)
+        if meeting.state not in WRITING_STATES:
+            return url_for("minutes.read", day=meeting.day)
+        return url_for(
+            "minutes.edit", day=meeting.day, place=paragraph.position, _anchor="ruling_verdict"
+        )
+    signed = [
+        s for s in queries.list_signed(session, matter.case_id) if matter.is_decided_by(s.body_id)
+    ]
+    return _signed_url(session, signed[-1]) if signed else None
+
+
+def _signed_url(session: Session, signed: DecisionRecorded) -> str | None:
+    if signed.paragraph_id is None:
+        return None
+    paragraph = minutes.paragraph(session, signed.paragraph_id)
+    meeting = agenda_queries.meeting(session, paragraph.meeting_id)
+    if meeting.state in ATTESTED:
+        return url_for("minutes.read", day=meeting.day, _anchor=anchor(signed.paragraph_label))
+    return url_for("minutes.immediate", day=meeting.day, number=paragraph.number)
+
+
+def redirect_to_paragraph(case_id: int | None, otherwise: str) -> ViewResponse:
+    """Answer an address of the decision pages that releases 1 and 2 had."""
+    if request.method == "POST":
+        flash("Inget är sparat. Beslutet anges numera i paragrafen.", "warning")
+    return make_response(redirect(find_paragraph_url(db.session(), case_id) or otherwise, 303))
+
+
+@pages.route("/<int:record_id>", methods=GET_POST)
+@requires(READ_RULING)
+def ruling(case_id: int, record_id: int) -> ViewResponse:
+    """Show a signed § beside its ruling, and let the office state one."""
+    session, actor = db.session(), require_actor()
+    matter, signed = _load(case_id, record_id)
+    waiting = next(iter(queries.list_unconfirmed(session, record_id)), None)
+    stated = MatterRuling.from_json(waiting.content) if waiting else None
+    in_effect = matter.find_ruling_in_effect(record_id)
+    no_ruling = "Avgör inte ärendet" if stating.is_awaiting(matter, signed) else ""
+    fields = RulingFields(matter, signed.meeting_on, stated, base=in_effect, no_ruling=no_ruling)
+    # Nothing is preselected: the signed text is what is to be read.
+    form = StateRulingForm.with_fields(fields.fields, data=replace(fields, no_ruling="").data)
+    if request.method == "POST":
+        authorize(STATE_RULING, None)
+    if form.validate_on_submit() and form.run_service(_state, form, signed):
+        sentence = "Beslutet är angivet. Det gäller när en annan person har bekräftat det."
+        return flash_and_redirect(sentence, "matters.ruling", case_id=case_id, record_id=record_id)
+    return form.render(
+        "decisions/matters/ruling.html",
+        matter=matter,
+        signed=signed,
+        signed_url=_signed_url(session, signed),
+        corrections=corrections.list_paragraph_notes(session, [signed.paragraph_id or 0]),
+        in_effect=in_effect,
+        history=[r for r in queries.list_applied(session, case_id) if r.record_id == record_id],
+        waiting=waiting,
+        stated=stated,
+        obstacle=_find_obstacle(matter, signed),
+        may_state=actor.may(STATE_RULING),
+        may_confirm=waiting
+        and actor.may(CONFIRM_RULING)
+        and waiting.stated_by_id != actor.person_id,
+    )
+
+
+def _load(case_id: int, record_id: int) -> tuple[Matter, DecisionRecorded]:
+    session = db.session()
+    matter, signed = stating.load_signed(session, case_id, record_id)
+    if signed.paragraph_id is not None:
+        meeting_id = minutes.paragraph(session, signed.paragraph_id).meeting_id
+        authorize(READ_MEETINGS, agenda_queries.meeting(session, meeting_id))
+    return matter, signed
+
+
+def _state(session: Session, form: StateRulingForm, signed: DecisionRecorded) -> None:
+    if not form.ruling.is_answered:
+        raise DomainError("decision.no_verdict", field="ruling_verdict")
+    actor, stated = require_actor(), form.ruling.read(form)
+    if stated is not None:
+        form.ruling.check(form, stated, actor)
+    stating.state_ruling(
+        session, actor=actor, case_id=signed.case_id, record_id=signed.record_id, ruling=stated
+    )
+
+
+def _find_obstacle(matter: Matter, signed: DecisionRecorded) -> str:
+    try:
+        stating.check_open(matter, signed)
+    except DomainError as error:
+        return format_error(error)
+    return ""
+
+
+@pages.post("/<int:record_id>/bekrafta")
+@requires(CONFIRM_RULING)
+def confirm(case_id: int, record_id: int) -> ViewResponse:
+    """Confirm the stated ruling that the page showed."""
+    _load(case_id, record_id)
+    where = {"case_id": case_id, "record_id": record_id}
+    try:
+        with db.transaction() as session:
+            ruling_id = request.form.get("ruling", 0, type=int)
+            stating.confirm_ruling(session, actor=require_actor(), ruling_id=ruling_id, **where)
+    except DomainError as error:
+        flash(format_error(error), "error")
+    else:
+        flash("Beslutet är bekräftat och gäller nu.", "success")
+    return redirect_to("matters.ruling", **where)
+
+
+def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
+    """List the stated rulings that this person could confirm."""
+    waiting = queries.list_unconfirmed(session) if actor.may(CONFIRM_RULING) else ()
+    return [
+        Task(
+            f"Bekräfta beslutet om {matter.title}, som {row.stated_by} har angett",
+            url_for("matters.ruling", case_id=row.case_id, record_id=row.record_id),
+        )
+        for row in waiting
+        if row.stated_by_id != actor.person_id and (matter := find_matter(session, row.case_id))
+    ]

@@ -1,0 +1,259 @@
+"""A matter's way: onto an agenda, decided in a §, in effect when that is attested (rule DEC)."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.association.organisation.domain import in_text
+from app.association.register import queries as register_queries
+from app.association.register.domain import AgendaMatter, DecisionRecorded
+from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
+from app.decisions.matters import queries
+from app.decisions.matters.domain import Origin
+from app.decisions.matters.models import SignedRuling
+from app.decisions.matters.services.matter import Matter, find_matter
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, format_error
+from app.kernel.database import audit_log
+from app.kernel.text.swedish import format_day
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
+from app.meetings.agenda.domain import AGENDA_OPEN
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.domain.endings import IMMEDIATE_CLAUSE
+
+PENDING = frozenset({MatterStage.WAITING, MatterStage.ON_AGENDA})
+note = audit_log.Recorder("matter")
+
+
+def list_deciding(matter: Matter) -> list[minutes.Treatment]:
+    """List the open items and §§ of the deciding body that are about the matter as it is now."""
+    return [
+        treatment
+        for treatment in minutes.list_open_treatments(matter.session, matter.case_id)
+        if matter.is_decided_by(treatment.meeting.body_id)
+        and (treatment.ruling is None or treatment.ruling.version == matter.version)
+    ]
+
+
+def place(matter: Matter, *, actor: Actor, meeting_id: int, proposal: AgendaMatter) -> None:
+    """Put a matter on a meeting's agenda, or write its item there anew.
+
+    On the deciding body's agenda it leaves that body's other agendas. Another body only prepares:
+    its item proposes the ruling in words, and the matter goes on waiting.
+
+    Raises:
+        DomainError: ``matter.meeting_begun``; ``meeting.agenda_closed``.
+    """
+    session = matter.session
+    if not matter.is_decided_by(agenda_queries.meeting(session, meeting_id).body_id):
+        board = in_text(organisation.board(session).name)
+        ruled = proposal.ruling.clauses if proposal.ruling else ()
+        advice = tuple(f"föreslå {board} att {text}" for text in ruled)
+        prepared = replace(proposal, ruling=None, clauses=advice)
+        agenda_services.put_case_on_agenda(session, actor, meeting_id, prepared)
+        return
+    begun = [each for each in list_deciding(matter) if each.meeting.state not in AGENDA_OPEN]
+    if any(each.ruling or matter.stage is MatterStage.ON_AGENDA for each in begun):
+        raise DomainError("matter.meeting_begun")
+    agenda_services.put_case_on_agenda(session, actor, meeting_id, proposal)
+    preparing = [
+        each.meeting.id
+        for each in minutes.list_open_treatments(session, matter.case_id)
+        if each.ruling is None and not matter.is_decided_by(each.meeting.body_id)
+    ]
+    agenda_services.take_case_off_agenda(
+        session, actor, matter.case_id, keep=[meeting_id, *preparing]
+    )
+    follow_treatments(session, actor, matter.case_id)
+
+
+def call_up(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bool:
+    """Put a waiting matter on an agenda, and tell whether the case was one."""
+    matter = find_matter(session, case_id)
+    if matter is None or matter.stage is not MatterStage.WAITING:
+        return False
+    matter.call_up(actor, meeting_id)
+    return True
+
+
+def follow_treatments(session: Session, actor: Actor | None, case_id: int) -> None:
+    """Let a matter be on an agenda exactly when the deciding body has an open item for it.
+
+    An item without a proposed ruling keeps a matter there, but does not put it there.
+    """
+    matter = find_matter(session, case_id)
+    if matter is None or matter.stage not in PENDING or matter.find_awaiting():
+        return
+    is_placed = matter.stage is MatterStage.ON_AGENDA
+    deciding = list_deciding(matter)
+    placed = [each for each in deciding if each.is_proposed] or (deciding if is_placed else [])
+    if placed:
+        matter.on_placed(actor, placed[0].meeting.held_on)
+    elif is_placed:
+        matter.on_left(actor)
+
+
+def has_later_ruling(matter: Matter, signed: DecisionRecorded) -> bool:
+    """Tell whether the deciding body has settled the matter in a later attested §."""
+    treatments = minutes.list_signed_treatments(matter.session, matter.case_id)
+    ids = [each.paragraph.id for each in treatments if each.paragraph]
+    later = treatments[ids.index(signed.paragraph_id) + 1 :] if signed.paragraph_id in ids else []
+    return any(
+        matter.is_decided_by(each.meeting.body_id)
+        and (
+            (each.ruling is not None and not each.ruling.verdict.postpones)
+            or (each.paragraph and matter.find_ruling_in_effect(each.paragraph.record_id or 0))
+        )
+        for each in later
+    )
+
+
+def on_decision_recorded(session: Session, _actor: Actor | None, signed: DecisionRecorded) -> None:
+    """Apply the ruling of a § that has just been attested. Safe to run again.
+
+    A § that should have a ruling and has none, or one that no longer fits, waits for two people.
+    """
+    matter = find_matter(session, signed.case_id)
+    if matter is None:
+        return
+    matter.lock()
+    if any(
+        row.record_id == signed.record_id for row in queries.list_applied(session, signed.case_id)
+    ):
+        return
+    ruling = signed.ruling or _link_exactly(matter, signed)
+    counts = _counts(matter, signed, ruling)
+    matter.on_signed(signed, counts=counts)
+    if not counts:
+        return
+    if obstacle := _find_obstacle(matter, ruling):
+        matter.await_ruling(signed)
+        sentence = f"tog emot {cite(signed)}, vars beslut kansliet behöver ange"
+        case = register_queries.case(session, signed.case_id)
+        note(session, None, case, "awaits_ruling", sentence, why=format_error(obstacle))
+        return
+    row = new_ruling(signed, Origin.MINUTES, ruling, signed.clauses)
+    apply(matter, None, row, signed, cause=cite(signed))  # nobody does it: the last signature did
+
+
+def _find_obstacle(matter: Matter, ruling: MatterRuling | None) -> DomainError | None:
+    if ruling is None:
+        return DomainError("decision.no_verdict")
+    try:
+        if not ruling.verdict.postpones:
+            matter.check_ruling(ruling)
+    except DomainError as error:
+        return error
+    return None
+
+
+def _counts(matter: Matter, signed: DecisionRecorded, ruling: MatterRuling | None) -> bool:
+    if not (matter.accepts_ruling and matter.is_decided_by(signed.body_id)):
+        return False
+    if has_later_ruling(matter, signed):
+        return False
+    if ruling is None:
+        return (
+            signed.text_only and matter.stage in PENDING and not _stands_elsewhere(matter, signed)
+        )
+    if not ruling.verdict.postpones:
+        return True
+    is_current = ruling.version in {"", matter.version}
+    return matter.stage in PENDING and is_current and not _stands_elsewhere(matter, signed)
+
+
+def _stands_elsewhere(matter: Matter, signed: DecisionRecorded) -> bool:
+    """Tell whether another open item or § has the matter for a decision."""
+    return any(
+        each.ruling and (each.paragraph is None or each.paragraph.id != signed.paragraph_id)
+        for each in list_deciding(matter)
+    )
+
+
+def _link_exactly(matter: Matter, signed: DecisionRecorded) -> MatterRuling | None:
+    """Return the ruling of a § that an earlier release locked, if it holds that and no more."""
+    if not signed.text_only or matter.stage not in PENDING:
+        return None
+    if signed.paragraph_id and minutes.has_deliberation(matter.session, signed.paragraph_id):
+        return None
+    return next(
+        (
+            ruling
+            for ruling in matter.list_printed_rulings()
+            if signed.clauses in {ruling.clauses, (*ruling.clauses, IMMEDIATE_CLAUSE)}
+        ),
+        None,
+    )
+
+
+def cite(signed: DecisionRecorded) -> str:
+    return f"{signed.paragraph_label} den {format_day(signed.meeting_on)}"
+
+
+def new_ruling(
+    signed: DecisionRecorded, origin: Origin, ruling: MatterRuling | None, clauses: Sequence[str]
+) -> SignedRuling:
+    return SignedRuling(
+        case_id=signed.case_id,
+        record_id=signed.record_id,
+        paragraph_id=signed.paragraph_id,
+        origin=origin,
+        content=ruling_to_json(ruling),
+        clauses=list(clauses),
+        stated_at=clock.now(),
+    )
+
+
+def apply(
+    matter: Matter, actor: Actor | None, row: SignedRuling, signed: DecisionRecorded, *, cause: str
+) -> None:
+    """Let a ruling take effect: the only way to an outcome. ``cause`` explains a revision."""
+    session, ruling = matter.session, MatterRuling.from_json(row.content)
+    if ruling is None:
+        matter.await_ruling(None)
+    elif matter.stage is MatterStage.DECIDED:
+        matter.on_revised(actor, ruling, signed, clauses=row.clauses, cause=cause)
+    elif ruling.verdict.postpones:
+        matter.on_returned(actor, ruling, signed)
+    else:
+        matter.on_adopted(actor, ruling, signed)
+    row.applied_at = clock.now()
+    session.add(row)
+    session.flush()
+    for overtaken in queries.list_unconfirmed(session, signed.record_id):
+        session.delete(overtaken)
+
+
+def on_corrected(
+    session: Session, actor: Actor, paragraph_id: int, ruling: MatterRuling, cause: str
+) -> None:
+    """Apply the ruling of a signed rättelse; the other att-satser of the § stand."""
+    case_id = minutes.paragraph(session, paragraph_id).case_id
+    matter = find_matter(session, case_id)
+    if matter is None:
+        raise DomainError("matter.not_open")
+    matter.lock()
+    signed = next(
+        s for s in queries.list_signed(session, matter.case_id) if s.paragraph_id == paragraph_id
+    )
+    before = matter.find_ruling_in_effect(signed.record_id)
+    if before is None:
+        raise DomainError("matter.later_ruling")
+    matter.check_ruling(ruling)
+    rows = [
+        r for r in queries.list_applied(session, matter.case_id) if r.record_id == signed.record_id
+    ]
+    replaced = {
+        *before.clauses,
+        *(text for r in rows if r.content for text in r.content["clauses"]),
+    }
+    others = [
+        text for text in (rows[-1].clauses if rows else signed.clauses) if text not in replaced
+    ]
+    row = new_ruling(signed, Origin.CORRECTION, ruling, [*ruling.clauses, *others])
+    row.stated_by_id, row.stated_by = actor.person_id, actor.name
+    apply(matter, actor, row, signed, cause=cause)

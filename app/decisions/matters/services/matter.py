@@ -1,0 +1,137 @@
+"""What each kind of matter supplies to the life cycle that they share."""
+
+from abc import ABC, abstractmethod
+from collections.abc import Mapping, Sequence
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.association.register import services as register
+from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.rulings import (
+    MatterRuling,
+    MatterStage,
+    TermField,
+    Terms,
+    Verdict,
+)
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+
+
+class Matter(ABC):
+    """An application, a budget or one of the year's documents, seen from the board's table.
+
+    The methods that ``RuledMatter`` has too are described there. A kind only keeps its own state:
+    which § counts, and when, is decided in ``lifecycle``.
+    """
+
+    def __init__(self, session: Session, case_id: int) -> None:
+        self.session, self.case_id = session, case_id
+
+    @property
+    @abstractmethod
+    def title(self) -> str: ...
+
+    @property
+    @abstractmethod
+    def stage(self) -> MatterStage: ...
+
+    @property
+    def version(self) -> str:
+        return ""
+
+    @property
+    def accepts_ruling(self) -> bool:
+        return self.stage in {MatterStage.WAITING, MatterStage.ON_AGENDA, MatterStage.DECIDED}
+
+    @property
+    def verdict_labels(self) -> Mapping[Verdict, str]:
+        return {Verdict.ADOPT: "Fastställa", Verdict.REJECT: "Inte fastställa"}
+
+    @property
+    def fields(self) -> tuple[TermField, ...]:
+        return ()
+
+    def is_decided_by(self, body_id: int) -> bool:
+        return body_id == organisation.board(self.session).id
+
+    @abstractmethod
+    def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling: ...
+
+    def check_ruling(self, ruling: MatterRuling) -> None:
+        if ruling.version != self.version:
+            raise DomainError("matter.outdated")
+
+    def summarize(self, ruling: MatterRuling) -> str:  # noqa: ARG002
+        return ""
+
+    def approve_numbers(self, actor: Actor, ruling: MatterRuling, reason: str) -> None:  # noqa: B027
+        """A matter without text fields has no numbers to explain."""
+
+    def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:  # noqa: ARG002
+        return None
+
+    @abstractmethod
+    def lock(self) -> None:
+        """Hold the matter until the commit, and read it again."""
+
+    @abstractmethod
+    def call_up(self, actor: Actor, meeting_id: int) -> None:
+        """Put it on an agenda with its usual background and papers, through ``lifecycle.place``."""
+
+    @abstractmethod
+    def on_placed(self, actor: Actor | None, held_on: date) -> None:
+        """It stands on the deciding body's agenda for this day."""
+
+    @abstractmethod
+    def on_left(self, actor: Actor | None) -> None:
+        """It is no longer before the deciding body, and waits again."""
+
+    def on_signed(self, signed: DecisionRecorded, *, counts: bool) -> None:  # noqa: B027
+        """A § about it is attested. One that ``counts`` gets a ruling, now or from two people."""
+
+    @abstractmethod
+    def on_adopted(
+        self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
+    ) -> None:
+        """A ruling that settles it takes effect."""
+
+    @abstractmethod
+    def on_returned(
+        self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
+    ) -> None:
+        """It is tabled or referred back."""
+
+    def on_revised(
+        self,
+        actor: Actor | None,  # noqa: ARG002
+        ruling: MatterRuling,  # noqa: ARG002
+        signed: DecisionRecorded,  # noqa: ARG002
+        *,
+        clauses: Sequence[str],  # noqa: ARG002
+        cause: str,  # noqa: ARG002
+    ) -> None:
+        """A new ruling replaces the one in effect. Only a kind that can be DECIDED gets one."""
+        raise DomainError("matter.not_open")
+
+    @abstractmethod
+    def list_printed_rulings(self) -> list[MatterRuling]:
+        """List the rulings whose att-satser a § without a ruling of its own may hold exactly."""
+
+    @abstractmethod
+    def await_ruling(self, signed: DecisionRecorded | None) -> None:
+        """Keep an attested § whose ruling two people have to state; None forgets it."""
+
+    @abstractmethod
+    def find_awaiting(self) -> DecisionRecorded | None: ...
+
+    def list_violations(self) -> list[tuple[str, str]]:
+        """List the invariants of its own amounts that are broken, each with a sentence."""
+        return []
+
+
+def find_matter(session: Session, case_id: int | None) -> Matter | None:
+    matter = register.find_matter(session, case_id)
+    return matter if isinstance(matter, Matter) else None

@@ -1,0 +1,187 @@
+"""A year's budget as a matter before the board: its open version, or else the adopted one."""
+
+from collections.abc import Sequence
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.association.register.domain import AgendaMatter, DecisionRecorded
+from app.association.register.domain.rulings import MatterRuling, MatterStage, Terms, Verdict
+from app.decisions.matters.services import Matter, cite, list_deciding
+from app.finance.budget import queries
+from app.finance.budget.domain.plan import BudgetState
+from app.finance.budget.models import Budget, BudgetYear
+from app.finance.budget.services import adopting, locked, log
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import editing
+
+
+def find_budget_matter(session: Session, case_id: int) -> Matter | None:
+    year = queries.year_of_case(session, case_id)
+    return (
+        BudgetMatter(session, case_id, year)
+        if year and queries.versions(session, year.year)
+        else None
+    )
+
+
+def list_waiting(session: Session) -> tuple[AgendaMatter, ...]:
+    """List the proposed budgets that stand on no agenda, as one that was tabled."""
+    candidates = (
+        find_budget_matter(session, case_id) for case_id in queries.list_proposed_cases(session)
+    )
+    return tuple(
+        AgendaMatter(
+            matter.case_id, queries.plan_of(session, matter.row).kind + f" för {matter.year.year}"
+        )
+        for matter in candidates
+        if isinstance(matter, BudgetMatter)
+        and matter.stage is MatterStage.WAITING
+        and not matter.row.heard
+    )
+
+
+class BudgetMatter(Matter):
+    """Whether a budget is on an agenda is not stored: the agendas tell."""
+
+    def __init__(self, session: Session, case_id: int, year: BudgetYear) -> None:
+        super().__init__(session, case_id)
+        self.year = year
+
+    @property
+    def row(self) -> Budget:
+        return queries.versions(self.session, self.year.year)[0]
+
+    @property
+    def title(self) -> str:
+        return f"budgeten för {self.year.year}"
+
+    @property
+    def stage(self) -> MatterStage:
+        if self.row.state is BudgetState.ADOPTED:
+            return MatterStage.DECIDED
+        if self.row.state is BudgetState.DRAFT or not self.row.clause:
+            return MatterStage.PREPARING
+        return MatterStage.ON_AGENDA if list_deciding(self) else MatterStage.WAITING
+
+    @property
+    def version(self) -> str:
+        plan = queries.plan_of(self.session, self.row)
+        amounts = [sorted(plan.by_line(year).items()) for year in plan.years]
+        return f"{plan.number}:{editing.content_version(amounts)}"
+
+    @property
+    def accepts_ruling(self) -> bool:
+        """A draft does too: the office enters what the board changed, then the § adopts that."""
+        return True
+
+    def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling:  # noqa: ARG002
+        clause = queries.plan_of(self.session, self.row).clause
+        if verdict is Verdict.REJECT:
+            clause = f"inte fastställa {self.title} (version {self.row.number})"
+        return MatterRuling(verdict, {}, (clause,), self.version)
+
+    def check_ruling(self, ruling: MatterRuling) -> None:
+        super().check_ruling(ruling)
+        if (
+            ruling.verdict is Verdict.ADOPT
+            and not queries.plan_of(self.session, self.row).by_line()
+        ):
+            raise DomainError("budget.empty", year=self.year.year)
+
+    def summarize(self, ruling: MatterRuling) -> str:
+        if ruling.verdict is not Verdict.ADOPT or self.stage is MatterStage.DECIDED:
+            return ""
+        return "Ändrar styrelsen ett belopp? Ändra då i budgeten, och spara sedan paragrafen igen."
+
+    def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:
+        is_adopted = self.row.state is BudgetState.ADOPTED and self.row.adopted_by_id == record_id
+        return self.build_ruling(Verdict.ADOPT, {}) if is_adopted else None
+
+    def lock(self) -> None:
+        self.year = locked(self.session, self.year.year)
+
+    def call_up(self, actor: Actor, meeting_id: int) -> None:
+        version = self.year.version_id
+        adopting.propose(
+            self.session, actor=actor, row=self.row, version=version, meeting_id=meeting_id
+        )
+
+    def on_placed(self, actor: Actor | None, held_on: date) -> None:
+        pass
+
+    def on_left(self, actor: Actor | None) -> None:
+        pass
+
+    def on_adopted(
+        self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
+    ) -> None:
+        if ruling.verdict is Verdict.ADOPT:
+            adopting.adopt(self.session, actor, self.row, signed)
+            return
+        self._reopen()
+        sentence = f"antecknade att {cite(signed)} inte fastställer version {self.row.number}"
+        log(self.session, actor, self.year, "not_adopted", sentence)
+
+    def on_returned(
+        self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
+    ) -> None:
+        self.row.heard = {}
+        if ruling.verdict is Verdict.REFER_BACK:
+            self._reopen()
+        said = "; ".join(f"att {text}" for text in signed.clauses)
+        day = signed.meeting_on.isoformat()
+        sentence = f"tog emot {signed.paragraph_label}, {day}: {said}"
+        details = {"reference": signed.paragraph_label, "day": day, "said": said}
+        log(self.session, actor, self.year, "put_off", sentence, **details)
+
+    def _reopen(self) -> None:
+        self.row.heard = {}
+        if not self.row.held:
+            self.row.state, self.row.clause = BudgetState.DRAFT, ""
+
+    def on_revised(
+        self,
+        actor: Actor | None,
+        ruling: MatterRuling,
+        signed: DecisionRecorded,
+        *,
+        clauses: Sequence[str],  # noqa: ARG002
+        cause: str,
+    ) -> None:
+        sentence = f"upphävde fastställandet av version {self.row.number}: {cause}"
+        adopting.revoke(self.session, actor, self.row, sentence)
+        if ruling.verdict is Verdict.ADOPT:
+            adopting.adopt(self.session, actor, self.row, signed)
+
+    def list_printed_rulings(self) -> list[MatterRuling]:
+        return [self.build_ruling(Verdict.ADOPT, {})]
+
+    def await_ruling(self, signed: DecisionRecorded | None) -> None:
+        if signed is None:
+            self.row.heard = {}
+        elif self.stage is not MatterStage.DECIDED:
+            self.row.heard = {
+                "record_id": signed.record_id,
+                "reference": signed.paragraph_label,
+                "day": signed.meeting_on.isoformat(),
+                "clauses": list(signed.clauses),
+            }
+
+    def find_awaiting(self) -> DecisionRecorded | None:
+        heard = self.row.heard
+        if not heard:
+            return None
+        board = organisation.board(self.session)
+        return DecisionRecorded(
+            self.case_id,
+            heard["record_id"],
+            date.fromisoformat(heard["day"]),
+            board.id,
+            board.name,
+            heard["reference"],
+            tuple(heard["clauses"]),
+            text_only=True,
+        )

@@ -1,0 +1,111 @@
+"""A ruling on an application as the fields and terms that a § holds. Pure."""
+
+from collections.abc import Sequence
+from datetime import date
+
+from app.association.register.domain.rulings import (
+    MatterRuling,
+    TermField,
+    Terms,
+    TermType,
+    Verdict,
+)
+from app.funding.applications.domain import DecisionKind
+from app.funding.rulings import domain
+from app.funding.rulings.domain import AppliedLine, Matter, Ruling
+from app.kernel.core.money import format_kronor
+
+_VERDICTS = {
+    DecisionKind.GRANT: Verdict.ADOPT,
+    DecisionKind.GRANT_IN_PART: Verdict.ADOPT,
+    DecisionKind.REJECT: Verdict.REJECT,
+    DecisionKind.REFER_BACK: Verdict.REFER_BACK,
+    DecisionKind.TABLE: Verdict.TABLE,
+}
+_GRANTS = (Verdict.ADOPT,)
+
+
+def _cells(lines: Sequence[AppliedLine]) -> dict[domain.Cell, int]:
+    """Return what is applied for in each cell that can be granted in part."""
+    return dict(sorted(domain.in_full(lines).items())) if domain.can_be_parted(lines) else {}
+
+
+def list_fields(matter: Matter, lines: Sequence[AppliedLine]) -> tuple[TermField, ...]:
+    texts = {line.position: line.text if len(lines) > 1 else "Belopp" for line in lines}
+    amounts = [
+        TermField(
+            domain.cell_name(year, position),
+            f"{texts[position]} {year}",
+            TermType.MONEY,
+            _GRANTS,
+            f"Sökt {format_kronor(ore)}.",
+            default=ore,
+        )
+        for (year, position), ore in _cells(lines).items()
+    ]
+    if matter.new_end:
+        label, default = "Slutdatum som beviljas", matter.new_end.isoformat()
+        amounts.append(TermField("ends_on", label, TermType.DATE, _GRANTS, default=default))
+    return (
+        *amounts,
+        TermField("conditions", "Villkor", TermType.TEXT, _GRANTS, "Ett på varje rad."),
+        TermField(
+            "reasons",
+            "Skäl",
+            TermType.TEXT,
+            (Verdict.ADOPT, Verdict.REJECT),
+            "Behövs vid avslag. Står i beslutsmeddelandet, också när mindre än det sökta beviljas.",
+        ),
+    )
+
+
+def from_terms(
+    verdict: Verdict, terms: Terms, matter: Matter, lines: Sequence[AppliedLine]
+) -> Ruling:
+    """Return the ruling of some terms. Other amounts than those applied for grant in part."""
+    if verdict is Verdict.TABLE:
+        return Ruling(DecisionKind.TABLE, table_to=_day(terms.get("until")))
+    if verdict is Verdict.REFER_BACK:
+        return Ruling(DecisionKind.REFER_BACK, refer_to=str(terms.get("reason") or ""))
+    applied = _cells(lines)
+    amounts = {cell: int(terms.get(domain.cell_name(*cell)) or 0) for cell in applied}
+    granted = DecisionKind.GRANT if amounts == applied else DecisionKind.GRANT_IN_PART
+    ends_on = _day(terms.get("ends_on"))
+    ruling = Ruling(
+        granted if verdict is Verdict.ADOPT else DecisionKind.REJECT,
+        amounts,
+        conditions=tuple(str(terms.get("conditions") or "").splitlines()),
+        reasons=str(terms.get("reasons") or ""),
+        ends_on=None if ends_on == matter.new_end else ends_on,
+    )
+    return domain.tidied(ruling, tuple(lines))
+
+
+def to_matter_ruling(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> MatterRuling:
+    verdict = _VERDICTS[ruling.kind]
+    terms: dict[str, int | str | None] = {"reasons": ruling.reasons}
+    if verdict.postpones:
+        terms = {"reason": ruling.refer_to, "until": _iso(ruling.table_to)}
+    elif verdict is Verdict.ADOPT:
+        terms |= {domain.cell_name(*cell): ruling.amounts.get(cell, 0) for cell in _cells(lines)}
+        terms |= {"conditions": "\n".join(ruling.conditions)}
+        terms |= {"ends_on": _iso(ruling.ends_on or matter.new_end)}
+    return MatterRuling(verdict, terms, domain.clauses(ruling, matter, lines))
+
+
+def summarize(ruling: Ruling, lines: Sequence[AppliedLine]) -> str:
+    """Return "Sammanlagt 500 000 kr, 100 000 kr mindre än sökt"; "" where nothing is summed."""
+    applied = sum(_cells(lines).values())
+    if ruling.kind not in domain.GRANTING or not applied:
+        return ""
+    less = applied - ruling.total
+    difference = f"{format_kronor(abs(less))} {'mindre' if less > 0 else 'mer'} än sökt"
+    return f"Sammanlagt {format_kronor(ruling.total)}, {difference if less else 'som sökt'}"
+
+
+def _day(term: int | str | None) -> date | None:
+    return date.fromisoformat(str(term)) if term else None
+
+
+def _iso(day: date | None) -> str | None:
+    return day.isoformat() if day else None

@@ -1,0 +1,269 @@
+"""The decision of a §, computed from its draft and from the questions that were put. Pure.
+
+This is the only place where att-satser and the ruling are put together (ADR 52).
+"""
+
+import hashlib
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
+
+from app.association.register.domain.rulings import MatterRuling
+from app.kernel.core.errors import DomainError
+from app.kernel.text.cleaning import split_att_clauses
+from app.meetings.minutes.domain import ballots, endings, motions, questions
+from app.meetings.minutes.domain.drafts import RULING_KEY, Draft, DraftClause, Postponement
+from app.meetings.minutes.domain.endings import Ending
+from app.meetings.minutes.domain.facts import MinutesFacts, MotionFacts, ParagraphFacts
+from app.meetings.minutes.domain.questions import Standing
+from app.meetings.minutes.domain.terms import ClauseSource, MotionKind, Outcome
+
+_TAKES_NOTE = {Outcome.NOTED: ClauseSource.NOTED, Outcome.FILED: ClauseSource.FILED}
+_NEEDS_NO_QUORUM = {ClauseSource.TABLING, ClauseSource.NOTED}  # rule F13
+
+
+@dataclass(frozen=True, slots=True)
+class Clause:
+    """An att-sats as it is printed; ``key`` is that of the draft's clause, if it is one."""
+
+    text: str
+    source: ClauseSource
+    key: int | None = None
+
+    @property
+    def is_typed(self) -> bool:
+        return self.key is not None and self.source is not ClauseSource.ASSIGNMENT
+
+
+@dataclass(frozen=True, slots=True)
+class Decision:
+    clauses: tuple[Clause, ...]
+    ending: Ending
+    ruling: MatterRuling | None
+    postponements: tuple[Postponement, ...]
+    standing: Standing
+    replaces_all: bool  # a rejection, a postponement or the withdrawal stands for every part
+    digest: str  # of what a confirmation vouches for
+
+    @property
+    def texts(self) -> tuple[str, ...]:
+        return tuple(dict.fromkeys(clause.text for clause in self.clauses))
+
+    @property
+    def typed(self) -> list[Clause]:
+        """The att-satser that are edited as text."""
+        return [clause for clause in self.clauses if clause.is_typed]
+
+    @property
+    def sources(self) -> set[ClauseSource]:
+        return {clause.source for clause in self.clauses}
+
+    @property
+    def has_free_text(self) -> bool:
+        return not self.sources.isdisjoint({ClauseSource.FREE, ClauseSource.MOTION})
+
+    @property
+    def needs_quorum(self) -> bool:
+        return bool(self.sources - _NEEDS_NO_QUORUM)
+
+    @property
+    def takes_note(self) -> bool:
+        """Whether what was presented is received as it is."""
+        if self.postponements or self.ending.outcome is Outcome.WITHDRAWN:
+            return False
+        return not self.clauses or not self.sources.isdisjoint(_TAKES_NOTE.values())
+
+    @property
+    def ruling_motion(self) -> MotionFacts | None:
+        """The adopted motion that replaces or postpones the ruling."""
+        candidates = [*self.standing.postponing, *self.standing.amendments]
+        return next((m for m in candidates if motions.overlap(m.keys, [RULING_KEY])), None)
+
+
+class _Parts:
+    """The parts of a draft in order, as they are replaced one group at a time."""
+
+    def __init__(self, draft: Draft) -> None:
+        self.draft, self.ruling = draft, draft.ruling
+        typed = {clause.key: [_printed(clause)] for clause in draft.clauses}
+        typed[RULING_KEY] = _ruling_clauses(draft.ruling)
+        self.clauses = {key: typed[key] for key in draft.parts}
+        self.open = list(draft.parts)
+        self.leading: list[Clause] = []  # of a § without any part
+
+    def replace(
+        self, keys: Sequence[int], clauses: list[Clause], ruling: MatterRuling | None
+    ) -> None:
+        """Put clauses where the first of these parts stood, unless all are replaced already."""
+        chosen = [key for key in self.open if not keys or key in keys]
+        if not keys and not self.clauses and not self.leading:
+            self.leading = clauses
+        for key in chosen:
+            self.clauses[key] = clauses if key == chosen[0] else []
+            self.open.remove(key)
+        if RULING_KEY in chosen or (not keys and self.draft.ruling is None and not self.ruling):
+            self.ruling = ruling
+
+    def list_clauses(self) -> list[Clause]:
+        return [*self.leading, *(clause for part in self.clauses.values() for clause in part)]
+
+
+def decide(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision:
+    """Compute what a § decides. It follows the winner of each question (rules K3, DEC)."""
+    draft, standing = paragraph.draft, questions.find_standing(facts, paragraph)
+    postponements = _list_postponements(draft, standing)
+    parts = _Parts(draft)
+    withdrawn = draft.outcome is Outcome.WITHDRAWN
+    if withdrawn:
+        parts.replace((), [], None)
+    for postponement in postponements:
+        _postpone(parts, paragraph, postponement)
+    set_aside = withdrawn or any(not p.keys and not p.text_only for p in postponements)
+    added: list[Clause] = []
+    if not set_aside:
+        _apply_motions(parts, paragraph, standing)
+        added = [clause for motion in standing.additions for clause in _motion_clauses(motion)]
+    if source := _TAKES_NOTE.get(draft.outcome):
+        parts.replace([RULING_KEY], [], None)
+        added.append(Clause(endings.outcome_clause(Ending(draft.outcome)), source))
+    last = [_printed(clause) for clause in draft.clauses if clause.key not in draft.parts]
+    last.sort(key=lambda clause: clause.source is ClauseSource.ASSIGNMENT)
+    immediate = [Clause(endings.IMMEDIATE_CLAUSE, ClauseSource.IMMEDIATE)] * paragraph.at_once
+    clauses = (*parts.list_clauses(), *added, *last, *immediate)
+    return Decision(
+        clauses=clauses,
+        ending=_find_ending(facts, paragraph, standing, postponements),
+        ruling=parts.ruling,
+        postponements=postponements,
+        standing=standing,
+        replaces_all=set_aside or standing.rejected,
+        digest=_digest(facts, paragraph, clauses, standing),
+    )
+
+
+def _printed(clause: DraftClause) -> Clause:
+    return Clause(clause.text, clause.source, clause.key)
+
+
+def _ruling_clauses(ruling: MatterRuling | None) -> list[Clause]:
+    return [Clause(text, ClauseSource.RULING) for text in (ruling.clauses if ruling else ())]
+
+
+def _motion_clauses(motion: MotionFacts) -> list[Clause]:
+    return [Clause(text, ClauseSource.MOTION) for text in split_att_clauses([motion.text])]
+
+
+def _list_postponements(draft: Draft, standing: Standing) -> tuple[Postponement, ...]:
+    """What was moved and won comes first; a postponement of everything stands alone."""
+    moved = [Postponement(motions.ending_of(m), m.keys) for m in standing.postponing]
+    every = (*moved, *draft.postponements)
+    whole = [postponement for postponement in every if not postponement.keys]
+    return tuple(whole[:1]) or every
+
+
+def _postpone(parts: _Parts, paragraph: ParagraphFacts, postponement: Postponement) -> None:
+    if postponement.text_only:
+        return
+    ending, proposed = postponement.ending, parts.draft.ruling
+    keys = [key for key in postponement.keys if key in parts.open]
+    if postponement.keys and not keys:
+        return
+    source = ClauseSource.TABLING if ending.outcome is Outcome.TABLED else ClauseSource.REFERRAL
+    text = endings.outcome_clause(ending, motions.list_part_texts(paragraph, keys))
+    parts.replace(
+        keys, [Clause(text, source)], ending.to_ruling(proposed.version if proposed else "")
+    )
+
+
+def _apply_motions(parts: _Parts, paragraph: ParagraphFacts, standing: Standing) -> None:
+    instead = parts.draft.ruling_if_rejected
+    if standing.rejected:
+        rejection = [Clause(endings.REJECTED_CLAUSE, ClauseSource.REJECTION)]
+        parts.replace((), _ruling_clauses(instead) or rejection, instead)
+    for motion in standing.amendments:
+        if motion.kind is MotionKind.AMENDMENT:
+            clauses = _ruling_clauses(motion.ruling) or _motion_clauses(motion)
+            parts.replace(motion.keys, clauses, motion.ruling)
+        else:
+            rejected = endings.format_parts(motions.list_part_texts(paragraph, motion.keys))
+            clause = Clause(endings.REJECTED_CLAUSE + rejected, ClauseSource.REJECTION)
+            parts.replace(motion.keys, [clause], None)
+
+
+def _find_ending(
+    facts: MinutesFacts,
+    paragraph: ParagraphFacts,
+    standing: Standing,
+    postponements: Sequence[Postponement],
+) -> Ending:
+    chosen = paragraph.draft.outcome
+    if postponements and chosen is not Outcome.WITHDRAWN:
+        return postponements[0].ending
+    is_answered = bool(standing.answers) and not questions.list_pending(facts, paragraph)
+    return Ending(Outcome.DECIDED if chosen is Outcome.NONE and is_answered else chosen)
+
+
+def _digest(
+    facts: MinutesFacts, paragraph: ParagraphFacts, clauses: Iterable[Clause], standing: Standing
+) -> str:
+    """Motions are left unnamed, since their ids change when a meeting is imported."""
+    incidental = {ClauseSource.ASSIGNMENT, ClauseSource.IMMEDIATE}
+    texts = [clause.text for clause in clauses if clause.source not in incidental]
+    winners = [str(answer.winner.kind) for answer in standing.answers]
+    elected = [
+        ballots.result(facts, paragraph.place, ballot).winner
+        for ballot in paragraph.deliberation.ballots
+        if ballot.candidates
+    ]
+    return hashlib.sha256(repr((texts, winners, elected)).encode()).hexdigest()[:16]
+
+
+def is_settled(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
+    """Tell whether the chair has nothing more to ask at a §."""
+    draft = paragraph.draft
+    is_stated = draft.outcome is not Outcome.NONE or bool(draft.postponements)
+    return is_stated or not questions.list_pending(facts, paragraph)
+
+
+@dataclass(frozen=True, slots=True)
+class Returning:
+    """What comes back to a meeting from a §, with the proposals that are left to decide."""
+
+    ending: Ending
+    clauses: tuple[str, ...] = ()
+    partly: bool = False
+
+
+def list_returning(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Returning]:
+    """List what was tabled or referred back. A whole referral needs a new proposal."""
+    returning = []
+    for postponement in decide(facts, paragraph).postponements:
+        ending = postponement.ending
+        whole = paragraph.proposal if ending.outcome is Outcome.TABLED else ()
+        parts = tuple(motions.list_part_texts(paragraph, postponement.keys))
+        returning.append(Returning(ending, parts or whole, partly=bool(parts)))
+    return returning
+
+
+def with_ruling(draft: Draft, decision: Decision, ruling: MatterRuling | None) -> Draft:
+    """Return the draft after the ruling's fields were saved. No other att-sats is touched.
+
+    Raises:
+        DomainError: ``decision.set_by_motion``.
+    """
+    if decision.ruling_motion is not None:
+        raise DomainError("decision.set_by_motion")
+    if decision.standing.rejected:
+        return replace(draft, ruling_if_rejected=ruling)
+    if ruling and ruling.verdict.postpones and not ruling.has_same_effect(draft.ruling):
+        return draft.with_postponement(Ending.from_ruling(ruling))
+    generated = ruling.clauses if ruling else ()
+    return replace(
+        draft,
+        ruling=ruling,
+        outcome=draft.outcome if draft.outcome is Outcome.DECIDED else Outcome.NONE,
+        postponements=tuple(
+            each for each in draft.postponements if not motions.overlap(each.keys, [RULING_KEY])
+        ),
+        # A § that was stored as text may hold the very sentences that the ruling generates.
+        clauses=tuple(clause for clause in draft.clauses if clause.text not in generated),
+    )

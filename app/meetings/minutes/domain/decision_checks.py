@@ -1,0 +1,246 @@
+"""What keeps a decision from being locked: the same checks serve both locks (rule DEC). Pure."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+
+from app.meetings.minutes.domain import motions, options, questions
+from app.meetings.minutes.domain.decision import Decision, decide
+from app.meetings.minutes.domain.drafts import RULING_KEY, Postponement
+from app.meetings.minutes.domain.facts import (
+    BallotFacts,
+    MinutesFacts,
+    MotionFacts,
+    ParagraphFacts,
+    Thing,
+)
+from app.meetings.minutes.domain.options import MAIN_QUESTION, PROPOSAL, TODAY
+from app.meetings.minutes.domain.questions import Answer
+from app.meetings.minutes.domain.terms import ClauseSource, MotionKind, Outcome, Problem
+
+VERDICT_FIELD = "ruling_verdict"
+CONFIRM_FIELD = "bekrafta"
+
+
+@dataclass(frozen=True, slots=True)
+class Query:
+    """A question to the secretary about text that the program cannot read."""
+
+    question: str
+    statement: str  # what confirming it says; the signers read this
+
+
+def find_query(paragraph: ParagraphFacts, decision: Decision, matter: str = "") -> Query | None:
+    """Return what must be confirmed before the lock; ``matter`` is the title of one at stake."""
+    if matter and decision.has_free_text and decision.ruling:
+        return Query(
+            f"Ändrar någon av de fritt skrivna att-satserna belopp, villkor eller utgång för "
+            f"{matter}? För i så fall in ändringen i beslutets fält.",
+            "De fritt skrivna att-satserna ändrar inte belopp, villkor eller utgång",
+        )
+    if matter and decision.has_free_text:
+        return Query(
+            f"Avgör eller ändrar paragrafen beslutet om {matter}? Ange det i så fall i beslutets "
+            "fält. Enbart text får ingen verkan.",
+            f"Paragrafen varken avgör eller ändrar beslutet om {matter}",
+        )
+    if any(ballot.candidates for ballot in paragraph.deliberation.ballots):
+        return Query(
+            "Utser beslutet den som vann omröstningen?", "Beslutet utser den som vann omröstningen"
+        )
+    if decision.standing.answers and _has_own_text(paragraph, decision):
+        return Query(
+            "Att-satserna är skrivna eller ändrade för hand. Följer de propositionen och "
+            "omröstningen?",
+            "Att-satserna följer propositionen och omröstningen",
+        )
+    return None
+
+
+def _has_own_text(paragraph: ParagraphFacts, decision: Decision) -> bool:
+    """Tell whether the secretary has added to the proposal, changed it or removed from it."""
+    ruling = paragraph.proposed_ruling
+    proposed = set(paragraph.proposal[len(ruling.clauses) if ruling else 0 :])
+    shown = {clause.text for clause in decision.clauses if clause.source is ClauseSource.FREE}
+    kept = {clause.text for clause in paragraph.draft.clauses}
+    return bool(shown - proposed) or (not decision.replaces_all and bool(proposed - kept))
+
+
+def is_confirmed(paragraph: ParagraphFacts, decision: Decision, query: Query) -> bool:
+    answer = paragraph.draft.confirmation
+    return answer is not None and (answer.digest, answer.statement) == (
+        decision.digest,
+        query.statement,
+    )
+
+
+def confirmation_problems(
+    paragraph: ParagraphFacts, decision: Decision, matter: str = ""
+) -> Iterator[Problem]:
+    query = find_query(paragraph, decision, matter)
+    if query and not is_confirmed(paragraph, decision, query):
+        sentence = f"en fråga om beslutet är obesvarad. {query.question}"
+        yield replace(paragraph.problem("unconfirmed", sentence), field=CONFIRM_FIELD)
+
+
+def decision_problems(
+    facts: MinutesFacts, paragraph: ParagraphFacts, *, even_if_locked: bool = False
+) -> Iterator[Problem]:
+    """Yield where the decision and the questions disagree, or cannot be known to agree."""
+    if paragraph.immediate_version is not None and not even_if_locked:
+        return
+    decision = decide(facts, paragraph)
+    stored = (paragraph.clauses, paragraph.ruling)
+    if paragraph.stored_draft and stored != (decision.texts, decision.ruling):
+        sentence = "beslutet följer inte längre omröstningen. Öppna paragrafen och spara den."
+        yield replace(paragraph.problem("decision_outdated", sentence), field="clauses")
+    if any(postponement.text_only for postponement in decision.postponements):
+        sentence = "det framgår inte vad som bordläggs eller återremitteras. Ange utfallet igen."
+        yield paragraph.problem("outcome_not_said", sentence)
+    yield from _question_problems(facts, paragraph)
+    yield from _motion_problems(facts, paragraph, decision)
+    yield from _outcome_conflicts(facts, paragraph, decision)
+    yield from _ruling_conflicts(paragraph, decision)
+    yield from _pending_problems(facts, paragraph, decision)
+
+
+def _at(paragraph: ParagraphFacts, act: Thing, code: str, sentence: str) -> Problem:
+    return replace(paragraph.problem(code, sentence), act=(act.part, act.id))
+
+
+def _question_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
+    voted = {}
+    for act in paragraph.deliberation.in_turn:
+        is_ballot = isinstance(act, BallotFacts)
+        if isinstance(act, BallotFacts) and act.candidates:
+            continue
+        question = questions.question_of(paragraph, act)
+        winner = questions.find_winner(facts, paragraph, act)
+        if question is None:
+            what = "en omröstning" if is_ballot else "en proposition"
+            sentence = f"{what} gäller inget av det som föreslås eller yrkas. Välj vad den gäller."
+            yield _at(paragraph, act, "question_unknown", sentence)
+        elif is_ballot and winner:
+            voted[question] = winner
+        elif question != options.POINT_OF_ORDER and winner not in {
+            None,
+            voted.get(question, winner),
+        }:
+            sentence = (
+                "efter omröstningen finner ordföranden något annat än vad den gav. Rätta "
+                "propositionen, eller flytta den före omröstningen."
+            )
+            yield _at(paragraph, act, "ballot_against", sentence)
+
+
+def _motion_problems(
+    facts: MinutesFacts, paragraph: ParagraphFacts, decision: Decision
+) -> Iterator[Problem]:
+    parts, standing = paragraph.draft.parts, paragraph.deliberation.standing_motions
+    for motion in standing:
+        name = motions.name_motion(facts, paragraph, motion)
+        has_target = motion.target_id in {None, *(other.id for other in standing)}
+        if not has_target or not set(motion.keys) <= parts.keys():
+            sentence = f"{name} gäller något som inte finns kvar. Ange vad yrkandet gäller."
+            yield _at(paragraph, motion, "motion_without_parts", sentence)
+        elif motion in decision.standing.amendments and _lacks_ruling(paragraph, motion):
+            sentence = f"{name} vann, men anger inte belopp och utgång. Fyll i dem i yrkandet."
+            yield _at(paragraph, motion, "motion_without_ruling", sentence)
+
+
+def _lacks_ruling(paragraph: ParagraphFacts, motion: MotionFacts) -> bool:
+    replaces_ruling = motions.overlap(motion.keys, [RULING_KEY])
+    return paragraph.draft.ruling is not None and replaces_ruling and motion.ruling is None
+
+
+def _outcome_conflicts(
+    facts: MinutesFacts, paragraph: ParagraphFacts, decision: Decision
+) -> Iterator[Problem]:
+    """Refuse a § that both postpones something and settles it."""
+    draft, answers = paragraph.draft, decision.standing.answers
+    stated = [postponement for postponement in draft.postponements if not postponement.text_only]
+    sets_aside = draft.outcome is Outcome.WITHDRAWN or (
+        draft.ruling is not None and draft.outcome in {Outcome.NOTED, Outcome.FILED}
+    )
+    if (sets_aside and answers) or any(
+        _contradicts(paragraph, answer, postponement)
+        for postponement in stated
+        for answer in answers
+    ):
+        sentence = (
+            "utfallet är ett annat än det som propositionen eller omröstningen gav. Ändra "
+            "utfallet, eller skriv in yrkandet och propositionen som ledde till det."
+        )
+        yield paragraph.problem("outcome_against", sentence)
+    for motion in decision.standing.postponing:
+        won_at = max(
+            at for at, answer in enumerate(answers) if answer.winner.motion_id == motion.id
+        )
+        postponement = Postponement(motions.ending_of(motion), motion.keys)
+        for answer in answers[won_at + 1 :]:
+            if answer.question.first != TODAY and _contradicts(paragraph, answer, postponement):
+                asked = options.word_question(facts, paragraph, answer.question)
+                sentence = (
+                    f"ärendet ska inte avgöras i dag, men därefter prövas {asked}. Ta bort den "
+                    "frågan, eller rätta den om bordläggning eller återremiss."
+                )
+                yield _at(paragraph, answer.act, "ballot_against", sentence)
+
+
+def _contradicts(paragraph: ParagraphFacts, answer: Answer, postponement: Postponement) -> bool:
+    moved = [m for side in answer.question.sides if (m := options.motion_of(paragraph, side))]
+    if answer.question == MAIN_QUESTION or moved[0].kind is MotionKind.ADDITION:
+        return not postponement.keys
+    if not any(motions.overlap(motion.keys, postponement.keys) for motion in moved):
+        return False
+    if answer.question.first != TODAY:
+        return True
+    is_same_outcome = motions.ending_of(moved[0]).outcome is postponement.ending.outcome
+    if answer.winner == TODAY:
+        return is_same_outcome and (moved[0].keys == postponement.keys or bool(moved[0].keys))
+    return not is_same_outcome or moved[0].keys != postponement.keys
+
+
+def _ruling_conflicts(paragraph: ParagraphFacts, decision: Decision) -> Iterator[Problem]:
+    draft, standing, ruling = paragraph.draft, decision.standing, decision.ruling
+    if draft.ruling is None or decision.ruling_motion:
+        return
+    if any(motions.overlap(each.keys, [RULING_KEY]) for each in decision.postponements):
+        return
+    proposed = paragraph.proposed_ruling or draft.ruling
+    if standing.rejected:
+        if ruling is None or ruling.verdict is proposed.verdict:
+            sentence = "förslaget föll. Ange vad som beslutades i stället."
+            yield replace(paragraph.problem("ruling_missing", sentence), field=VERDICT_FIELD)
+        return
+    proposal_won = any(
+        answer.winner == PROPOSAL
+        and all(
+            motions.overlap(motion.keys, [RULING_KEY])
+            for motion in filter(None, [options.motion_of(paragraph, answer.loser)])
+        )
+        for answer in standing.answers
+    )
+    if proposal_won and not draft.ruling.has_same_effect(proposed):
+        sentence = (
+            "förslaget vann, men beslutet är ett annat än förslaget. Återgå till förslaget, eller "
+            "skriv in ändringen som ett yrkande."
+        )
+        yield replace(paragraph.problem("ballot_against", sentence), field=VERDICT_FIELD)
+
+
+def _pending_problems(
+    facts: MinutesFacts, paragraph: ParagraphFacts, decision: Decision
+) -> Iterator[Problem]:
+    """A motion that was never put stops the lock where a ruling depends on it (rule K3)."""
+    if decision.replaces_all and not decision.standing.rejected:
+        return
+    for question in questions.list_pending(facts, paragraph):
+        if questions.is_plain_approval(paragraph, question):
+            continue
+        sentence = (
+            "det står inte att ordföranden ställde proposition på "
+            f"{options.word_question(facts, paragraph, question)}. Skriv till det, eller ange att "
+            "yrkandet är återtaget."
+        )
+        report = paragraph.problem if paragraph.draft.ruling else paragraph.warning
+        yield report("motion_not_put", sentence)

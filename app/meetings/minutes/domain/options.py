@@ -1,0 +1,165 @@
+"""The questions that the chair can put at a §, and their standard wording (rule K3). Pure."""
+
+from dataclasses import dataclass
+from itertools import combinations
+
+from app.meetings.minutes.domain import endings, motions
+from app.meetings.minutes.domain.facts import (
+    MinutesFacts,
+    MotionFacts,
+    Option,
+    ParagraphFacts,
+    PropositionFacts,
+)
+from app.meetings.minutes.domain.terms import MotionKind, OptionKind
+
+PROPOSAL = Option(OptionKind.PROPOSAL)
+REJECTION = Option(OptionKind.REJECTION)
+TODAY = Option(OptionKind.TODAY)
+
+
+@dataclass(frozen=True, slots=True)
+class Question:
+    """Two options against each other. Either may be the yes side of a ballot."""
+
+    first: Option
+    second: Option
+
+    @property
+    def sides(self) -> tuple[Option, Option]:
+        return self.first, self.second
+
+    @property
+    def token(self) -> str:
+        return f"{self.first.token}-{self.second.token}"
+
+    def opposite(self, option: Option) -> Option:
+        return self.second if option == self.first else self.first
+
+
+MAIN_QUESTION = Question(PROPOSAL, REJECTION)
+POINT_OF_ORDER = Question(Option(OptionKind.ORDER_FOR), Option(OptionKind.ORDER_AGAINST))
+
+
+def option_of(motion: MotionFacts) -> Option:
+    return Option(OptionKind.MOTION, motion.id)
+
+
+def motion_of(paragraph: ParagraphFacts, option: Option) -> MotionFacts | None:
+    standing = paragraph.deliberation.standing_motions
+    return next((motion for motion in standing if motion.id == option.motion_id), None)
+
+
+def list_questions(paragraph: ParagraphFacts) -> list[Question]:
+    """List every question that the standing motions allow, in the usual order of putting."""
+    standing = paragraph.deliberation.standing_motions
+    postponing = [option_of(motion) for motion in standing if motion.kind in motions.POSTPONING]
+    competing = [motion for motion in standing if motions.replaces_parts(motion)]
+    return [
+        *(Question(TODAY, option) for option in postponing),
+        *(Question(PROPOSAL, option_of(motion)) for motion in competing),
+        *(
+            Question(option_of(first), option_of(second))
+            for first, second in combinations(competing, 2)
+            if motions.overlap(first.keys, second.keys)
+        ),
+        MAIN_QUESTION,
+        *(
+            Question(option_of(motion), REJECTION)
+            for motion in standing
+            if motion.kind in motions.NEEDS_TEXT
+        ),
+        POINT_OF_ORDER,
+    ]
+
+
+def find_question(
+    paragraph: ParagraphFacts, side: Option | None, other: Option | None
+) -> Question | None:
+    """Return the question between two options, if it can be put."""
+    return next((q for q in list_questions(paragraph) if set(q.sides) == {side, other}), None)
+
+
+def is_rejection_moved(paragraph: ParagraphFacts) -> bool:
+    return any(
+        motion.kind is MotionKind.REJECTION and not motion.keys and motion.target_id is None
+        for motion in paragraph.deliberation.standing_motions
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class Wording:
+    """The standard words for one side of a question."""
+
+    means: str  # "Ja-röst innebär bifall till förslaget"
+    found: str  # "Ordföranden finner att styrelsen bifaller förslaget"
+    decided: str  # "Styrelsen har därmed beslutat att bifalla förslaget"
+
+
+def word_option(
+    facts: MinutesFacts, paragraph: ParagraphFacts, question: Question, option: Option
+) -> Wording:
+    body = motions.body_words(facts)
+    if question == POINT_OF_ORDER:
+        return Wording("", "", "")
+    if question.first == TODAY:
+        return _word_postponement(paragraph, question, option)
+    if option == REJECTION:
+        name = _name(facts, paragraph, question.first)
+        return Wording(f"avslag på {name}", f"{body} avslår {name}", f"att avslå {name}")
+    name = _name(facts, paragraph, option)
+    return Wording(f"bifall till {name}", f"{body} bifaller {name}", f"att bifalla {name}")
+
+
+def _word_postponement(paragraph: ParagraphFacts, question: Question, option: Option) -> Wording:
+    motion = motion_of(paragraph, question.second)
+    parts = endings.format_parts(motions.list_part_texts(paragraph, motion.keys if motion else ()))
+    if option == TODAY:
+        found = f"ärendet ska avgöras i dag{parts}"
+        return Wording("avgörande i dag", found, f"att avgöra ärendet i dag{parts}")
+    tables = motion is not None and motion.kind is MotionKind.TABLING
+    noun, verb = ("bordläggning", "bordlägga") if tables else ("återremiss", "återremittera")
+    return Wording(noun, f"ärendet ska {verb}s{parts}", f"att {verb} ärendet{parts}")
+
+
+def _name(facts: MinutesFacts, paragraph: ParagraphFacts, option: Option) -> str:
+    motion = motion_of(paragraph, option)
+    return motions.name_motion(facts, paragraph, motion) if motion else "förslaget"
+
+
+def word_question(facts: MinutesFacts, paragraph: ParagraphFacts, question: Question) -> str:
+    """Return what follows "ställer proposition på"."""
+    if question == POINT_OF_ORDER:
+        return "en ordningsfråga"
+    if question == MAIN_QUESTION:
+        contested = is_rejection_moved(paragraph)
+        return "bifall respektive avslag" if contested else "bifall till förslaget"
+    if question.first == TODAY:
+        noun = word_option(facts, paragraph, question, question.second).means
+        return f"{noun} mot avgörande i dag"
+    if question.second == REJECTION:
+        return f"bifall respektive avslag på {_name(facts, paragraph, question.first)}"
+    return " mot ".join(_name(facts, paragraph, option) for option in question.sides)
+
+
+def word_proposition(
+    facts: MinutesFacts, paragraph: ParagraphFacts, proposition: PropositionFacts, order: str = ""
+) -> str:
+    """Return the sentence of a proposition. Own words for the finding never stand alone."""
+    question = find_question(paragraph, proposition.winner, proposition.loser)
+    asked, found = proposition.asked, proposition.found
+    if question and question != POINT_OF_ORDER and proposition.winner:
+        standard = word_option(facts, paragraph, question, proposition.winner).found
+        asked = asked or word_question(facts, paragraph, question)
+        found = f"{found}, det vill säga att {standard}" if found else standard
+    return (
+        f"Ordföranden ställer {order}proposition på {asked or '–'} och finner att {found or '–'}."
+    )
+
+
+def proposition_sentences(facts: MinutesFacts, place: int) -> list[str]:
+    """Return how the chair put the questions at a §, in order (rule K3)."""
+    paragraph = facts.at(place)
+    put = paragraph.deliberation.propositions
+    orders = [""] if len(put) == 1 else ["först ", *["därefter "] * len(put)]
+    return [word_proposition(facts, paragraph, *pair) for pair in zip(put, orders, strict=False)]

@@ -1,0 +1,187 @@
+"""Which side won each question at a §, which motions that adopts, and what is left to put. Pure."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from app.meetings.minutes.domain import ballots, motions, options
+from app.meetings.minutes.domain.facts import (
+    BallotFacts,
+    MinutesFacts,
+    MotionFacts,
+    Option,
+    ParagraphFacts,
+    PropositionFacts,
+)
+from app.meetings.minutes.domain.options import MAIN_QUESTION, PROPOSAL, REJECTION, TODAY, Question
+from app.meetings.minutes.domain.terms import MotionKind
+
+Act = PropositionFacts | BallotFacts
+
+
+@dataclass(frozen=True, slots=True)
+class Answer:
+    """The side that won a question, by the chair's finding or by a ballot."""
+
+    question: Question
+    winner: Option
+    act: Act
+
+    @property
+    def loser(self) -> Option:
+        return self.question.opposite(self.winner)
+
+
+@dataclass(frozen=True, slots=True)
+class Standing:
+    """Where the questions of a § have brought it."""
+
+    answers: tuple[Answer, ...] = ()
+    adopted: tuple[MotionFacts, ...] = ()
+    rejected: bool = False  # the proposal, as a whole
+
+    @property
+    def postponing(self) -> list[MotionFacts]:
+        return [motion for motion in self.adopted if motion.kind in motions.POSTPONING]
+
+    @property
+    def amendments(self) -> list[MotionFacts]:
+        return [motion for motion in self.adopted if motions.replaces_parts(motion)]
+
+    @property
+    def additions(self) -> list[MotionFacts]:
+        return [motion for motion in self.adopted if motion.kind is MotionKind.ADDITION]
+
+
+def question_of(paragraph: ParagraphFacts, act: Act) -> Question | None:
+    """Return what was put; None for an election, or if it names no question that can be put."""
+    sides = (act.yes, act.no) if isinstance(act, BallotFacts) else (act.winner, act.loser)
+    return options.find_question(paragraph, *sides)
+
+
+def find_winner(facts: MinutesFacts, paragraph: ParagraphFacts, act: Act) -> Option | None:
+    if isinstance(act, PropositionFacts):
+        return act.winner
+    passed = ballots.result(facts, paragraph.place, act).passed
+    return None if passed is None else act.yes if passed else act.no
+
+
+def list_answers(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Answer]:
+    """List the last answer to each question, in order. A ballot overrides the chair's finding."""
+    answers: dict[Question, Answer] = {}
+    for act in paragraph.deliberation.in_turn:
+        question, winner = question_of(paragraph, act), find_winner(facts, paragraph, act)
+        if question is None or question == options.POINT_OF_ORDER or winner is None:
+            continue
+        was_voted = question in answers and isinstance(answers[question].act, BallotFacts)
+        if isinstance(act, BallotFacts) or not was_voted:
+            answers.pop(question, None)
+            answers[question] = Answer(question, winner, act)
+    return list(answers.values())
+
+
+def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts) -> Standing:
+    """Apply the answers in order: the winner of the last question on each part holds (rule K3)."""
+    answers = list_answers(facts, paragraph)
+    adopted: list[MotionFacts] = []
+    rejected = False
+    for answer in answers:
+        won, lost = (options.motion_of(paragraph, side) for side in (answer.winner, answer.loser))
+        if answer.question == MAIN_QUESTION:
+            rejected = answer.winner == REJECTION
+        elif won and motions.replaces_parts(won):
+            rejected = False
+        contested = won or (lost if answer.winner == PROPOSAL else None)
+        falls = answer.question == MAIN_QUESTION and rejected
+        adopted = [
+            motion
+            for motion in adopted
+            if motion != lost
+            and not (contested and _compete(motion, contested))
+            and not (falls and motion.kind not in motions.POSTPONING)
+        ]
+        adopted += [won] if won else []
+    return Standing(tuple(answers), tuple(adopted), rejected)
+
+
+def _compete(motion: MotionFacts, other: MotionFacts) -> bool:
+    """Tell whether at most one of two motions can hold."""
+    both_replace = motions.replaces_parts(motion) and motions.replaces_parts(other)
+    both_postpone = {motion.kind, other.kind} <= motions.POSTPONING.keys()
+    return motion == other or (
+        (both_replace or both_postpone) and motions.overlap(motion.keys, other.keys)
+    )
+
+
+def list_pending(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Question]:
+    """List the questions left to put: postponement, amendments, rejection, additions.
+
+    If nothing is moved against the proposal, its plain approval comes last.
+    """
+    standing = find_standing(facts, paragraph)
+    if any(not motion.keys for motion in standing.postponing):
+        return []
+    moved = paragraph.deliberation.standing_motions
+    answered = {answer.question for answer in standing.answers}
+    tried = {side.motion_id for question in answered for side in question.sides}
+    postponed = {key for motion in standing.postponing for key in motion.keys}
+    untried = [
+        motion
+        for motion in moved
+        if motion.id not in tried and not (motion.keys and set(motion.keys) <= postponed)
+    ]
+    main = [] if MAIN_QUESTION in answered else [MAIN_QUESTION]
+    contested = options.is_rejection_moved(paragraph)
+    amended = any(motions.replaces_parts(motion) and not motion.keys for motion in moved)
+    pending = list(_pending_postponements(moved, tried))
+    if not standing.rejected:
+        pending += _pending_amendments(paragraph, standing, untried)
+        pending += main if contested else []
+        additions = [motion for motion in untried if motion.kind is MotionKind.ADDITION]
+        pending += [Question(options.option_of(motion), REJECTION) for motion in additions]
+    return pending if contested or amended else [*pending, *main]
+
+
+def is_plain_approval(paragraph: ParagraphFacts, question: Question) -> bool:
+    """Tell whether nobody opposes it, so that the minutes need not say that it was put."""
+    return question == MAIN_QUESTION and not options.is_rejection_moved(paragraph)
+
+
+def _pending_postponements(
+    moved: tuple[MotionFacts, ...], tried: set[int | None]
+) -> Iterator[Question]:
+    """Motions of the same kind about the same parts are put as one."""
+    for kind in motions.POSTPONING:
+        alike: dict[tuple[int, ...], list[MotionFacts]] = {}
+        for motion in moved:
+            if motion.kind is kind:
+                alike.setdefault(motion.keys, []).append(motion)
+        for group in alike.values():
+            if not any(motion.id in tried for motion in group):
+                yield Question(TODAY, options.option_of(group[0]))
+
+
+def _pending_amendments(
+    paragraph: ParagraphFacts, standing: Standing, untried: list[MotionFacts]
+) -> Iterator[Question]:
+    """Each is put against what holds for its parts so far."""
+    for motion in filter(motions.replaces_parts, untried):
+        holder = next((other for other in standing.amendments if _compete(other, motion)), None)
+        against = options.option_of(holder) if holder else PROPOSAL
+        yield from filter(
+            None, [options.find_question(paragraph, against, options.option_of(motion))]
+        )
+    is_approval_moved = any(
+        motion.kind is MotionKind.APPROVAL and motion.target_id is None
+        for motion in paragraph.deliberation.standing_motions
+    )
+    # The proposal has a mover, and only counter-proposals have met so far.
+    met_proposal = any(
+        PROPOSAL in answer.question.sides and answer.question != MAIN_QUESTION
+        for answer in standing.answers
+    )
+    if is_approval_moved and not met_proposal:
+        for motion in standing.amendments:
+            if Question(options.option_of(motion), REJECTION) not in {
+                answer.question for answer in standing.answers
+            }:
+                yield Question(PROPOSAL, options.option_of(motion))

@@ -1,0 +1,159 @@
+"""The fields of a ruling, as a part of the forms for a §, a motion and a rättelse."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass
+from datetime import date
+from functools import cached_property
+from typing import Any
+
+from flask import request
+from wtforms import RadioField
+from wtforms.validators import Optional
+
+from app.association.register.domain.rulings import (
+    MatterRuling,
+    RuledMatter,
+    TermField,
+    TermType,
+    Verdict,
+)
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.money import format_kronor
+from app.kernel.http import forms
+from app.meetings.minutes.domain.decision_checks import VERDICT_FIELD
+from app.meetings.minutes.domain.endings import Ending
+from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.services.rulings import FIELD_PREFIX, check_ruling
+
+NO_RULING = "none"
+SETTLING = (Verdict.ADOPT, Verdict.REJECT)
+NUMBER_FIELD = f"{FIELD_PREFIX}what_number"
+_POSTPONING_LABELS = {Verdict.REFER_BACK: "Återremittera", Verdict.TABLE: "Bordlägga"}
+_POSTPONING_TERMS = (
+    TermField(
+        "reason",
+        "Till vem eller varför",
+        TermType.TEXT,
+        (Verdict.REFER_BACK,),
+        "Till exempel: till utvecklingsgruppen för att kostnaderna ska räknas om.",
+    ),
+    TermField(
+        "until",
+        "Bordläggs till sammanträdet",
+        TermType.DATE,
+        (Verdict.TABLE,),
+        "Lämna tomt för nästa sammanträde.",
+    ),
+)
+_TEXT_LIMIT = 4000
+
+
+def _unless_unchosen(form: Any, field: Any) -> None:
+    """Accept no choice, without marking the field as optional on the page."""
+    Optional()(form, field)
+
+
+@dataclass(frozen=True)
+class RulingFields:
+    """Builds the fields for a matter, and reads them back.
+
+    ``shown`` is what they are filled with. Terms that it lacks come from the ``base`` ruling that
+    it stands in for, or from the ``proposed`` one. ``no_ruling`` is the label of the choice to
+    rule on nothing, if that is offered.
+    """
+
+    matter: RuledMatter
+    held_on: date
+    shown: MatterRuling | None
+    proposed: MatterRuling | None = None
+    base: MatterRuling | None = None
+    verdicts: Collection[Verdict] = tuple(Verdict)
+    no_ruling: str = ""
+
+    @cached_property
+    def terms(self) -> list[TermField]:
+        every = (*self.matter.fields, *_POSTPONING_TERMS)
+        return [term for term in every if not set(term.verdicts).isdisjoint(self.verdicts)]
+
+    @property
+    def fields(self) -> dict[str, Any]:
+        """The attributes to give ``Form.with_fields``."""
+        labels = {**self.matter.verdict_labels, **_POSTPONING_LABELS}
+        choices = {NO_RULING: self.no_ruling} if self.no_ruling else {}
+        choices |= {str(verdict): labels[verdict] for verdict in self.verdicts}
+        return {
+            VERDICT_FIELD: RadioField(
+                f"Beslut om {self.matter.title}", [_unless_unchosen], choices=choices
+            ),
+            **{f"{FIELD_PREFIX}{term.name}": self._build_field(term) for term in self.terms},
+            NUMBER_FIELD: forms.TextField(
+                "Är numret något annat än ett personnummer? Skriv vad det är", limit=200
+            ),
+            "ruling": self,
+        }
+
+    def _build_field(self, term: TermField) -> Any:
+        if term.type is TermType.TEXT:
+            return forms.LongTextField(term.label, limit=_TEXT_LIMIT, description=term.help)
+        if term.type is TermType.DATE:
+            return forms.DateField(term.label, description=term.help)
+        proposed = self.proposed.terms.get(term.name) if self.proposed else None
+        note = f" Föreslaget {format_kronor(proposed)}." if isinstance(proposed, int) else ""
+        return forms.MoneyField(
+            term.label, validators=[_unless_unchosen], description=term.help + note
+        )
+
+    @property
+    def data(self) -> dict[str, Any]:
+        rulings = filter(None, (self.proposed, self.base, self.shown))
+        stored = {name: value for ruling in rulings for name, value in ruling.terms.items()}
+        unchosen = NO_RULING if self.no_ruling else None
+        data: dict[str, Any] = {VERDICT_FIELD: str(self.shown.verdict) if self.shown else unchosen}
+        for term in self.terms:
+            value = stored.get(term.name, term.default)
+            is_date = term.type is TermType.DATE and value
+            data[f"{FIELD_PREFIX}{term.name}"] = (
+                date.fromisoformat(str(value)) if is_date else value
+            )
+        return data
+
+    @property
+    def is_answered(self) -> bool:
+        """Whether the request chose anything; an untouched ruling is otherwise left alone."""
+        return VERDICT_FIELD in request.form
+
+    def read(self, form: forms.Form) -> MatterRuling | None:
+        """Return what the validated form holds, complete or not."""
+        if form[VERDICT_FIELD].data in {None, "", NO_RULING}:
+            return None
+        verdict = Verdict(form[VERDICT_FIELD].data)
+        values = {
+            term.name: form[f"{FIELD_PREFIX}{term.name}"].data
+            for term in self.terms
+            if verdict in term.verdicts
+        }
+        if verdict.postpones:
+            outcome = Outcome.TABLED if verdict is Verdict.TABLE else Outcome.REFERRED_BACK
+            ending = Ending(outcome, values.get("reason") or "", values.get("until"))
+            return ending.to_ruling(self.matter.version)
+        terms = {
+            name: value.isoformat() if isinstance(value, date) else value
+            for name, value in values.items()
+        }
+        return self.matter.build_ruling(verdict, terms)
+
+    def check(self, form: forms.Form, ruling: MatterRuling, actor: Actor | None = None) -> None:
+        """Raise a DomainError on the field that is wrong.
+
+        With an ``actor``, inside a transaction, an explanation of a number is recorded first.
+        """
+        if actor and (reason := form[NUMBER_FIELD].data):
+            self.matter.approve_numbers(actor, ruling, reason)
+        try:
+            check_ruling(self.matter, ruling, self.held_on)
+        except DomainError as error:
+            form[NUMBER_FIELD].flags.asked = bool(actor) and error.code.endswith(".personal_number")
+            raise

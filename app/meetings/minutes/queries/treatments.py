@@ -1,0 +1,80 @@
+"""Where a case is before a body and not yet decided, and the §§ that have been signed about it."""
+
+from dataclasses import dataclass
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session, joinedload
+
+from app.association.register.domain.rulings import MatterRuling
+from app.meetings.agenda.domain import AGENDA_OPEN, ItemKind, MeetingState
+from app.meetings.agenda.models import AgendaItem, Meeting
+from app.meetings.minutes.domain.facts import WRITING_STATES
+from app.meetings.minutes.domain.terms import ATTESTED
+from app.meetings.minutes.models import Paragraph
+
+
+@dataclass(frozen=True, slots=True)
+class Treatment:
+    """An item on an open agenda, or an unsigned §, that may decide a case."""
+
+    meeting: Meeting
+    ruling: MatterRuling | None  # the §'s, or else the proposed one
+    paragraph: Paragraph | None = None
+    is_proposed: bool = False  # it was put on the agenda with a proposed ruling
+
+
+def list_open_treatments(session: Session, case_id: int) -> list[Treatment]:
+    """List them by meeting, the earliest first."""
+    items = session.scalars(
+        select(AgendaItem)
+        .join(AgendaItem.meeting)
+        .where(AgendaItem.case_id == case_id, AgendaItem.kind == ItemKind.DECISION)
+        .where(Meeting.state.in_(sorted(AGENDA_OPEN)))
+        .options(joinedload(AgendaItem.meeting))
+    )
+    treatments = [
+        Treatment(item.meeting, MatterRuling.from_json(item.ruling), is_proposed=bool(item.ruling))
+        for item in items
+    ]
+    paragraphs = session.execute(
+        select(Paragraph, Meeting, AgendaItem.ruling.label("proposed"))
+        .join(Meeting, Meeting.id == Paragraph.meeting_id)
+        .outerjoin(Paragraph.agenda_item)
+        .where(Paragraph.case_id == case_id, Paragraph.record_id.is_(None))
+        .where(Meeting.state.in_(sorted({*WRITING_STATES, MeetingState.FROZEN})))
+        .order_by(Paragraph.position)
+    )
+    for row in paragraphs:
+        ruling = MatterRuling.from_json(row.Paragraph.ruling or row.proposed)
+        if ruling or row.Paragraph.kind is ItemKind.DECISION:
+            treatments.append(Treatment(row.Meeting, ruling, row.Paragraph, bool(row.proposed)))
+    return sorted(treatments, key=lambda each: (each.meeting.held_on, each.meeting.starts_at))
+
+
+def list_signed_treatments(session: Session, case_id: int) -> list[Treatment]:
+    """List the attested §§ about a case in the order in which they were decided."""
+    rows = session.execute(
+        select(Paragraph, Meeting)
+        .join(Meeting, Meeting.id == Paragraph.meeting_id)
+        .where(Paragraph.case_id == case_id)
+        .where(Meeting.state.in_(sorted(ATTESTED)) | Paragraph.record_id.is_not(None))
+        .order_by(Meeting.held_on, Meeting.starts_at, Paragraph.number)
+    )
+    return [
+        Treatment(meeting, MatterRuling.from_json(paragraph.ruling), paragraph)
+        for paragraph, meeting in rows
+    ]
+
+
+def list_confirmations(session: Session, meeting_id: int) -> dict[int, str]:
+    """Return what has been confirmed about free text, in a sentence for each § number."""
+    rows = session.execute(
+        select(Paragraph.number, Paragraph.draft).where(
+            Paragraph.meeting_id == meeting_id, Paragraph.draft.is_not(None)
+        )
+    )
+    return {
+        number: f"{answer['name']} har bekräftat: {answer['statement']}."
+        for number, draft in rows
+        if number and draft and (answer := draft["confirmation"])
+    }

@@ -1,0 +1,115 @@
+"""The decision of a § on the pages where it is written, and the buttons that belong to it."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from flask import flash, get_template_attribute, request
+from sqlalchemy.orm import Session
+
+from app.kernel.core.errors import DomainError, format_error
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain.decision import decide
+from app.meetings.minutes.domain.decision_checks import decision_problems
+from app.meetings.minutes.domain.facts import NOTHING, MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.forms import ParagraphForm
+from app.meetings.minutes.routes.deliberating import act_address
+from app.meetings.minutes.services import outcomes, rulings
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+AS_PROPOSED, CONFIRM, RESTORE = "as_proposed", "confirm", "restore"
+
+
+def describe_decision(
+    facts: MinutesFacts, paragraph: ParagraphFacts, form: ParagraphForm
+) -> dict[str, Any]:
+    """Return what ``_decision.html`` shows."""
+    decision, session = decide(facts, paragraph), db.session()
+    motion, proposed = decision.ruling_motion, paragraph.proposed_ruling
+    query = rulings.find_query(session, facts, paragraph, decision)
+    problems = [
+        *decision_problems(facts, paragraph),
+        *rulings.list_problems(session, facts, paragraph),
+    ]
+    is_settling = decision.ruling and not decision.ruling.verdict.postpones
+    return {
+        "lead": facts.charter.decision_words,
+        "clauses": paragraph.clauses,
+        "is_generated": bool(form.ruling) or len(decision.typed) < len(decision.clauses),
+        "summary": form.ruling.matter.summarize(decision.ruling)
+        if form.ruling and decision.ruling and is_settling
+        else "",
+        "problems": [
+            problem.sentence.removeprefix(f"{paragraph.label}: ")
+            for problem in problems
+            if problem.field.startswith(rulings.FIELD_PREFIX)
+        ],
+        "motion": act_address(facts.held_on, paragraph.place, motion.part, motion.id)
+        if motion and paragraph.draft.ruling
+        else "",
+        "query": query,
+        "digest": decision.digest,
+        "answer": None if query else paragraph.draft.confirmation,
+        "may_restore": bool(form.ruling and proposed) and not decision.standing.rejected,
+        "is_untouched": bool(paragraph.proposal)
+        and paragraph.from_proposal
+        and paragraph.deliberation == NOTHING
+        and paragraph.outcome is Outcome.NONE,
+    }
+
+
+def ruling_arguments(form: ParagraphForm, *, by_hand: bool) -> dict[str, Any]:
+    """Return the ruling that the form changes, for ``save_paragraph``.
+
+    Autosave stores a ruling that is half typed. One that is saved ``by_hand`` is checked.
+    """
+    fields = form.ruling
+    if fields is None or not fields.is_answered:
+        return {}
+    if request.form.get("do") == RESTORE and fields.proposed:
+        return {"ruling": fields.proposed}
+    ruling = fields.read(form)
+    if ruling is None:
+        return {"remove_ruling": fields.shown is not None}
+    is_unchanged = ruling.has_same_effect(fields.shown)
+    is_postponed_elsewhere = is_unchanged and ruling.verdict.postpones
+    if by_hand and not is_postponed_elsewhere:
+        fields.check(form, ruling, require_actor())
+    is_shown_version = fields.shown is None or fields.shown.version == ruling.version
+    return {} if is_unchanged or not (by_hand or is_shown_version) else {"ruling": ruling}
+
+
+def apply_button(session: Session, meeting: Meeting, paragraph: ParagraphFacts) -> bool:
+    """Do what the pressed button says, after the § was saved. False if it could not be done."""
+    action = request.form.get("do")
+    where: dict[str, Any] = {
+        "actor": require_actor(),
+        "meeting": meeting,
+        "paragraph_id": paragraph.id,
+    }
+    try:
+        if action == CONFIRM:
+            rulings.confirm_text(session, digest=request.form.get("digest", ""), **where)
+        elif action == AS_PROPOSED:
+            outcomes.approve(session, as_proposed=True, **where)
+    except DomainError as error:
+        flash(format_error(error), "warning")
+        return False
+    return True
+
+
+def autosave_parts(meeting: Meeting, paragraph_id: int) -> dict[str, Any]:
+    """Return the decision as it now reads, for the page that autosaved it."""
+    facts = queries.minutes_whole(db.session(), meeting.id)
+    paragraph = facts.by_id(paragraph_id)
+    shown = describe_decision(facts, paragraph, ParagraphForm.of(facts, paragraph, formdata=None))
+    parts = {
+        name: str(get_template_attribute("meetings/minutes/_decision.html", f"{name}_part")(shown))
+        for name in ("decision", "query")
+    }
+    return {"parts": parts, "hidden": {"digest": shown["digest"]}}

@@ -1,0 +1,72 @@
+"""What is missing in the minutes, as links to the field that mends each thing (rule K6)."""
+
+from collections.abc import Iterable
+from datetime import date
+from typing import Any
+
+from flask import url_for
+
+from app.meetings.minutes.domain.terms import MendedAt, Problem, Weight
+from app.meetings.minutes.routes import deliberating
+
+COURSE = "arendets-gang"  # the section of the matter's course on the page of the §
+IMMEDIATE = "omedelbar"  # the section of an immediate attestation there
+QUORUM = "kvorum"
+
+_PAGES = {
+    MendedAt.ATTENDANCE: ("minutes.attendance", "people"),
+    MendedAt.DISTANCE: ("minutes.distance", "basis"),
+    MendedAt.DUTIES: ("minutes.duties", "attesters"),
+    MendedAt.CLOSING: ("minutes.close_meeting", "closed_at"),
+    MendedAt.NEW_PARAGRAPH: ("minutes.add_paragraph", "heading"),
+    MendedAt.MEETING: ("meetings.workspace", "innehall"),
+}
+ANCHORS = {
+    "no_chair": "chair",
+    "no_secretary": "secretary",
+    "no_attester": "attesters",
+    "two_roles": "attesters",
+    "nobody_to_attest": "attesters",
+    "no_attestation_place": "attestation_place",
+    "no_attestation_time": "attestation_on",
+    "no_decision": "clauses",
+    "empty_clause": "clauses",
+    "untouched": "clauses",
+    "earlier_not_frozen": "heading",
+    "withdrawn_decides": "clauses",
+    "immediate_differs": IMMEDIATE,
+    "immediate_not_frozen": IMMEDIATE,
+    "immediate_not_attested": IMMEDIATE,
+    "no_quorum": QUORUM,
+    "break_outside": COURSE,
+    "referred_no_reason": COURSE,
+    "outcome_not_said": COURSE,
+    "outcome_against": COURSE,
+    "matter_gone": COURSE,
+    "assignment_not_said": COURSE,
+}
+
+
+def place_of(day: date, problem: Problem) -> str:
+    """Return the address where a problem is mended, with what takes focus there."""
+    day = problem.held_on or day
+    if problem.act:
+        return deliberating.act_address(day, problem.position, *problem.act)
+    anchor = problem.field or ANCHORS.get(problem.code.partition(".")[2])
+    if problem.place is MendedAt.PARAGRAPH:  # most that is missing there is something that happened
+        return url_for(
+            "minutes.edit", day=day, place=problem.position, _anchor=anchor or deliberating.SECTION
+        )
+    endpoint, first = _PAGES[problem.place]
+    person = f"person-{problem.attendee_id}" if problem.attendee_id else None
+    return url_for(endpoint, day=day, _anchor=anchor or person or first)
+
+
+def listed(day: date, problems: Iterable[Problem], weight: Weight) -> list[dict[str, Any]]:
+    """Return the problems of a weight as lines that lead to their places (rule K6)."""
+    kind = "missing" if weight is Weight.ERROR else "warning"
+    return [
+        {"text": one.sentence, "href": place_of(day, one), "kind": kind}
+        for one in problems
+        if one.weight is weight
+    ]

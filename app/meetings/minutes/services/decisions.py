@@ -1,0 +1,152 @@
+"""Storing the decision of a §, and the att-satser that other packages add to it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import date
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+from sqlalchemy.orm.attributes import flag_modified
+
+from app.association.register.domain.rulings import ruling_to_json
+from app.kernel.core.actor import Actor
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain.decision import Decision, decide
+from app.meetings.minutes.domain.drafts import Draft
+from app.meetings.minutes.domain.endings import Ending
+from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.terms import ClauseSource, Outcome
+from app.meetings.minutes.models import DecisionClause, Paragraph
+from app.meetings.minutes.services.access import note, open_paragraph, writable
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+
+def read_paragraph(session: Session, row: Paragraph) -> tuple[MinutesFacts, ParagraphFacts]:
+    session.flush()
+    facts = queries.minutes_whole(session, row.meeting_id)
+    return facts, facts.by_id(row.id)
+
+
+def open_decision(
+    session: Session, meeting: Meeting, paragraph_id: int
+) -> tuple[Paragraph, MinutesFacts, ParagraphFacts]:
+    """Return a § that may be written, locked until the commit.
+
+    Raises:
+        DomainError: ``minutes.not_open``, ``immediate.frozen``, ``immediate.attested``.
+    """
+    writable(session, meeting)
+    row = open_paragraph(session, meeting, paragraph_id)
+    session.flush()
+    session.refresh(row, with_for_update=True)
+    return row, *read_paragraph(session, row)
+
+
+def store_decision(
+    session: Session, row: Paragraph, draft: Draft | None = None, *, touches: bool = True
+) -> Decision:
+    """Compute the decision from a draft, by default the stored one, and store both.
+
+    Unless it ``touches`` the decision, the § still counts as copied from the proposal.
+    """
+    facts, stored = read_paragraph(session, row)
+    draft = draft or stored.draft
+    decision = decide(facts, replace(stored, stored_draft=draft))
+    if draft.confirmation and draft.confirmation.digest != decision.digest:
+        draft = replace(draft, confirmation=None)
+    ending = decision.ending
+    before = (stored.draft, stored.clauses, stored.ruling, stored.outcome, stored.outcome_reason)
+    after = (draft, decision.texts, decision.ruling, ending.outcome, ending.reason)
+    if before == after and stored.tabled_until == ending.until:
+        return decision
+    row.draft, row.ruling = draft.to_json(), ruling_to_json(decision.ruling)
+    row.outcome, row.outcome_reason, row.tabled_until = ending.outcome, ending.reason, ending.until
+    if touches and decision.texts != stored.clauses:
+        row.from_proposal = False
+    flag_modified(row, "draft")  # a new version for whoever has the § open
+    write_clauses(row, decision.texts)
+    session.flush()
+    return decision
+
+
+def write_clauses(row: Paragraph, texts: Sequence[str]) -> None:
+    """Rows are reused, so that positions stay unique."""
+    clauses = row.clauses
+    for clause, text in zip(clauses, texts, strict=False):
+        clause.text = text
+    for position in range(len(clauses) + 1, len(texts) + 1):
+        clauses.append(DecisionClause(position=position, text=texts[position - 1]))
+    del clauses[len(texts) :]
+
+
+def rewrite_typed(session: Session, row: Paragraph, texts: Sequence[str]) -> None:
+    """Replace the typed att-satser of a standing item by those that the program words for it."""
+    facts, paragraph = read_paragraph(session, row)
+    decision = decide(facts, paragraph)
+    draft = paragraph.draft.with_typed(
+        [(None, text) for text in texts],
+        shown=[clause.key or 0 for clause in decision.typed],
+        additional=decision.replaces_all,
+    )
+    store_decision(session, row, draft, touches=False)
+
+
+def list_typed(session: Session, row: Paragraph) -> list[str]:
+    return [clause.text for clause in decide(*read_paragraph(session, row)).typed]
+
+
+def add_clause(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    paragraph_id: int,
+    clause: str,
+    source: ClauseSource = ClauseSource.FREE,
+) -> int:
+    """Add an att-sats to a decision, and return its key.
+
+    Raises:
+        DomainError: as :func:`open_decision`.
+    """
+    row, facts, paragraph = open_decision(session, meeting, paragraph_id)
+    additional = decide(facts, paragraph).replaces_all
+    draft = paragraph.draft
+    twin = next(
+        (c.key for c in draft.clauses if (c.text, c.source) == (clause, ClauseSource.FREE)), None
+    )
+    draft = draft.without_clause(twin).with_clause(clause, source, additional=additional)
+    store_decision(session, row, draft)
+    note(session, actor, row, "saved", f"skrev i paragrafen ”{row.heading}”")
+    return draft.last_key
+
+
+def remove_clause(
+    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int, key: int | None
+) -> None:
+    """Take an att-sats out of a decision.
+
+    Raises:
+        DomainError: as :func:`open_decision`.
+    """
+    row, _, paragraph = open_decision(session, meeting, paragraph_id)
+    removed = [("Att-sats", c.text) for c in paragraph.draft.clauses if c.key == key]
+    store_decision(session, row, paragraph.draft.without_clause(key))
+    note(session, actor, row, "saved", f"skrev i paragrafen ”{row.heading}”", replaced=removed)
+
+
+def make_ending(
+    session: Session, meeting: Meeting, outcome: Outcome, reason: str, until: date | None
+) -> Ending:
+    """Return what was chosen, without what that outcome has no use for."""
+    if outcome is Outcome.REFERRED_BACK:
+        return Ending(outcome, reason=reason.strip())
+    if outcome is not Outcome.TABLED or until is None:
+        return Ending(outcome)
+    planned = agenda_queries.meeting_that_day(session, body_id=meeting.body_id, day=until)
+    return Ending(outcome, until=until, at_meeting=planned is not None)

@@ -1,0 +1,56 @@
+"""Putting what a § tabled or referred back in the queue for a later meeting."""
+
+from sqlalchemy.orm import Session
+
+from app.kernel.text.swedish import format_day
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
+from app.meetings.agenda.domain import WaitingReason
+from app.meetings.minutes.domain.decision import list_returning
+from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.terms import Outcome
+
+_REASONS = {
+    Outcome.TABLED: WaitingReason.TABLED,
+    Outcome.REFERRED_BACK: WaitingReason.REFERRED_BACK,
+}
+
+
+def queue_postponed(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> None:
+    """Queue each postponed part once. Decisions to notify return to the queue by themselves."""
+    returning = list_returning(facts, paragraph)
+    if not returning or only_notifies(session, paragraph):
+        return
+    for number, part in enumerate(returning, start=1):
+        agenda_services.wait(
+            session,
+            actor=None,
+            body_id=facts.body_id,
+            reason=_REASONS[part.ending.outcome],
+            kind=paragraph.kind,
+            heading=paragraph.heading,
+            background=paragraph.background,
+            marked_up=paragraph.marked_up,
+            clauses=part.clauses,
+            case_id=paragraph.case_id,
+            presenter=paragraph.presenter,
+            not_before=part.ending.until,
+            told=f"{paragraph.label}, {format_day(facts.held_on)}",
+            earlier_item_id=paragraph.agenda_item_id,
+            source=name_source(paragraph, number),
+        )
+
+
+def name_source(paragraph: ParagraphFacts, number: int) -> str:
+    """Return what identifies a §'s first, second … postponement in the queue."""
+    return f"paragraph:{paragraph.id}" + (f":{number}" if number > 1 else "")
+
+
+def only_notifies(session: Session, paragraph: ParagraphFacts) -> bool:
+    points = [line for line in paragraph.background.splitlines() if line.strip()]
+    notified = [
+        matter.heading
+        for matter in agenda_queries.matters_of_item(session, paragraph.agenda_item_id or 0)
+        if matter.reason is WaitingReason.NOTIFICATION
+    ]
+    return bool(notified) and all(any(name in point for name in notified) for point in points)

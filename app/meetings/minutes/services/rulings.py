@@ -1,0 +1,205 @@
+"""The ruling in a §: entering it, answering for free text beside it, checking it (rule DEC)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import date
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.register import services as register
+from app.association.register.domain.rulings import MatterRuling, MatterStage, RuledMatter, Verdict
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, format_error
+from app.kernel.text.swedish import format_day
+from app.meetings.agenda.domain import ItemKind
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain import decision_checks
+from app.meetings.minutes.domain.decision import Decision, decide, with_ruling
+from app.meetings.minutes.domain.decision_checks import VERDICT_FIELD, Query
+from app.meetings.minutes.domain.drafts import Confirmation
+from app.meetings.minutes.domain.endings import Ending
+from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.terms import Outcome, Problem
+from app.meetings.minutes.services.access import note
+from app.meetings.minutes.services.decisions import open_decision, store_decision
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+FIELD_PREFIX = "ruling_"
+_LEAVES_UNDECIDED = frozenset({Outcome.WITHDRAWN, Outcome.NOTED, Outcome.FILED})
+
+
+def find_matter(session: Session, body_id: int, case_id: int | None) -> RuledMatter | None:
+    """Return the matter of a case if this body can rule on it now; other bodies only prepare."""
+    matter = register.find_matter(session, case_id)
+    return matter if matter and matter.accepts_ruling and matter.is_decided_by(body_id) else None
+
+
+def check_ruling(matter: RuledMatter, ruling: MatterRuling, held_on: date) -> None:
+    """Refuse a ruling that could not take effect, on the form field that is wrong."""
+    if ruling.verdict.postpones:
+        ending = Ending.from_ruling(ruling)
+        if ruling.verdict is Verdict.REFER_BACK and not ending.reason:
+            raise DomainError("outcome.no_reason", field=f"{FIELD_PREFIX}reason")
+        if ending.until is not None and ending.until <= held_on:
+            day = format_day(held_on)
+            raise DomainError("outcome.day_passed", field=f"{FIELD_PREFIX}until", day=day)
+        return
+    try:
+        matter.check_ruling(ruling)
+    except DomainError as error:
+        error.field = f"{FIELD_PREFIX}{error.field or 'verdict'}"
+        raise
+
+
+def state_ruling(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    paragraph_id: int,
+    ruling: MatterRuling | None,
+) -> Decision:
+    """Enter the ruling of a §, or remove it. It takes effect when the § is attested.
+
+    Raises:
+        DomainError: ``decision.no_matter``, ``decision.set_by_motion``; as :func:`check_ruling`.
+    """
+    row, facts, paragraph = open_decision(session, meeting, paragraph_id)
+    if ruling is not None:
+        matter = find_matter(session, facts.body_id, paragraph.case_id)
+        if matter is None:
+            raise DomainError("decision.no_matter")
+        check_ruling(matter, ruling, meeting.held_on)
+    draft = with_ruling(paragraph.draft, decide(facts, paragraph), ruling)
+    decision = store_decision(session, row, draft)
+    row.from_proposal = False
+    replaced = [("Att-sats", text) for text in paragraph.clauses if text not in decision.texts]
+    note(session, actor, row, "ruled", f"angav beslutet i ”{row.heading}”", replaced=replaced)
+    return decision
+
+
+def find_query(
+    session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, decision: Decision
+) -> Query | None:
+    """Return the question about free text that still waits for an answer."""
+    matter = find_matter(session, facts.body_id, paragraph.case_id)
+    query = decision_checks.find_query(paragraph, decision, matter.title if matter else "")
+    return query if query and not decision_checks.is_confirmed(paragraph, decision, query) else None
+
+
+def confirm_text(
+    session: Session,
+    *,
+    actor: Actor,
+    meeting: Meeting,
+    paragraph_id: int,
+    digest: str | None = None,
+) -> None:
+    """Answer the question about free text; ``digest`` is that of the decision that was read.
+
+    Raises:
+        DomainError: ``decision.changed``.
+    """
+    row, facts, paragraph = open_decision(session, meeting, paragraph_id)
+    decision = decide(facts, paragraph)
+    if digest not in {None, decision.digest}:
+        raise DomainError("decision.changed")
+    if query := find_query(session, facts, paragraph, decision):
+        answer = Confirmation(decision.digest, actor.name, query.statement)
+        store_decision(session, row, replace(paragraph.draft, confirmation=answer))
+        note(session, actor, row, "confirmed", f"bekräftade i ”{row.heading}”: {query.statement}")
+
+
+def list_problems(
+    session: Session, facts: MinutesFacts, paragraph: ParagraphFacts
+) -> list[Problem]:
+    """List what keeps a § from being locked because of its matter or its free text."""
+    if paragraph.immediate_version is not None:
+        return []
+    decision = decide(facts, paragraph)
+    matter = find_matter(session, facts.body_id, paragraph.case_id)
+    problems = list(_ruling_problems(session, facts, paragraph, decision, matter))
+    title = matter.title if matter else ""
+    return problems or list(decision_checks.confirmation_problems(paragraph, decision, title))
+
+
+def _list_other_rulings(
+    session: Session, matter: RuledMatter, paragraph: ParagraphFacts
+) -> list[queries.Treatment]:
+    """List the other open items and §§ that would rule on the matter."""
+    return [
+        other
+        for other in queries.list_open_treatments(session, paragraph.case_id or 0)
+        if other.ruling
+        and other.ruling.version == matter.version
+        and matter.is_decided_by(other.meeting.body_id)
+        and (other.paragraph is None or other.paragraph.id != paragraph.id)
+    ]
+
+
+def _lacks_ruling(
+    session: Session, matter: RuledMatter, paragraph: ParagraphFacts, decision: Decision
+) -> bool:
+    """Tell whether the matter stands for a decision here, and no other check asks for one."""
+    is_due = matter.stage is MatterStage.ON_AGENDA and paragraph.kind is ItemKind.DECISION
+    is_asked = paragraph.draft.ruling and (decision.standing.rejected or decision.ruling_motion)
+    if not is_due or is_asked or paragraph.outcome in _LEAVES_UNDECIDED:
+        return False
+    return not _list_other_rulings(session, matter, paragraph)
+
+
+def _find_fault(
+    session: Session,
+    facts: MinutesFacts,
+    paragraph: ParagraphFacts,
+    ruling: MatterRuling,
+    matter: RuledMatter,
+) -> tuple[str, str, str] | None:
+    """Return the code, sentence and field of what keeps a ruling from taking effect."""
+    if ruling.version != matter.version:
+        sentence = f"{matter.title} har ändrats sedan beslutet skrevs. Läs det och spara det igen."
+        return "ruling_outdated", sentence, VERDICT_FIELD
+    for other in _list_other_rulings(session, matter, paragraph):
+        if other.meeting.id != facts.meeting_id:
+            sentence = (
+                f"{matter.title} är också uppe till beslut den "
+                f"{format_day(other.meeting.held_on)}. Ta bort ärendet där, eller beslutet här."
+            )
+            return "ruling_elsewhere", sentence, VERDICT_FIELD
+    try:
+        check_ruling(matter, ruling, facts.held_on)
+    except DomainError as error:
+        sentence = f"beslutet om {matter.title} behöver rättas. {format_error(error)}"
+        return "ruling_invalid", sentence, error.field or VERDICT_FIELD
+    return None
+
+
+def _ruling_problems(
+    session: Session,
+    facts: MinutesFacts,
+    paragraph: ParagraphFacts,
+    decision: Decision,
+    matter: RuledMatter | None,
+) -> Iterator[Problem]:
+    ruling, motion = decision.ruling, decision.ruling_motion
+    if ruling is None:
+        if matter and _lacks_ruling(session, matter, paragraph, decision):
+            sentence = f"beslutet om {matter.title} är inte angivet."
+            yield replace(paragraph.problem("ruling_missing", sentence), field=VERDICT_FIELD)
+    elif ruling.verdict.postpones:
+        return
+    elif matter is None:
+        sentence = (
+            "ärendet kan inte avgöras nu, eftersom det är återtaget, avslutat eller bereds på "
+            "nytt. Ange ett annat utfall, till exempel att det utgår."
+        )
+        yield paragraph.problem("matter_gone", sentence)
+    elif fault := _find_fault(session, facts, paragraph, ruling, matter):
+        code, sentence, field = fault
+        act = (motion.part, motion.id) if motion else None
+        yield replace(paragraph.problem(code, sentence), field=field, act=act)

@@ -1,0 +1,101 @@
+"""One of the year's documents as a matter before the board."""
+
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.rulings import MatterRuling, MatterStage, Terms, Verdict
+from app.decisions.matters.services import Matter, cite
+from app.kernel.core.actor import Actor
+from app.reporting.annual_report import queries
+from app.reporting.annual_report.domain import DocumentState
+from app.reporting.annual_report.models import YearDocument
+from app.reporting.annual_report.services import adopting, note
+
+
+def find_document_matter(session: Session, case_id: int) -> Matter | None:
+    document = queries.of_case(session, case_id)
+    return DocumentMatter(session, case_id, document) if document else None
+
+
+class DocumentMatter(Matter):
+    """An adopted document is not ruled on again: a corrected one is proposed in its place."""
+
+    def __init__(self, session: Session, case_id: int, document: YearDocument) -> None:
+        super().__init__(session, case_id)
+        self.document = document
+
+    @property
+    def title(self) -> str:
+        return self.document.title
+
+    @property
+    def stage(self) -> MatterStage:
+        if self.document.adopted_on or self.document.replaced_on:
+            return MatterStage.ENDED
+        if self.document.state is not DocumentState.PROPOSED:
+            return MatterStage.PREPARING
+        return MatterStage.ON_AGENDA if self.document.meeting_on else MatterStage.WAITING
+
+    @property
+    def version(self) -> str:
+        return self.document.frozen.sha256 if self.document.frozen else ""
+
+    def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling:  # noqa: ARG002
+        return adopting.build_ruling(self.document, verdict)
+
+    def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:
+        is_adopted = self.document.adopted_on and self.document.record_id == record_id
+        return self.build_ruling(Verdict.ADOPT, {}) if is_adopted else None
+
+    def lock(self) -> None:
+        self.document = queries.document(self.session, self.document.id, locked=True)
+
+    def call_up(self, actor: Actor, meeting_id: int) -> None:
+        adopting.place(
+            self.session, actor=actor, document_id=self.document.id, meeting_id=meeting_id
+        )
+
+    def on_placed(self, actor: Actor | None, held_on: date) -> None:  # noqa: ARG002
+        adopting.stand_on(self.document, held_on)
+
+    def on_left(self, actor: Actor | None) -> None:
+        self.document.meeting_on = None
+        note(self.session, actor, self.document, "left_agenda", "tog ärendet från dagordningen")
+
+    def on_adopted(
+        self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
+    ) -> None:
+        if ruling.verdict is Verdict.REJECT:
+            self.await_ruling(None)
+            adopting.send_back(self.session, actor, self.document, signed)
+            return
+        self.await_ruling(signed)
+        adopting.adopt(self.session, actor, self.document, signed)
+
+    def on_returned(
+        self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
+    ) -> None:
+        self.await_ruling(None)
+        if ruling.verdict is Verdict.REFER_BACK:
+            adopting.send_back(self.session, actor, self.document, signed)
+            return
+        sentence = f"tog emot {cite(signed)}, som bordlägger ärendet"
+        note(self.session, actor, self.document, "put_off", sentence)
+
+    def list_printed_rulings(self) -> list[MatterRuling]:
+        """Only the board that had this very file before it can have adopted it."""
+        return [self.build_ruling(Verdict.ADOPT, {})] if self.document.meeting_on else []
+
+    def await_ruling(self, signed: DecisionRecorded | None) -> None:
+        document = self.document
+        document.meeting_on = None
+        adopting.forget_paragraph(document)
+        if signed is not None:
+            document.record_id, document.paragraph_label = signed.record_id, signed.paragraph_label
+            document.clauses = list(signed.clauses)
+
+    def find_awaiting(self) -> DecisionRecorded | None:
+        is_open = self.stage in {MatterStage.WAITING, MatterStage.ON_AGENDA}
+        return queries.paragraph(self.session, self.document) if is_open else None
