@@ -46,7 +46,7 @@ APPLICATIONS: tuple[Rule, ...] = (
         "paragraf. Dessförinnan ser sökanden att ärendet bereds.",
         CHARTER,
         (E,),
-        "funding.rulings.services",
+        "decisions.matters.services",
     ),
     Rule(
         "CHANGE",

@@ -76,6 +76,7 @@ class TermField:
     verdicts: tuple[Verdict, ...]
     help: str = ""
     default: int | str | None = None
+    row: int = 0  # amounts of one row stand side by side
 
 
 class MatterStage(Enum):

@@ -38,8 +38,9 @@ def list_fields(matter: Matter, lines: Sequence[AppliedLine]) -> tuple[TermField
             f"{texts[position]} {year}",
             TermType.MONEY,
             _GRANTS,
-            f"Sökt {format_kronor(ore)}.",
+            f"Sökt {format_kronor(ore)}",
             default=ore,
+            row=position,
         )
         for (year, position), ore in _cells(lines).items()
     ]

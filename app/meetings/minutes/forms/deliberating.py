@@ -48,7 +48,6 @@ from app.meetings.minutes.domain.motions import (
     TAKES_SIDES,
     may_move,
     motion_sentence,
-    overlap,
 )
 from app.meetings.minutes.domain.questions import list_pending
 from app.meetings.minutes.forms import NOBODY, named
@@ -153,10 +152,9 @@ class MotionForm(ActForm):
         """
         keys, ruling = tuple(self.parts.data or ()), None
         amends = self.kind.data is terms.MotionKind.AMENDMENT
-        if self.ruling and amends and overlap(keys, [RULING_KEY]):
-            ruling = self.ruling.read(self)
-            if ruling is not None:
-                self.ruling.check(self, ruling)
+        if self.ruling and amends and (ruling := self.ruling.read(self)):
+            self.ruling.check(self, ruling)
+            keys = (RULING_KEY, *keys)
         return MotionFacts(
             motion_id,
             self.kind.data,
@@ -178,7 +176,10 @@ def _ruling_fields(
     if matter is None:
         return None
     shown = motion.ruling if motion else None
-    return RulingFields(matter, facts.held_on, shown, proposed, verdicts=SETTLING)
+    no_ruling = "Ändras inte" if len(paragraph.draft.parts) > 1 else ""
+    return RulingFields(
+        matter, facts.held_on, shown, proposed, verdicts=SETTLING, no_ruling=no_ruling
+    )
 
 
 def _list_pairs(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Sides]:

@@ -101,7 +101,7 @@ class RulingFields:
         if term.type is TermType.DATE:
             return forms.DateField(term.label, description=term.help)
         proposed = self.proposed.terms.get(term.name) if self.proposed else None
-        note = f" Föreslaget {format_kronor(proposed)}." if isinstance(proposed, int) else ""
+        note = f"\nFöreslaget {format_kronor(proposed)}" if isinstance(proposed, int) else ""
         return forms.MoneyField(
             term.label, validators=[_unless_unchosen], description=term.help + note
         )

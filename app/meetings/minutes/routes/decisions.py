@@ -39,7 +39,11 @@ def describe_decision(
     is_settling = decision.ruling and not decision.ruling.verdict.postpones
     return {
         "lead": facts.charter.decision_words,
-        "clauses": paragraph.clauses,
+        "clauses": [
+            {"text": text, "changed": bool(proposed) and text not in paragraph.proposal}
+            for text in paragraph.clauses
+        ],
+        "is_changed": proposed is not None and not proposed.has_same_effect(decision.ruling),
         "is_generated": bool(form.ruling) or len(decision.typed) < len(decision.clauses),
         "summary": form.ruling.matter.summarize(decision.ruling)
         if form.ruling and decision.ruling and is_settling
@@ -110,6 +114,6 @@ def autosave_parts(meeting: Meeting, paragraph_id: int) -> dict[str, Any]:
     shown = describe_decision(facts, paragraph, ParagraphForm.of(facts, paragraph, formdata=None))
     parts = {
         name: str(get_template_attribute("meetings/minutes/_decision.html", f"{name}_part")(shown))
-        for name in ("decision", "query")
+        for name in ("summary", "decision", "query")
     }
     return {"parts": parts, "hidden": {"digest": shown["digest"]}}
