@@ -172,11 +172,6 @@ class Decided:
     clauses: tuple[str, ...]  # without the word "att"
 
 
-def rejects(clauses: Iterable[str]) -> bool:
-    """Say whether a § turns something down, so that it is told how to appeal (rule A5)."""
-    return any(_plain(clause).removeprefix("att ").startswith("avslå") for clause in clauses)
-
-
 @dataclass(frozen=True, slots=True)
 class Letter:
     """What a mail with an extract says."""
@@ -196,19 +191,19 @@ def letter(
     appeal_text: str,
     contact: str,
 ) -> Letter:
-    """Return the mail: what was decided, in which §, and of a rejection how to appeal (rule A5).
+    """Return the mail: what was decided, in which §, and how to appeal a decision (rule A5).
 
     ``contact`` is how the office is reached, ``span`` all the §§ as they are called.
     """
     day = format_day(held_on)
     board = in_text(body_name)
-    refused = any(rejects(one.clauses) for one in paragraphs)
+    has_decision = any(paragraph.clauses for paragraph in paragraphs)
     parts = [
         "Hej",
         _OPENING.format(day=day, board=board, association=association),
         *(_decided_words(one) for one in paragraphs),
         f"Protokollet justerades den {format_day(attested_on)}.",
-        f"Så överklagar du\n{appeal_text}" if refused else "",
+        f"Så överklagar du\n{appeal_text}" if has_decision else "",
         contact,
         f"Med vänlig hälsning\n{association}",
     ]

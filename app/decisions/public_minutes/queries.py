@@ -14,20 +14,28 @@ from sqlalchemy.orm import Session, aliased, joinedload
 from app.association.register import queries as register
 from app.association.register.domain import DecisionCited
 from app.association.register.models import Case, Record, RecordFile
-from app.decisions.public_minutes.domain import Decision, Passage
+from app.decisions.public_minutes.domain import (
+    Decision,
+    Formality,
+    Passage,
+    list_substantive_clauses,
+)
 from app.decisions.public_minutes.models import Masking, PublishedParagraph, PublishedVersion
 from app.documents.sealing.models import PdfExport
 from app.kernel.database import db, text_search
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.text import lemmas, search_terms
+from app.meetings.agenda.domain.agenda import StandingPart
 from app.meetings.agenda.models import Meeting
 from app.meetings.corrections.models import Correction
-from app.meetings.minutes.domain.terms import ATTESTED
+from app.meetings.minutes.domain.terms import ATTESTED, Outcome
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 
 MOST_HITS = 100
 PUBLISHED = "disclosure.published"
 """The action of the log row that says what was published, with its SHA-256."""
+_PROCEDURAL = {StandingPart.AGENDA, StandingPart.ATTESTERS, StandingPart.PREVIOUS_MINUTES}
+_TAKES_NOTE = {Outcome.NOTED, Outcome.FILED}
 
 
 class NewestRow(NamedTuple):
@@ -41,6 +49,14 @@ class NewestRow(NamedTuple):
     data: dict[str, Any]
     paragraphs: str = ""
     number: int = 1
+
+
+class PublishedDecision(NamedTuple):
+    """A published § that decides a matter."""
+
+    minutes: NewestRow
+    paragraph: dict[str, Any]
+    clauses: list[str]
 
 
 class Hit(NamedTuple):
@@ -178,6 +194,30 @@ def newest(
     if day is not None:
         statement = statement.where(PublishedVersion.meeting_on == day)
     return db.fetch_all(session, NewestRow, statement)
+
+
+def list_decisions(session: Session, minutes: Sequence[NewestRow]) -> list[PublishedDecision]:
+    """Return the §§ of published minutes that decide a matter, in the order of the minutes."""
+    rows = session.execute(
+        select(
+            Paragraph.meeting_id,
+            Paragraph.number,
+            Paragraph.standing,
+            Paragraph.outcome,
+            Paragraph.at_once,
+        ).where(Paragraph.meeting_id.in_([row.meeting_id for row in minutes]))
+    )
+    formalities = {
+        (meeting_id, number): Formality(standing in _PROCEDURAL, outcome in _TAKES_NOTE, at_once)
+        for meeting_id, number, standing, outcome, at_once in rows
+    }
+    decisions = []
+    for row in minutes:
+        for paragraph in row.data["paragrafer"]:
+            formality = formalities.get((row.meeting_id, paragraph["tal"]), Formality())
+            if clauses := list_substantive_clauses(paragraph, formality):
+                decisions.append(PublishedDecision(row, paragraph, clauses))
+    return decisions
 
 
 def decided(session: Session, record_ids: Collection[int], today: date) -> list[DecidedRow]:

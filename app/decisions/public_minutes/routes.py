@@ -108,19 +108,18 @@ def of_year(year: int) -> ViewResponse:
 
 
 def _year(year: int, years: Sequence[int]) -> ViewResponse:
+    rows = queries.newest(db.session(), clock.today(), year=year)
+    headings: dict[int, list[str]] = {row.meeting_id: [] for row in rows}
+    for decision in queries.list_decisions(db.session(), rows):
+        headings[decision.minutes.meeting_id].append(decision.paragraph["rubrik"])
     return render_template(
         "decisions/public_minutes/archive.html",
         year=year,
         years=years,
-        rows=queries.newest(db.session(), clock.today(), year=year),
-        headings=_headings,
+        rows=rows,
+        headings=headings,
         title_of=title_of,
     )
-
-
-def _headings(data: Mapping[str, Any]) -> str:
-    """Return what was decided in minutes: "Verksamhetsplan och budget, Rapport från LSG"."""
-    return ", ".join(one["rubrik"] for one in data["paragrafer"] if domain.matters(one))
 
 
 def _found(wanted: str) -> ViewResponse:

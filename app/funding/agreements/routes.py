@@ -161,8 +161,10 @@ def _begin(application: Application) -> ViewResponse:
 def _writing(application: Application, row: Agreement, form: AgreementForm) -> ViewResponse:
     session = db.session()
     faults = [] if form.is_submitted() else services.faults(session, application, row)
+    effect = ruling_queries.effect(session, application.id)
     return form.render(
         "funding/agreements/agreement.html",
+        clauses=ruling_queries.get_clauses(*effect) if effect else (),
         application=application,
         granted=services.granted(session, application),
         comparison=ruling_queries.comparison(session, application),

@@ -38,11 +38,13 @@ from app.funding.applications.models import Application
 from app.funding.applications.notifications import letter_place
 from app.funding.applications.services import Colleague
 from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.domain import inside
 from app.kernel.core import clock, money
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db, editing
+from app.kernel.text.swedish import capfirst
 
 
 def granted(session: Session, application: Application) -> dict[int, int]:
@@ -104,15 +106,11 @@ def _changed_terms(session: Session, application: Application, change: Change) -
 
 
 def _conditions(session: Session, application: Application) -> str:
-    """Return the board's own conditions as a list, as they were stated and as the § has them."""
-    decided = ruling_queries.effect(session, application.id)
-    if decided is None:
-        return ""
-    row, paragraph = decided
-    found = domain.conditions_of(
-        ruling_queries.get_clauses(row, paragraph), ruling_queries.ruling_of(row).conditions
-    )
-    return "\n".join(["Styrelsens villkor:", *(f"- {one}" for one in found)]) if found else ""
+    """Return the conditions of the board's ruling as a list."""
+    decision = ruling_queries.latest_in_effect(session, application.id)
+    conditions = ruling_queries.ruling_of(decision).conditions if decision else ()
+    lines = [f"- {capfirst(inside(condition))}" for condition in conditions]
+    return "\n".join(["Styrelsens villkor:", *lines]) if lines else ""
 
 
 def _granted_budget(

@@ -34,6 +34,7 @@ class Award(NamedTuple):
     applied_ore: int
     summary: str = ""  # of what was granted, in the applicant's words
     change: str = ""  # what it changes in an earlier grant: "Avslut i förtid"
+    reasons: str = ""  # for a rejection
 
     @property
     def headline(self) -> str:
@@ -65,6 +66,7 @@ def awards_in(paragraph: Mapping[str, Any], awards: Iterable[Award]) -> list[Awa
     return [
         one._replace(
             summary=one.summary if _flat(one.summary) in text else "",
+            reasons=one.reasons if _flat(one.reasons).casefold() in text.casefold() else "",
             applied_ore=one.applied_ore if tells(one.applied_ore) else 0,
         )
         for one in awards
@@ -76,7 +78,6 @@ def _flat(text: str) -> str:
     return " ".join(text.split())
 
 
-_REASON = "med motiveringen att "
 _NOTE = 170  # letters: two lines on a wide page
 
 
@@ -89,8 +90,8 @@ def note_of(decided: Sequence[str], awards: Sequence[Award]) -> str:
     """Return what stands under the title: who applied, and for what or why not; else the matter."""
     if len(awards) != 1 or not awards[0].headline:
         return _shortened("; ".join(decided))
-    reason = next((one.partition(_REASON)[2] for one in decided if _REASON in one), "")
-    rest = _shortened(f"Skälet är att {reason}" if reason else awards[0].summary)
+    reasons = awards[0].reasons
+    rest = _shortened(f"Motivering: {reasons}" if reasons else awards[0].summary)
     return " ".join(filter(None, [f"{awards[0].organisation}.", rest]))
 
 

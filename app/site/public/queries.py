@@ -20,6 +20,8 @@ from app.funding.applications import domain
 from app.funding.applications.domain.changes import TOPIC_WORDS, Topic
 from app.funding.applications.models import Application, Submission
 from app.funding.applications.queries import TOPIC
+from app.funding.rulings.domain import inside
+from app.funding.rulings.models import ApplicationDecision
 from app.funding.rulings.queries.open_data import goes_on_from_marked
 from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
@@ -50,6 +52,7 @@ class AwardRow(NamedTuple):
     kind: domain.ApplicationKind
     topic: str | None
     former_owner: str | None
+    reasons: str | None
 
     @property
     def award(self) -> Award:
@@ -64,6 +67,7 @@ class AwardRow(NamedTuple):
             if self.outcome in domain.GRANTED
             else "",
             self.change,
+            "" if self.outcome in domain.GRANTED else inside(self.reasons or ""),
         )
 
     @property
@@ -129,12 +133,20 @@ def awards(
             Application.kind,
             TOPIC.label("topic"),
             Application.own_form[("change", "owner")].as_string().label("former_owner"),
+            ApplicationDecision.reasons,
         )
         .join(Case, Case.id == Application.case_id)
         .join(RecordFile, RecordFile.record_id == Application.decision_record_id)
         .join(MinutesVersion, MinutesVersion.file_version_id == RecordFile.file_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
         .join(Body, Body.id == Meeting.body_id)
+        .outerjoin(
+            ApplicationDecision,
+            and_(
+                ApplicationDecision.application_id == Application.id,
+                ApplicationDecision.record_id == Application.decision_record_id,
+            ),
+        )
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
         .outerjoin(
             Submission,

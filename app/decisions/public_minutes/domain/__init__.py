@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
-from typing import Any
+from typing import Any, NamedTuple
 
 from dateutil.relativedelta import relativedelta
 
@@ -367,19 +367,20 @@ def _cut(flat: str, middle: int) -> tuple[int, int]:
     return start, len(flat) if end < 0 else end
 
 
-# What every meeting decides about itself, in the words that minutes use for it.
-_FORMAL = re.compile(
-    r"(?:godkänna (?:dagordningen|informationen)\b"
-    r"|(?:godkänna|lägga) protokollet\b"
-    r"|utse .+ justera protokollet$"
-    r"|anteckna (?:informationen|redovisningen|rapporten) till protokollet$"
-    r"|lägga (?:informationen|redovisningen|rapporten) till handlingarna$"
-    r"|förklara paragrafen omedelbart justerad$)",
-    re.IGNORECASE,
-)
+class Formality(NamedTuple):
+    """How much of a § is about the meeting itself."""
+
+    is_standing: bool = False  # the agenda, the attesters or the previous minutes
+    takes_note: bool = False
+    is_immediate: bool = False
 
 
-def matters(paragraph: Mapping[str, Any]) -> list[str]:
-    """Return the att-satser that decide something else than how the meeting goes on."""
-    clauses = (one["text"] if isinstance(one, Mapping) else one for one in paragraph["beslut"])
-    return [one for one in clauses if not _FORMAL.match(one.strip())]
+def list_substantive_clauses(paragraph: Mapping[str, Any], formality: Formality) -> list[str]:
+    """Return the att-satser of a published §, unless it only keeps the meeting going."""
+    clauses = [
+        clause["text"] if isinstance(clause, Mapping) else clause for clause in paragraph["beslut"]
+    ]
+    if formality.is_immediate:
+        clauses = clauses[:-1]  # the declaration is always printed last
+    only_takes_note = formality.takes_note and len(clauses) == 1
+    return [] if formality.is_standing or only_takes_note else clauses

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreement_services
-from app.funding.agreements.domain import AgreementState, conditions_of
+from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as application_queries
 from app.funding.applications import services as application_services
@@ -95,8 +95,7 @@ def revise_decision(
 
     owed_before = payment_queries.account(session, initiative).owed if initiative else 0
     signed_agreement = _find_signed_agreement(session, application)
-    previous, previous_paragraph = _get_effect(session, application)
-    previous_terms = _get_terms(previous, previous_paragraph)
+    previous, _ = _get_effect(session, application)
     _supersede(session, previous, is_signed=signed_agreement is not None)
     decision = _build_row(session, application, ruling, previous.round, Stage.DECISION)
     decision.written_by = actor.name if actor else audit_log.SYSTEM_NAME
@@ -112,7 +111,7 @@ def revise_decision(
         session, actor, application, "decision_revised", sentence, clauses=list(clauses)
     )
 
-    keep_draft = previous_terms == _get_terms(decision, paragraph)
+    keep_draft = _get_terms(previous) == _get_terms(decision)
     agreement_services.withdraw_unsigned(session, actor, application, keep_draft=keep_draft)
     _update_application(session, actor, decision, paragraph, is_signed=signed_agreement is not None)
     _update_next_round(session, decision)
@@ -167,12 +166,9 @@ def _resolve_amounts(session: Session, application: Application, ruling: Ruling)
     return _get_amounts(ApplicationDecision(lines=_build_lines(session, application, ruling)))
 
 
-def _get_terms(
-    decision: ApplicationDecision, paragraph: RecordedDecision
-) -> tuple[Ruling, list[str]]:
+def _get_terms(decision: ApplicationDecision) -> Ruling:
     """Return all that an agreement takes from a decision, except the § that it cites."""
-    ruling = replace(queries.ruling_of(decision), reasons="")
-    return ruling, conditions_of(queries.get_clauses(decision, paragraph), ruling.conditions)
+    return replace(queries.ruling_of(decision), reasons="")
 
 
 def _check_still_postponed(session: Session, application: Application) -> None:

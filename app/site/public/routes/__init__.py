@@ -13,8 +13,8 @@ from app.association.register.domain import DecisionCited
 from app.decisions.notice_board import queries as notice_board
 from app.decisions.notice_board.domain import DecisionLine
 from app.decisions.public_minutes import queries as public_minutes
-from app.decisions.public_minutes.domain import anchor, masking, matters
-from app.decisions.public_minutes.queries import NewestRow
+from app.decisions.public_minutes.domain import anchor, masking
+from app.decisions.public_minutes.queries import NewestRow, PublishedDecision
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import PanelLink
@@ -283,10 +283,13 @@ def lines(
     meetings = {one.meeting_id for one in minutes} | {one.meeting_id for one in awards}
     ends = ends_of(session, meetings)
     found = [
-        (one.meeting_on, one.meeting_id, paragraph["tal"], line)
-        for one in minutes
-        for paragraph in one.data["paragrafer"]
-        if (line := _line(one, paragraph, awards, ends, today))
+        (
+            decision.minutes.meeting_on,
+            decision.minutes.meeting_id,
+            decision.paragraph["tal"],
+            _line(decision, awards, ends, today),
+        )
+        for decision in public_minutes.list_decisions(session, minutes)
     ]
     found += [
         (row.meeting_on, row.meeting_id, row.immediate or 0, _granted(row, ends, today))
@@ -297,15 +300,9 @@ def lines(
 
 
 def _line(
-    minutes: NewestRow,
-    paragraph: dict[str, Any],
-    awards: Iterable[queries.AwardRow],
-    ends: Ends,
-    today: date,
-) -> DecisionLine | None:
-    decided = matters(paragraph)
-    if not decided:
-        return None
+    decision: PublishedDecision, awards: Iterable[queries.AwardRow], ends: Ends, today: date
+) -> DecisionLine:
+    minutes, paragraph, decided = decision
     own = awards_in(minutes.meeting_id, paragraph, awards)
     corrected = "Paragrafen har rättats, läs rättelsen. " if paragraph.get("rattelser") else ""
     return DecisionLine(

@@ -17,7 +17,6 @@ from app.decisions.extracts.domain import (
     Way,
     is_applicant,
     letter,
-    rejects,
     state_of,
     suggest,
 )
@@ -96,19 +95,6 @@ def test_what_is_not_needed_or_comes_by_a_decision_letter_is_not_waited_for() ->
     assert set(MARKS) == set(State) - by_mail
 
 
-@pytest.mark.parametrize(
-    ("clause", "expected"),
-    [
-        ("avslå ansökan från Vilma", True),
-        ("att avslå ansökan", True),
-        ("bevilja 300 000 kr", False),
-        ("inte avslå ansökan", False),
-    ],
-)
-def test_a_paragraph_rejects_when_it_turns_something_down(clause, expected) -> None:
-    assert rejects(["anteckna informationen", clause]) is expected
-
-
 def written(*paragraphs: Decided, contact: str = "Ring kansliet.", body: str = "Styrelsen"):
     return letter(
         paragraphs,
@@ -138,11 +124,14 @@ def test_the_mail_tells_what_was_decided_in_which_paragraph() -> None:
     assert "\n§ 7 Information\n" in made.body
     assert "Protokollet justerades den 21 november 2016." in made.body
     assert made.body.endswith("Med vänlig hälsning\nSamordningsförbundet Älvbygden\n")
-    assert "överklagar" not in made.body
 
 
-def test_rule_a5_the_mail_about_a_rejection_tells_how_to_appeal() -> None:
-    made = written(Decided("§ 5", "Ansökan", "Förbundet beslutar", ("avslå ansökan",)), contact="")
+def test_the_mail_about_a_paragraph_without_a_decision_does_not_tell_how_to_appeal() -> None:
+    assert "överklagar" not in written(Decided("§ 7", "Information", "", ())).body
+
+
+def test_rule_a5_the_mail_about_any_decision_tells_how_to_appeal() -> None:
+    made = written(Decided("§ 5", "Ansökan", "Förbundet beslutar", ("inte bevilja",)), contact="")
 
     assert "Så överklagar du\nSkriv till förvaltningsrätten." in made.body
     assert "\n\n\n" not in made.body

@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from app.decisions.public_minutes.domain import matters
+from app.decisions.public_minutes.domain import Formality, list_substantive_clauses
 from app.funding.applications.domain import ApplicationOutcome
 from app.site.public.domain import Appeal, Award, appeal, awards_in, note_of, place_of, title_of
 
@@ -37,12 +37,12 @@ def test_a_decision_is_called_by_who_got_what(awards, title):
 
 
 def test_under_the_title_stands_who_applied_and_why_it_was_a_no():
-    refusal = "avslå ansökan med motiveringen att behovet inte delas av flera parter"
+    rejection = NO._replace(reasons="behovet delas inte av flera parter")
 
     assert note_of(["bevilja ansökan"], [PART]) == "Norsjö kommun. Odling."
     assert (
-        note_of([refusal], [NO])
-        == "Norsjö kommun. Skälet är att behovet inte delas av flera parter."
+        note_of(["avslå ansökan"], [rejection])
+        == "Norsjö kommun. Motivering: behovet delas inte av flera parter."
     )
     assert (
         note_of(["fastställa planen", "anta budgeten."], []) == "Fastställa planen; anta budgeten."
@@ -79,20 +79,28 @@ def test_rule_gdpr_of_a_masked_paragraph_only_the_amounts_that_stand_are_told(am
     assert awards_in(paragraph(clause, background="Odling [maskat: sekretess]"), [PART]) == told
 
 
-def test_what_a_meeting_decides_about_itself_is_left_out():
-    formal = (
-        "godkänna dagordningen med tillägget att två ärenden tas upp",
-        "lägga protokollet från den 20 mars 2026 till handlingarna",
-        "utse Karin Wallmark att tillsammans med ordföranden justera protokollet",
-        "anteckna informationen till protokollet",
-        "förklara paragrafen omedelbart justerad",
-    )
+@pytest.mark.parametrize(
+    ("formality", "clauses", "listed"),
+    [
+        (Formality(), ["godkänna dagordningen för stämman"], 1),
+        (Formality(is_standing=True), ["utse Karin Wallmark"], 0),
+        (Formality(takes_note=True), ["anteckna informationen"], 0),
+        (Formality(takes_note=True), ["anteckna informationen", "uppdra åt kansliet"], 2),
+        (Formality(is_immediate=True), ["anta planen", "justera genast"], 1),
+        (Formality(takes_note=True, is_immediate=True), ["anteckna", "justera genast"], 0),
+    ],
+)
+def test_what_a_meeting_decides_about_itself_is_left_out(formality, clauses, listed):
+    assert list_substantive_clauses(paragraph(*clauses), formality) == clauses[:listed]
 
-    assert matters(paragraph(*formal)) == []
-    assert matters(paragraph(*formal, "uppdra till förbundschefen att lägga protokollet ut")) == [
-        "uppdra till förbundschefen att lägga protokollet ut"
-    ]
-    assert matters(paragraph("godkänna årsredovisningen")) == ["godkänna årsredovisningen"]
+
+def test_rule_gdpr_masked_reasons_are_not_told_from_the_application():
+    rejection = NO._replace(reasons="Behovet delas inte")
+    clause = "avslå ansökan från Norsjö kommun om Växtplats med motiveringen att "
+
+    assert awards_in(paragraph(clause + "behovet delas inte"), [rejection]) == [rejection]
+    (masked,) = awards_in(paragraph(clause + "[maskat: sekretess] 0 kr"), [rejection])
+    assert masked.reasons == ""
 
 
 @pytest.mark.parametrize(
