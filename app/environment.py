@@ -5,6 +5,7 @@ import re
 import zlib
 from collections.abc import Iterable, Mapping, MutableMapping
 from difflib import get_close_matches
+from ipaddress import ip_address
 from itertools import pairwise
 from typing import Any
 from urllib.parse import urlsplit
@@ -15,6 +16,7 @@ _AROUND = " \t\r\n\"'"
 _PORTS = {"http": 80, "https": 443}
 _HOST = re.compile(r"[a-z0-9_]([a-z0-9_.-]*[a-z0-9_])?\.?|[0-9a-f:.]+")
 
+_PRIVATE_DOMAINS = (".localhost", ".local", ".internal", ".home.arpa")  # reserved names
 LEAST_SECRET = 32
 HOW_TO_MAKE_ONE = (
     "Skriv SECRET_KEY= och det som det här kommandot svarar: "
@@ -112,6 +114,15 @@ def is_local(value: str) -> bool:
     """Say whether an address leads to whichever machine it is opened on."""
     host = urlsplit(value).hostname or ""
     return host in {"localhost", "::1"} or host.startswith("127.") or host.endswith(".localhost")
+
+
+def is_public(value: str) -> bool:
+    """Say whether an address can lead here from the internet, as far as its form tells."""
+    host = urlsplit(value).hostname or ""
+    try:
+        return ip_address(host).is_global
+    except ValueError:
+        return "." in host and not host.endswith(_PRIVATE_DOMAINS)
 
 
 def is_guessable(secret: str) -> bool:

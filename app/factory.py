@@ -14,6 +14,7 @@ from app.association.register import wiring as register
 from app.association.reminders import wiring as reminders
 from app.config import ROOT, Settings
 from app.decisions.assignments import wiring as assignments
+from app.decisions.budget_meeting import wiring as budget_meeting
 from app.decisions.delegated import wiring as delegated
 from app.decisions.extracts import wiring as extracts
 from app.decisions.notice_board import wiring as notice_board
@@ -97,6 +98,7 @@ PACKAGES = (
     signing,
     corrections,
     notice_board,
+    budget_meeting,
     extracts,
     public_minutes,
     books,

@@ -8,6 +8,7 @@ import shutil
 from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager
+from dataclasses import replace
 from datetime import UTC, datetime
 from inspect import signature
 from pathlib import Path
@@ -160,6 +161,15 @@ def settings_for(url: str, folder: Path, **values: Any) -> Settings:
     """Return settings for tests; ``values`` override."""
     defaults = {"database_url": url, "secret_key": SECRET, "storage_dir": folder / "files"}
     return Settings(**{**defaults, **values})
+
+
+@pytest.fixture
+def public_address(app: Flask, monkeypatch: pytest.MonkeyPatch) -> str:
+    """Give the application an address that the public could reach; nothing is asked at it."""
+    address = "https://klubba.alvbygden.example"
+    public = replace(app.extensions["settings"], base_url=address)
+    monkeypatch.setitem(app.extensions, "settings", public)
+    return address
 
 
 @pytest.fixture(scope="session")

@@ -232,3 +232,30 @@ def create_world(session: Session, *, logins: bool = True) -> World:
     ]
     session.flush()
     return world
+
+
+def create_member_boards(session: Session, world: World) -> list[NoticeBoard]:
+    """Give each kommun and region of a world its board, with a registrar."""
+    boards = [
+        NoticeBoard(
+            name=f"{member.name}s anslagstavla",
+            place=f"{member.name}s webbplats",
+            digital=False,
+            member_organisation=member,
+            registrar_email=f"registrator{number}@alvbygden.example",
+        )
+        for number, member in enumerate(world.members[2:], 1)
+    ]
+    session.add_all(boards)
+    session.flush()
+    return boards
+
+
+def postpone_local_members(session: Session, world: World) -> None:
+    """Let the kommuner and the region join later, so that only the association's boards count.
+
+    Minutes are then announced as those of earlier releases were: no member has to post them.
+    """
+    for member in world.members[2:]:
+        member.joined_on = date(2030, 1, 1)
+    session.flush()

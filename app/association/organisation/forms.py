@@ -16,7 +16,7 @@ from app.association.organisation import domain
 from app.association.organisation.domain import BodyKind, Charter, PartyType
 from app.association.organisation.domain.numbers import HIGHEST, Numbered, NumberSeries, serial_in
 from app.association.organisation.domain.settings import SETTINGS
-from app.association.organisation.models import MemberOrganisation
+from app.association.organisation.models import MemberOrganisation, NoticeBoard
 from app.association.organisation.services import SeatValues
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
@@ -83,6 +83,10 @@ class MemberForm(InlineConflictForm):
     party_type = _one_of(
         "Slag av medlem", "Välj vilket slag av medlem det är.", PartyType, domain.PARTY_WORDS
     )
+    outside_region = BooleanField(
+        "Kommunen ingår inte i någon region",
+        description="Gäller Gotland. Kommunen betalar då också regionens del av medlemsbidragen.",
+    )
 
 
 class MemberEditForm(MemberForm):
@@ -120,6 +124,33 @@ class BodyForm(NewBodyForm):
     ended_on = DateField("Sista dag", description="Lämna tomt så länge organet finns.")
 
 
+def _number_or_none(value: Any) -> int | None:
+    return int(value) if value not in (None, "", "None") else None
+
+
+def _registrar_field() -> EmailField:
+    return EmailField(
+        "Registratorns e-postadress",
+        description="Hit skickas anslagen som kommunen eller regionen ska sätta upp.",
+    )
+
+
+class MemberBoardForm(Form):
+    """Which notice board is a member's (rule F7)."""
+
+    board_id = RadioField(
+        "Vilken anslagstavla är medlemmens?",
+        [InputRequired("Välj en anslagstavla.")],
+        coerce=forms.coerce_id,
+    )
+    registrar_email = _registrar_field()
+
+    def offer(self, boards: Iterable[NoticeBoard]) -> None:
+        """Let one of these boards be chosen, or a new one."""
+        existing = {str(board.id): f"{board.name} ({board.place})" for board in boards}
+        self.board_id.choices = existing | {"0": "Skapa en ny anslagstavla"}
+
+
 class NewNoticeBoardForm(InlineConflictForm):
     """A board on which the association announces (rule F7)."""
 
@@ -131,16 +162,19 @@ class NewNoticeBoardForm(InlineConflictForm):
         description="Till exempel Förbundets webbplats eller Kommunhusets entré.",
     )
     digital = BooleanField("Anslagen visas på den här webbplatsen, under Anslagstavlan")
+    member_organisation_id = SelectField("Tillhör", [Optional()], coerce=_number_or_none)
+    registrar_email = _registrar_field()
+
+    def offer(self, members: Iterable[MemberOrganisation]) -> None:
+        """Let the board belong to one of these members, or to none."""
+        names = {str(member.id): member.name for member in members}
+        self.member_organisation_id.choices = {"": "Förbundet"} | names
 
 
 class NoticeBoardForm(NewNoticeBoardForm):
     """A notice board that may be used no longer."""
 
     ended_on = DateField("Sista dag", description="Lämna tomt så länge anslagstavlan används.")
-
-
-def _number_or_none(value: Any) -> int | None:
-    return int(value) if value not in (None, "", "None") else None
 
 
 class AssignmentForm(InlineConflictForm):
@@ -485,9 +519,9 @@ class SettingsForm(InlineConflictForm):
     per_capsulam = BooleanField(
         _called("per_capsulam"),
         description=(
-            "Något tydligt stöd i lag för formen finns inte, och ett beslut kan bli upphävt om det "
-            "överklagas. Ett kort sammanträde på distans eller ett brådskande beslut av "
-            "ordföranden är säkrare. Slå på den bara om arbetsordningen medger formen."
+            "Formen saknar stöd i lagen om finansiell samordning, och ett beslut kan bli upphävt "
+            "om det överklagas. Ett kort sammanträde på distans eller ett beslut på "
+            "delegation är säkrare. Slå på den bara om arbetsordningen medger formen."
         ),
     )
     published_months = _count(

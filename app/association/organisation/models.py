@@ -45,6 +45,7 @@ class MemberOrganisation(Base):
     position: Mapped[int]  # the order in lists
     joined_on: Mapped[date | None]  # None: from the start
     left_on: Mapped[date | None]
+    outside_region: Mapped[bool] = mapped_column(default=False)  # a kommun such as Gotland
 
 
 class Body(Base):
@@ -117,7 +118,7 @@ class ParagraphPattern(Base):
 
 
 class NoticeBoard(Base):
-    """A board on which the association announces; the charter says which (rule F7)."""
+    """A board on which the association announces: a member's, or its own (rule F7)."""
 
     __tablename__ = "notice_board"
     __table_args__ = (UniqueConstraint("name"),)
@@ -127,6 +128,10 @@ class NoticeBoard(Base):
     place: Mapped[str]  # "Förbundets webbplats" or a physical place
     digital: Mapped[bool]  # shown by this system at /anslagstavla
     ended_on: Mapped[date | None]
+    member_organisation_id: Mapped[int | None] = mapped_column(ForeignKey("member_organisation.id"))
+    registrar_email: Mapped[str] = mapped_column(default="")  # gets the notices to post
+
+    member_organisation: Mapped[MemberOrganisation | None] = relationship()
 
 
 prevent_id_reuse(Seat)

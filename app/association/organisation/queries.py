@@ -43,6 +43,15 @@ class PageHead(NamedTuple):
     postal_address: str
 
 
+class MemberBoard(NamedTuple):
+    """A kommun or region and its notice board; the board's values are None when it has none."""
+
+    member_id: int
+    member_name: str
+    board_id: int | None
+    registrar_email: str | None
+
+
 @dataclass(frozen=True, slots=True)
 class SeatRow(SeatFacts):
     """One seat with its person, body and member organisation joined in."""
@@ -269,6 +278,44 @@ def notice_boards(session: Session, day: date | None = None) -> Sequence[NoticeB
     """Return the boards on which the association announces (rule F7), the digital one first."""
     found = select(NoticeBoard).where(_lasts(NoticeBoard.ended_on, day))
     return session.scalars(found.order_by(NoticeBoard.digital.desc(), NoticeBoard.id)).all()
+
+
+def members_with_board_duty(session: Session, day: date) -> list[MemberOrganisation]:
+    """Return the kommuner and regions that are members on a day (rule F7)."""
+    statement = select(MemberOrganisation).where(has_board_duty(day))
+    return list(
+        session.scalars(statement.order_by(MemberOrganisation.position, MemberOrganisation.id))
+    )
+
+
+def has_board_duty(day: date | InstrumentedAttribute[date]) -> ColumnElement[bool]:
+    """Hold for a kommun or region that is a member on a day."""
+    joined_on, left_on = MemberOrganisation.joined_on, MemberOrganisation.left_on
+    return and_(
+        MemberOrganisation.party_type.in_(domain.PARTIES_WITH_BOARD),
+        or_(joined_on.is_(None), joined_on <= day),
+        or_(left_on.is_(None), left_on >= day),
+    )
+
+
+def list_member_boards(session: Session, day: date) -> list[MemberBoard]:
+    """Return every kommun and region that is a member on a day, with its board if it has one."""
+    in_force = and_(
+        NoticeBoard.member_organisation_id == MemberOrganisation.id,
+        _lasts(NoticeBoard.ended_on, day),
+    )
+    statement = (
+        select(
+            MemberOrganisation.id.label("member_id"),
+            MemberOrganisation.name.label("member_name"),
+            NoticeBoard.id.label("board_id"),
+            NoticeBoard.registrar_email,
+        )
+        .outerjoin(NoticeBoard, in_force)
+        .where(has_board_duty(day))
+        .order_by(MemberOrganisation.position, MemberOrganisation.id, NoticeBoard.id)
+    )
+    return db.fetch_all(session, MemberBoard, statement)
 
 
 def last_position(session: Session) -> int:

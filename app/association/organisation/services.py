@@ -48,15 +48,36 @@ def _change(row: Base, values: Mapping[str, object]) -> dict[str, str]:
 
 
 def add_member(
-    session: Session, *, actor: Actor | None, name: str, party_type: domain.PartyType
+    session: Session,
+    *,
+    actor: Actor | None,
+    name: str,
+    party_type: domain.PartyType,
+    outside_region: bool = False,
 ) -> models.MemberOrganisation:
-    """Add a member organisation, last in lists; raises DomainError when it is there already."""
+    """Add a member organisation, last in lists; a kommun or region gets its notice board (rule F7).
+
+    Raises:
+        DomainError: when it is there already.
+    """
     _free(session, models.MemberOrganisation, name, "association.member_exists")
+    _check_outside_region(party_type, outside_region=outside_region)
     position = queries.last_position(session) + 1
-    member = models.MemberOrganisation(name=name, party_type=party_type, position=position)
+    member = models.MemberOrganisation(
+        name=name, party_type=party_type, position=position, outside_region=outside_region
+    )
     session.add(member)
     _note(session, actor, member, "add_member", f"lade till medlemmen {name}")
+    # A board of the same name may or may not be the member's: then the office is asked.
+    taken = {board.name.casefold() for board in queries.notice_boards(session)}
+    if party_type in domain.PARTIES_WITH_BOARD and _board_name(member).casefold() not in taken:
+        set_member_board(session, actor=actor, member_id=member.id)
     return member
+
+
+def _check_outside_region(party_type: domain.PartyType, *, outside_region: bool) -> None:
+    if outside_region and party_type is not domain.PartyType.MUNICIPALITY:
+        raise DomainError("association.outside_region_kind", field="outside_region")
 
 
 def edit_member(
@@ -68,14 +89,16 @@ def edit_member(
     party_type: domain.PartyType,
     joined_on: date | None,
     left_on: date | None,
+    outside_region: bool = False,
 ) -> None:
     """Change a member organisation; with a last day it stays in what has been."""
     member = queries.one(session, models.MemberOrganisation, member_id)
     _free(session, models.MemberOrganisation, name, "association.member_exists", member_id)
     if joined_on and left_on and left_on < joined_on:
         raise DomainError("association.left_before_joining", field="left_on")
-    days = {"joined_on": joined_on, "left_on": left_on}
-    before = _change(member, {"name": name, "party_type": party_type, **days})
+    _check_outside_region(party_type, outside_region=outside_region)
+    kind = {"party_type": party_type, "outside_region": outside_region}
+    before = _change(member, {"name": name, **kind, "joined_on": joined_on, "left_on": left_on})
     _note(session, actor, member, "edit_member", f"ändrade medlemmen {name}", before=before)
 
 
@@ -127,11 +150,26 @@ def edit_body(
 
 
 def add_notice_board(
-    session: Session, *, actor: Actor | None, name: str, place: str, digital: bool
+    session: Session,
+    *,
+    actor: Actor | None,
+    name: str,
+    place: str,
+    digital: bool,
+    member_organisation_id: int | None = None,
+    registrar_email: str = "",
 ) -> None:
-    """Add a board on which the association announces, as its charter says (rule F7)."""
+    """Add a board on which the association announces: a member's, or its own (rule F7)."""
     _free(session, models.NoticeBoard, name, "association.notice_board_exists")
-    board = models.NoticeBoard(name=name, place=place, digital=digital)
+    if member_organisation_id is not None:
+        _check_board_member(session, member_organisation_id, digital=digital)
+    board = models.NoticeBoard(
+        name=name,
+        place=place,
+        digital=digital,
+        member_organisation_id=member_organisation_id,
+        registrar_email=registrar_email,
+    )
     session.add(board)
     _note(session, actor, board, "add_notice_board", f"lade till anslagstavlan {name}")
 
@@ -143,20 +181,98 @@ board_used: Hook[[Session, int], bool] = Hook()
 def edit_notice_board(
     session: Session,
     *,
-    actor: Actor,
+    actor: Actor | None,
     board_id: int,
     name: str,
     place: str,
     digital: bool,
     ended_on: date | None,
+    member_organisation_id: int | None,
+    registrar_email: str,
 ) -> None:
     """Change a notice board; with a last day nothing more is posted on it (rule F7)."""
     board = queries.one(session, models.NoticeBoard, board_id)
     _free(session, models.NoticeBoard, name, "association.notice_board_exists", board_id)
     if digital != board.digital and any(board_used(session, board_id)):  # its notices would move
         raise DomainError("association.notice_board_used", field="digital")
-    _change(board, {"name": name, "place": place, "digital": digital, "ended_on": ended_on})
-    _note(session, actor, board, "edit_notice_board", f"ändrade anslagstavlan {name}")
+    changes_member = board.member_organisation_id not in {None, member_organisation_id}
+    if changes_member and any(board_used(session, board_id)):
+        raise DomainError("association.board_member_fixed", field="member_organisation_id")
+    if member_organisation_id is not None:
+        _check_board_member(
+            session, member_organisation_id, digital=digital, board_id=board_id, ended_on=ended_on
+        )
+    values = {"name": name, "place": place, "digital": digital, "ended_on": ended_on}
+    owner = {"member_organisation_id": member_organisation_id, "registrar_email": registrar_email}
+    before = _change(board, values | owner)
+    _note(
+        session, actor, board, "edit_notice_board", f"ändrade anslagstavlan {name}", before=before
+    )
+
+
+def _check_board_member(
+    session: Session,
+    member_id: int,
+    *,
+    digital: bool,
+    board_id: int | None = None,
+    ended_on: date | None = None,
+) -> None:
+    """Refuse a board that cannot be this member's; a member has one that has no last day."""
+    member, field = (
+        queries.one(session, models.MemberOrganisation, member_id),
+        "member_organisation_id",
+    )
+    if digital:
+        raise DomainError("association.board_member_digital", field=field)
+    if ended_on is not None:
+        return
+    if member.party_type not in domain.PARTIES_WITH_BOARD:
+        raise DomainError("association.board_member_kind", field=field)
+    for other in queries.notice_boards(session, date.max):
+        if other.member_organisation_id == member_id and other.id != board_id:
+            raise DomainError(
+                "association.board_member_taken", field=field, member=member.name, board=other.name
+            )
+
+
+def _board_name(member: models.MemberOrganisation) -> str:
+    return f"{domain.whose(member.name)} anslagstavla"
+
+
+def set_member_board(
+    session: Session,
+    *,
+    actor: Actor | None,
+    member_id: int,
+    board_id: int | None = None,
+    registrar_email: str = "",
+) -> None:
+    """Give a kommun or region its notice board: one that exists already, or else a new one."""
+    member = queries.one(session, models.MemberOrganisation, member_id)
+    if board_id is None:
+        add_notice_board(
+            session,
+            actor=actor,
+            name=_board_name(member),
+            place=f"{domain.whose(member.name)} webbplats",
+            digital=False,
+            member_organisation_id=member_id,
+            registrar_email=registrar_email,
+        )
+        return
+    board = queries.one(session, models.NoticeBoard, board_id)
+    edit_notice_board(
+        session,
+        actor=actor,
+        board_id=board_id,
+        name=board.name,
+        place=board.place,
+        digital=board.digital,
+        ended_on=board.ended_on,
+        member_organisation_id=member_id,
+        registrar_email=registrar_email,
+    )
 
 
 seat_used: Hook[[Session, models.Seat], bool] = Hook()
@@ -452,7 +568,8 @@ def set_up(
 ) -> models.Association:
     """Make the association, its members, its board and the director's login, all or nothing.
 
-    A digital notice board is made too (rule F7). ``next_numbers`` are this year's.
+    Notice boards are made too: the association's digital one, and one for each kommun and region
+    (rule F7). ``next_numbers`` are this year's.
 
     Raises:
         DomainError: there is an association already, a bad organisation number, the same member

@@ -8,7 +8,6 @@ from enum import StrEnum
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
 from app.kernel.core.errors import DomainError
 
-_NEW_ACT = date(2018, 1, 1)
 SOURCE = "delegated_decision:"  # what a waiting notification comes from
 
 
@@ -16,7 +15,7 @@ class DecisionKind(StrEnum):
     """On what ground somebody decides for the board."""
 
     DELEGATED = "delegated"
-    URGENT = "urgent"  # the chair's, when the matter cannot wait (KL 6:39)
+    URGENT = "urgent"  # cannot wait; it too rests on a delegation (FinsamL 10 §)
 
 
 KIND_WORDS = {
@@ -25,22 +24,22 @@ KIND_WORDS = {
 }
 KIND_HELP = {
     DecisionKind.DELEGATED: "Den som enligt delegationsordningen får besluta i ärendet.",
-    DecisionKind.URGENT: "Ordföranden, när ärendet är så brådskande att styrelsen inte hinner.",
+    DecisionKind.URGENT: "Ordföranden eller en annan ledamot, när ärendet inte kan vänta "
+    "och styrelsen har delegerat sådana ärenden.",
 }
 
 SENTENCES = {
     "delegation.no_heading": "Fyll i vad beslutet gäller.",
     "delegation.no_decision": "Skriv minst en att-sats.",
-    "delegation.no_ground": ("Skriv vilken punkt i delegationsordningen som ger rätt att besluta."),
+    "delegation.no_ground": (
+        "Skriv vilken punkt i delegationsordningen, eller vilket styrelsebeslut, som ger rätt att "
+        "besluta. Det behövs också för ett brådskande beslut."
+    ),
     "delegation.no_urgency": "Skriv varför beslutet inte kunde vänta till nästa sammanträde.",
     "delegation.in_future": "Beslutsdagen ligger framåt i tiden. Ange dagen då det beslutades.",
     "delegation.not_on_board": (
         "{name} satt inte i styrelsen den dagen. Ett brådskande beslut fattas av ordföranden "
         "eller en annan ledamot som styrelsen har utsett."
-    ),
-    "delegation.not_chair": (
-        "{name} var varken ordförande eller vice ordförande den dagen. Välj en annan person, eller "
-        "skriv under Stöd för beslutet när styrelsen utsåg ledamoten att fatta brådskande beslut."
     ),
     "delegation.twice": "Beslutet är redan registrerat som {label}.",
 }
@@ -68,7 +67,7 @@ def check_decision(facts: DecisionFacts, *, today: date) -> None:
         raise DomainError("delegation.no_heading", field="heading")
     if not facts.clauses:
         raise DomainError("delegation.no_decision", field="clauses")
-    if facts.kind is DecisionKind.DELEGATED and not facts.ground.strip():
+    if not facts.ground.strip():
         raise DomainError("delegation.no_ground", field="ground")
     if facts.kind is DecisionKind.URGENT and not facts.urgency.strip():
         raise DomainError("delegation.no_urgency", field="urgency")
@@ -84,17 +83,6 @@ def series(kind: DecisionKind, year: int) -> str:
 def label(kind: DecisionKind, number: int, year: int) -> str:
     """Return "Delegationsbeslut 3/2017"."""
     return f"{KIND_WORDS[kind]} {number}/{year}"
-
-
-def ground_words(kind: DecisionKind, ground: str, day: date) -> str:
-    """Return the legal ground as it is printed; the chair's urgent right needs no own words.
-
-    KL 6:39 took the place of 6:36 in the older act at the turn of 2017 and 2018.
-    """
-    if ground.strip() or kind is not DecisionKind.URGENT:
-        return ground.strip()
-    newer = day >= _NEW_ACT
-    return f"6 kap. {39 if newer else 36} § kommunallagen ({'2017:725' if newer else '1991:900'})"
 
 
 READ_DELEGATED = permission("delegation.read", is_office, is_board, is_auditor)

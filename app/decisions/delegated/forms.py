@@ -34,8 +34,8 @@ class DecisionForm(ClauseForm):
     ground = TextField(
         "Stöd för beslutet",
         description=(
-            "Till exempel: Delegationsordningen punkt 3.2. Vid ett brådskande beslut skrivs "
-            "lagrummet in om rutan lämnas tom."
+            "Den delegation som beslutet bygger på, till exempel Delegationsordningen punkt 3.2. "
+            "Också ett brådskande beslut kräver en delegation från styrelsen."
         ),
     )
     urgency = LongTextField(

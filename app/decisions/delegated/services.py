@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from datetime import date
 from functools import partial
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any, NamedTuple, Protocol
 
 from sqlalchemy.orm import Session
 
@@ -61,6 +61,16 @@ class Decided(audit_log.HasIdentity, Protocol):
         """What it is called, with its number."""
 
 
+class _Decider(NamedTuple):
+    name: str
+    title: str
+    role: Role | None
+
+    @property
+    def text(self) -> str:
+        return f"{self.name}, {self.title}" if self.title else self.name
+
+
 def register_decision(
     session: Session,
     *,
@@ -82,15 +92,11 @@ def register_decision(
 
     Raises:
         DomainError: what :func:`check_decision` raises; ``delegation.not_on_board`` on
-            ``decided_by_id`` for an urgent decision by somebody outside the board, and
-            ``.not_chair`` by another member without a ground; ``delegation.twice``.
+            ``decided_by_id`` for an urgent decision by somebody outside the board;
+            ``delegation.twice``.
         NotFound: when there is no such person or case.
     """
-    grounded = bool(ground.strip())
-    wanted, ground = (
-        cleaning.split_att_clauses(clauses),
-        domain.ground_words(kind, ground, decided_on),
-    )
+    wanted, ground = cleaning.split_att_clauses(clauses), ground.strip()
     facts = DecisionFacts(kind, decided_on, heading, wanted, ground, urgency)
     domain.check_decision(facts, today=clock.today())
     body = organisation_queries.board(session)
@@ -108,7 +114,8 @@ def register_decision(
         registered_at=clock.now(),
         registered_by=actor.name if actor else audit_log.SYSTEM_NAME,
     )
-    made.decided_by = _decider(session, made, grounded=grounded)
+    decider = _decider(session, made)
+    made.decided_by = decider.text
     if earlier := queries.same_decision(session, made):
         raise DomainError("delegation.twice", label=earlier.label)
     case = (
@@ -118,7 +125,8 @@ def register_decision(
     )
     made.case_id = case.id
     made.number = counters.allocate(session, domain.series(kind, made.year))
-    context = {**head(session, body, case, made.heading, made.label, decided_on), **_context(made)}
+    context = head(session, body, case, made.heading, made.label, decided_on)
+    context |= _context(made, decider)
     made.file_version_id = write(session, actor, DELEGATIONSBESLUT, context).id
     session.add(made)
     session.flush()
@@ -137,22 +145,21 @@ def case_choices(session: Session) -> dict[str, str]:
     return {"0": "Lägg upp ett nytt ärende"} | known
 
 
-def _decider(session: Session, made: DelegatedDecision, *, grounded: bool) -> str:
-    """Return who decided, name and role; an urgent one is the board's own people's (KL 6:39)."""
-    person, day = accounts.person(session, made.decided_by_id), made.decided_on
-    held = [
+def _decider(session: Session, decision: DelegatedDecision) -> _Decider:
+    """Return who decided; an urgent decision is made by somebody with a seat on the board."""
+    person, day = accounts.person(session, decision.decided_by_id), decision.decided_on
+    seats = [
         seat
-        for seat in organisation_queries.every_seat_of(session, made.decided_by_id)
+        for seat in organisation_queries.every_seat_of(session, decision.decided_by_id)
         if seat.valid_from <= day and (seat.valid_to is None or seat.valid_to >= day)
     ]
-    if made.kind is DecisionKind.URGENT:
-        held = [seat for seat in held if seat.body_id == made.body_id]
-        if not held:
+    if decision.kind is DecisionKind.URGENT:
+        seats = [seat for seat in seats if seat.body_id == decision.body_id]
+        if not seats:
             raise DomainError("delegation.not_on_board", field="decided_by_id", name=person.name)
-        if not grounded and not {seat.role for seat in held} & {Role.CHAIR, Role.VICE_CHAIR}:
-            raise DomainError("delegation.not_chair", field="decided_by_id", name=person.name)
-    role = held[0].role_word if held else person.title
-    return f"{person.name}, {role}" if role else person.name
+    if not seats:
+        return _Decider(person.name, person.title, None)
+    return _Decider(person.name, seats[0].role_word, seats[0].role)
 
 
 def head(
@@ -171,11 +178,11 @@ def head(
     }
 
 
-def _context(made: DelegatedDecision) -> dict[str, Any]:
+def _context(made: DelegatedDecision, decider: _Decider) -> dict[str, Any]:
     """Return the rest of the document, in the vocabulary of DELEGATIONSBESLUT."""
     urgent = made.kind is DecisionKind.URGENT
-    chair = urgent and made.decided_by.endswith(", ordförande")
-    who = made.decided_by + "," * (", " in made.decided_by)
+    chair = urgent and decider.role is Role.CHAIR
+    who = f"{decider.text}," if decider.title else decider.name
     return {
         "dokumenttyp": "Ordförandens brådskande beslut" if urgent else "Beslut på delegation",
         "beslutsfattare": made.decided_by,

@@ -5,13 +5,18 @@ from datetime import date, timedelta
 from typing import Any
 
 from app.association.organisation.domain import Charter
-from app.decisions.notice_board.domain import Pause, Shown, duration
+from app.decisions.notice_board.domain import LAST_DAY_PENDING, Pause, Shown, duration
 from app.decisions.notice_board.models import Posting
 from app.kernel.database.audit_log import SYSTEM_NAME
 from app.kernel.text.swedish import format_datetime, format_day
 from app.meetings.minutes.domain.freezing import AttestedMinutes
 
 Context = dict[str, Any]
+
+_UNREACHABLE = (
+    "Anslagstavlan hade ingen publik adress när anslaget sattes upp, så anslaget startar ingen "
+    "överklagandetid."
+)
 
 
 def proof_context(
@@ -22,6 +27,7 @@ def proof_context(
     address: str,
     signed_by: tuple[str, str],
     replaces_broken: bool,
+    appeal_until: date | None,
 ) -> Context:
     """Return the data of the proof that a notice was put up on one board.
 
@@ -30,7 +36,8 @@ def proof_context(
     return {
         **_about(posting, minutes, "Bevis om anslag", address, signed_by),
         "datum": posting.posted_on.isoformat(),
-        "inledning": _introduction(minutes),
+        "overklagande_sista_dag": _appeal_day(appeal_until),
+        "inledning": _introduction(posting, minutes),
         "justerare": "; ".join(minutes.signers),
         "anslaget_tas_ned": posting.take_down_on.isoformat(),
         "avbrott": "Ett tidigare anslag visades inte hela tiden och har ersatts av detta."
@@ -45,26 +52,32 @@ def _about(
 ) -> Context:
     """Return what both proofs say."""
     board = posting.notice_board
+    digital_place = address if posting.reachable else "Ingen publik adress"
     return {
         "forbund": dict(minutes.letterhead),
         "dokumenttyp": heading,
         "organ": f"{posting.body_name} för {minutes.letterhead['namn']}",
         "dnr": minutes.case_number,
         "rubrik": heading,
-        "tavla": {"namn": board.name, "plats": address if board.digital else board.place},
+        "tavla": {"namn": board.name, "plats": digital_place if board.digital else board.place},
         "sammantradesdatum": minutes.dates,
         "paragrafspann": posting.paragraphs,
         "justerat": posting.attested_on.isoformat(),
         "anslaget_satts_upp": posting.posted_on.isoformat(),
-        "overklagande_sista_dag": posting.last_day.isoformat(),
         "forvaras": posting.kept_at,
         "fingeravtryck": minutes.sha256,
         "underskrift": {"namn": signed[0], "roll": signed[1]},
     }
 
 
-def _introduction(minutes: AttestedMinutes) -> str:
-    told = "Justeringen har tillkännagetts på förbundets anslagstavla."
+def _appeal_day(day: date | None) -> str:
+    return day.isoformat() if day else LAST_DAY_PENDING
+
+
+def _introduction(posting: Posting, minutes: AttestedMinutes) -> str:
+    member = posting.notice_board.member_organisation
+    where = f"anslagstavlan hos {member.name}" if member else "förbundets anslagstavla"
+    told = f"Justeringen har tillkännagetts på {where}." if posting.reachable else _UNREACHABLE
     if minutes.paragraph_id is None:
         return f"Protokollet är justerat. {told}"
     return (
@@ -81,6 +94,7 @@ def closing_context(
     down_by: str,
     address: str,
     signed_by: tuple[str, str],
+    appeal_until: date | None,
     shown: Shown | None,
     tolerance: timedelta,
     vouched: Sequence[str] = (),
@@ -95,7 +109,8 @@ def closing_context(
     return {
         **_about(posting, minutes, "Bevis om anslagstid", address, signed_by),
         "datum": down_on.isoformat(),
-        "slutsats": _conclusion(posting, down_on),
+        "overklagande_sista_dag": _appeal_day(appeal_until),
+        "slutsats": _conclusion(posting, down_on, appeal_until),
         "avbrott": ""
         if whole
         else "Överklagandetiden räknas från det nya anslaget, som har ett eget bevis.",
@@ -112,24 +127,33 @@ def _by(name: str) -> str:
     return "Automatiskt, av ärendehanteringssystemet Klubba" if name == SYSTEM_NAME else name
 
 
-def _conclusion(posting: Posting, down_on: date) -> str:
+def _conclusion(posting: Posting, down_on: date, appeal_until: date | None) -> str:
     first, last = format_day(posting.posted_on), format_day(posting.last_day)
     if posting.broken_at is not None:
         return (
             f"Anslaget sattes upp den {first} men visades inte hela tiden. Det togs ned den "
             f"{format_day(down_on)} och ersattes av ett nytt anslag."
         )
-    return (
-        f"Anslaget satt uppe från och med den {first} till och med den {last}, "
-        "den sista dagen för överklagande."
-    )
+    span = f"Anslaget satt uppe från och med den {first} till och med den {last}"
+    if not posting.reachable:
+        return f"{span}. {_UNREACHABLE}"
+    if appeal_until == posting.last_day:
+        return f"{span}, den sista dagen för överklagande."
+    return f"{span}."
 
 
 def _how(posting: Posting, shown: Shown | None, tolerance: timedelta) -> Iterator[str]:
     """Tell how it is known that the notice was there."""
+    if not posting.reachable:
+        yield "Anslaget har inte bevakats."
+        return
     if shown is None:
+        member = posting.notice_board.member_organisation
         yield (
-            "Anslagstavlan är fysisk. Uppgifterna om när anslaget sattes upp och togs ned är "
+            f"Anslagstavlan sköts av {member.name}. Förbundets kansli har registrerat när anslaget "
+            "sattes upp och togs ned."
+            if member
+            else "Anslagstavlan är fysisk. Uppgifterna om när anslaget sattes upp och togs ned är "
             "registrerade av dem som gjorde det."
         )
         if posting.broken_at is None:

@@ -8,6 +8,7 @@ from app.association.organisation.domain import in_text, whose
 from app.kernel.core import clock, days
 from app.kernel.text.swedish import format_datetime, format_day
 
+BOARD_PATH = "/anslagstavla"
 APPEAL_DAYS = 21
 POSTING_DAYS = 2
 NOTABLE = timedelta(minutes=15)  # a pause as long as this is told one by one
@@ -38,7 +39,13 @@ SENTENCES = {
     ),
     "posting.already_down": "Anslaget är redan nedtaget.",
     "posting.is_digital": "Den digitala anslagstavlan tar ned anslaget av sig själv.",
+    "posting.no_registrar": (
+        "Registratorns e-postadress saknas för {board}. Ange den under Förbundet."
+    ),
 }
+
+# Stands in place of the last day to appeal while there is none.
+LAST_DAY_PENDING = "Bestäms när justeringen är anslagen hos varje kommun och region i förbundet"
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,6 +55,29 @@ class Period:
     posted_on: date
     last_day: date
     take_down_on: date
+
+
+@dataclass(frozen=True, slots=True)
+class NoticeFacts:
+    """What the appeal period needs to know of one notice on one board."""
+
+    last_day: date
+    reachable: bool = True
+    broken: bool = False
+    taken_down: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class AppealPeriod:
+    """Until when attested minutes can be appealed; ``last_day`` is None while nobody can tell."""
+
+    last_day: date | None = None
+    restarts: bool = False  # a broken notice waits to be put up anew
+    by_members: bool = False  # it is counted from the members' boards
+
+    def day_on_notice(self, own_last_day: date, *, reachable: bool) -> date | None:
+        """Return the last day to print on one notice; one from before rule F7 keeps its own."""
+        return own_last_day if reachable and not self.by_members else self.last_day
 
 
 @dataclass(frozen=True, slots=True)
@@ -138,13 +168,31 @@ def period(posted_on: date) -> Period:
     return Period(posted_on, last_day, last_day + timedelta(days=1))
 
 
+def appeal_period(
+    notices: Iterable[NoticeFacts], *, by_members: bool, awaits_member: bool, today: date
+) -> AppealPeriod:
+    """Return until when minutes can be appealed, from all their notices (rules F7, K20).
+
+    Minutes that the members announce have no last day until all of them have, and then the latest.
+    Of other minutes it is the first day that has not passed, which is in time by every count.
+    """
+    counted = [notice for notice in notices if notice.reachable]
+    last_days = sorted(notice.last_day for notice in counted if not notice.broken)
+    restarts = any(notice.broken and not notice.taken_down for notice in counted)
+    running = [day for day in last_days if day >= today]
+    if running and not by_members:
+        return AppealPeriod(running[0], restarts)
+    complete = last_days and not restarts and not awaits_member
+    return AppealPeriod(last_days[-1] if complete else None, restarts, by_members)
+
+
 def by_hand_on(take_down_on: date) -> date:
     """Return when somebody takes a notice down by hand: the first working day from that day on."""
     return days.working_day_on_or_after(take_down_on)
 
 
 def post_by(attested_on: date) -> date:
-    """Return the last day for putting the notice up (rule K19, KL 8:12 and lagen 1930:173).
+    """Return the last day for putting the notice up (rule K19, KL 6:35 and lagen 1930:173).
 
     The second day after, moved past days off.
     """

@@ -43,9 +43,11 @@ class Posting(Base):
     posted_on: Mapped[date]
     posted_at: Mapped[datetime]
     posted_by: Mapped[str]
-    last_day: Mapped[date]  # of the appeal period
+    last_day: Mapped[date]  # that it has to be up; ``domain.appeal_period`` weighs all boards
     take_down_on: Mapped[date]
     kept_at: Mapped[str]  # where the minutes are kept
+    # False on the digital board of an installation without a public address (rule K20).
+    reachable: Mapped[bool] = mapped_column(default=True)
     taken_down_at: Mapped[datetime | None]
     broken_at: Mapped[datetime | None]  # the notice was not shown for the whole time (K20)
     proof_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
@@ -56,6 +58,24 @@ class Posting(Base):
     minutes_version: Mapped[MinutesVersion] = relationship()
     proof: Mapped[FileVersion | None] = relationship(foreign_keys=[proof_id])
     closing_proof: Mapped[FileVersion | None] = relationship(foreign_keys=[closing_proof_id])
+
+
+class RequiredNotice(Base):
+    """A kommun or region that has to announce attested minutes (rule F7).
+
+    The rows are written when the minutes are first announced. Minutes that an earlier release
+    announced have none, and keep the appeal period that their notices told.
+    """
+
+    __tablename__ = "required_notice"
+
+    minutes_version_id: Mapped[int] = mapped_column(
+        ForeignKey("minutes_version.id"), primary_key=True
+    )
+    member_organisation_id: Mapped[int] = mapped_column(
+        ForeignKey("member_organisation.id"), primary_key=True
+    )
+    attested_on: Mapped[date]
 
 
 class BoardWatch(Base):
@@ -74,6 +94,7 @@ class BoardWatch(Base):
 
 _SET_ONCE = ("taken_down_at", "broken_at", "proof_id", "closing_proof_id")
 
+append_only(RequiredNotice)
 append_only(Posting, mutable=_SET_ONCE)
 for _column in _SET_ONCE:
     freeze_once_set(Posting, _column)

@@ -4,15 +4,19 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta
 from functools import cache
-from typing import NamedTuple
+from itertools import groupby
+from operator import attrgetter
+from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
-from sqlalchemy.orm import Session, contains_eager, joinedload, selectinload
+from sqlalchemy import ColumnElement, Row, Select, and_, case, func, or_, select
+from sqlalchemy.orm import Session, aliased, contains_eager, joinedload, selectinload
 
 from app.association.organisation.domain import BodyKind
-from app.association.organisation.models import Body, NoticeBoard
-from app.decisions.notice_board.domain import Span, notice_title
-from app.decisions.notice_board.models import BoardWatch, Posting
+from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard
+from app.association.organisation.queries import has_board_duty
+from app.decisions.notice_board import domain
+from app.decisions.notice_board.domain import AppealPeriod, Span, notice_title
+from app.decisions.notice_board.models import BoardWatch, Posting, RequiredNotice
 from app.documents.files.models import FileVersion
 from app.kernel.core import clock
 from app.kernel.database import db
@@ -37,6 +41,7 @@ class MeetingNotice(NamedTuple):
     summoned_at: datetime | None  # the first time
     told_at: datetime | None  # the last time
     cancelled: bool
+    public: bool  # the newest summons says that the budget is to be adopted (rule F19)
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,6 +57,7 @@ class WaitingBoard:
     paragraph_id: int | None
     number: int | None
     body_id: int
+    at_member: bool
 
 
 class NoticeRow(NamedTuple):
@@ -63,13 +69,16 @@ class NoticeRow(NamedTuple):
     paragraphs: str
     attested_on: date
     posted_on: date
-    last_day: date
+    last_day: date  # that it has to be up
     take_down_on: date
     kept_at: str
     broken_at: datetime | None
     posted_at: datetime
     immediate: bool  # one § attested at once (rule IMM)
     dates: str  # every day of the meeting, as the minutes say them
+    reachable: bool
+    by_members: bool
+    appeal_until: date | None  # None while nobody can tell
 
     @property
     def title(self) -> str:
@@ -83,7 +92,7 @@ class AppealRow(NamedTuple):
 
     meeting_id: int
     number: int | None  # of a § attested at once, None for the whole minutes
-    last_day: date | None  # None while a broken notice waits to be put up anew
+    period: AppealPeriod
 
 
 class Vouched(NamedTuple):
@@ -100,8 +109,10 @@ def _up(*, today: date) -> Statement:
     """Ask for the digital notices that are up (rule K20).
 
     A whole one is shown until midnight after its last day, whatever a worker whose clock is wrong
-    has noted; a broken one until it has been replaced.
+    has noted; a broken one until it has been replaced. Each comes once for every notice of the same
+    minutes, since the appeal period depends on them all.
     """
+    sibling = aliased(Posting)
     still = or_(
         and_(Posting.broken_at.is_(None), Posting.take_down_on > today),
         and_(Posting.broken_at.is_not(None), Posting.taken_down_at.is_(None)),
@@ -122,25 +133,28 @@ def _up(*, today: date) -> Statement:
             Posting.posted_at,
             MinutesVersion.paragraph_id.is_not(None).label("immediate"),
             FileVersion.data["sammantradesdatum"].as_string().label("dates"),
+            Posting.reachable,
+            *_appeal_columns(sibling),
         )
         .join(NoticeBoard, NoticeBoard.id == Posting.notice_board_id)
         .join(MinutesVersion, MinutesVersion.id == Posting.minutes_version_id)
         .join(FileVersion, FileVersion.id == MinutesVersion.file_version_id)
+        .join(sibling, sibling.minutes_version_id == MinutesVersion.id)
         .where(NoticeBoard.digital.is_(True), still)
         .order_by(Posting.posted_on.desc(), Posting.id.desc())
     )
 
 
-def _marked_by_machine() -> ColumnElement[bool]:
+def _marked_by_machine(posting: type[Posting] = Posting) -> ColumnElement[bool]:
     """Say whether the program by itself took a notice for broken, as its first release did."""
     told = select(AuditEntry.id).where(
         AuditEntry.subject_type == Meeting.__tablename__,
         AuditEntry.subject_id == MinutesVersion.meeting_id,
         AuditEntry.action == "publication.broken",
         AuditEntry.user_id.is_(None),
-        AuditEntry.details["posting"].as_integer() == Posting.id,
+        AuditEntry.details["posting"].as_integer() == posting.id,
     )
-    return and_(Posting.broken_at.is_not(None), told.exists())
+    return and_(posting.broken_at.is_not(None), told.exists())
 
 
 def marked_by_machine(session: Session, postings: Sequence[int]) -> set[int]:
@@ -154,14 +168,24 @@ def notices(session: Session, today: date) -> list[NoticeRow]:
 
     What stands alike on two digital boards is one notice.
     """
-    rows = db.fetch_all(session, NoticeRow, _up(today=today))
+    rows = _notices_up(session, today)
     alike = {(x.body_name, x.meeting_on, x.paragraphs, x.posted_on, x.broken_at): x for x in rows}
     return list(alike.values())
 
 
+def _notices_up(session: Session, today: date) -> list[NoticeRow]:
+    notices = []
+    for _, group in groupby(db.fetch_rows(session, _up(today=today)), attrgetter("id")):
+        rows = list(group)
+        row, period = rows[0], _period(rows, public=True)
+        appeal_until = period.day_on_notice(row.last_day, reachable=row.reachable)
+        notices.append(db.from_row(NoticeRow, row, appeal_until=appeal_until))
+    return notices
+
+
 def notice(session: Session, posting_id: int, today: date) -> NoticeRow | None:
     """Return one notice on the public board, None when it has come down; raises NotFound."""
-    for row in db.fetch_all(session, NoticeRow, _up(today=today)):
+    for row in _notices_up(session, today):
         if row.id == posting_id:
             return row
     digital = select(Posting.id).join(Posting.notice_board).where(NoticeBoard.digital)
@@ -187,6 +211,14 @@ def _coming(*, today: date) -> Statement:
         select(pick(Summons.sent_at)).where(Summons.meeting_id == Meeting.id).scalar_subquery()
         for pick in (func.min, func.max)
     )
+    public = (
+        select(FileVersion.data["offentligt"].as_string())
+        .join(Summons, Summons.file_version_id == FileVersion.id)
+        .where(Summons.meeting_id == Meeting.id)
+        .order_by(Summons.version.desc())
+        .limit(1)
+        .scalar_subquery()
+    )
     cancelled = and_(Meeting.state == MeetingState.CANCELLED, Meeting.calendar_sequence > 0)
     return (
         select(
@@ -198,6 +230,7 @@ def _coming(*, today: date) -> Statement:
             summoned.label("summoned_at"),
             told.label("told_at"),
             cancelled.label("cancelled"),
+            public.is_not(None).label("public"),
         )
         .join(Body, Body.id == Meeting.body_id)
         .where(
@@ -246,43 +279,120 @@ def postings_about(
     return [one for one in found if one.minutes_version.paragraph_id == paragraph_id]
 
 
-def _day_to_tell(whole: ColumnElement[bool]) -> ColumnElement[date]:
-    """Choose among the last days of several boards so that nobody loses an appeal (rule K20).
+def _required() -> Select[*tuple[int]]:
+    """Select the members that have to announce the version of the enclosing statement.
 
-    It is the first that has not passed, since whoever keeps it is in time by every count. The time
-    is over only when it is on all boards, and no broken notice waits to be put up anew.
+    One whose kind or dates have been corrected since is left out.
     """
-    running = func.min(case((and_(whole, Posting.last_day >= clock.today()), Posting.last_day)))
-    waiting = func.count(case((and_(~whole, Posting.taken_down_at.is_(None)), 1)))
-    return func.coalesce(running, case((waiting == 0, func.max(case((whole, Posting.last_day))))))
-
-
-def last_day(session: Session, version_id: int) -> date | None:
-    """Return the last day to appeal what one frozen version holds; None while it is not known."""
-    told = select(_day_to_tell(Posting.broken_at.is_(None)))
-    return session.scalar(told.where(Posting.minutes_version_id == version_id))
-
-
-def last_days(session: Session, meeting_ids: Collection[int]) -> list[AppealRow]:
-    """Return until when minutes of meetings, and §§ attested at once, can be appealed.
-
-    As :func:`last_day`, but the public is told that a notice is broken only when a person has said
-    so.
-    """
-    unasked = and_(Posting.taken_down_at.is_(None), _marked_by_machine())
-    whole = or_(Posting.broken_at.is_(None), unasked)
-    statement = (
-        select(
-            MinutesVersion.meeting_id,
-            Paragraph.number,
-            _day_to_tell(whole).label("last_day"),
+    return (
+        select(RequiredNotice.member_organisation_id)
+        .join(MemberOrganisation, MemberOrganisation.id == RequiredNotice.member_organisation_id)
+        .where(
+            RequiredNotice.minutes_version_id == MinutesVersion.id,
+            has_board_duty(RequiredNotice.attested_on),
         )
+        .correlate(MinutesVersion)
+    )
+
+
+def _awaited() -> Select[*tuple[int]]:
+    """Select those of :func:`_required` that have no unbroken notice of the version."""
+    posting, board = aliased(Posting), aliased(NoticeBoard)
+    posted = (
+        select(posting.id)
+        .join(board, board.id == posting.notice_board_id)
+        .where(
+            posting.minutes_version_id == RequiredNotice.minutes_version_id,
+            board.member_organisation_id == RequiredNotice.member_organisation_id,
+            posting.broken_at.is_(None),
+        )
+        .correlate(RequiredNotice)
+    )
+    return _required().where(~posted.exists())
+
+
+def members_without_board(session: Session, version_id: int) -> list[MemberOrganisation]:
+    """Return the members that have yet to announce a version, and have no board (rule F7)."""
+    member = aliased(MemberOrganisation)
+    board = select(NoticeBoard.id).where(
+        NoticeBoard.member_organisation_id == member.id,
+        or_(NoticeBoard.ended_on.is_(None), NoticeBoard.ended_on >= clock.today()),
+    )
+    statement = (
+        select(member)
+        .join(MinutesVersion, MinutesVersion.id == version_id)
+        .where(member.id.in_(_awaited()), ~board.exists())
+        .order_by(member.position, member.id)
+    )
+    return list(session.scalars(statement))
+
+
+def is_announced(session: Session, version_id: int) -> bool:
+    """Say whether a version has a notice, or names the members that are to announce it."""
+    posted = select(Posting.id).filter_by(minutes_version_id=version_id).exists()
+    named = select(RequiredNotice.attested_on).filter_by(minutes_version_id=version_id).exists()
+    return bool(session.scalar(select(or_(posted, named))))
+
+
+def _appeal_columns(posting: type[Posting]) -> list[ColumnElement[Any]]:
+    """Return what :func:`_period` reads of a notice and of the version that it is about."""
+    unconfirmed = and_(posting.taken_down_at.is_(None), _marked_by_machine(posting))
+    return [
+        _required().exists().label("by_members"),
+        _awaited().exists().label("awaits_member"),
+        posting.last_day.label("notice_last_day"),
+        posting.reachable.label("notice_reachable"),
+        posting.broken_at.is_not(None).label("notice_broken"),
+        posting.taken_down_at.is_not(None).label("notice_taken_down"),
+        unconfirmed.label("notice_unconfirmed"),
+    ]
+
+
+def _period(rows: Sequence[Row[*tuple[Any, ...]]], *, public: bool) -> AppealPeriod:
+    """Return the appeal period from a row for each notice of one version (rule K20).
+
+    The ``public`` is told that a notice is broken only when a person has said so.
+    """
+    notices = [
+        domain.NoticeFacts(
+            row.notice_last_day,
+            reachable=row.notice_reachable,
+            broken=row.notice_broken and not (public and row.notice_unconfirmed),
+            taken_down=row.notice_taken_down,
+        )
+        for row in rows
+    ]
+    return domain.appeal_period(
+        notices,
+        by_members=any(row.by_members for row in rows),
+        awaits_member=any(row.awaits_member for row in rows),
+        today=clock.today(),
+    )
+
+
+@cache
+def _appeal_facts() -> Select[*tuple[Any, ...]]:
+    return (
+        select(MinutesVersion.meeting_id, Paragraph.number, *_appeal_columns(Posting))
         .join_from(Posting, MinutesVersion, MinutesVersion.id == Posting.minutes_version_id)
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
-        .where(MinutesVersion.meeting_id.in_(meeting_ids))
-        .group_by(MinutesVersion.meeting_id, Paragraph.number)
+        .order_by(MinutesVersion.id, Posting.id)
     )
-    return db.fetch_all(session, AppealRow, statement)
+
+
+def appeal_period(session: Session, version_id: int) -> AppealPeriod:
+    """Return until when what one frozen version holds can be appealed."""
+    rows = session.execute(_appeal_facts().where(MinutesVersion.id == version_id)).all()
+    return _period(rows, public=False)
+
+
+def public_appeal_periods(session: Session, meeting_ids: Collection[int]) -> list[AppealRow]:
+    """Return until when minutes of meetings, and §§ attested at once, can be appealed."""
+    rows = session.execute(_appeal_facts().where(MinutesVersion.meeting_id.in_(meeting_ids)))
+    return [
+        AppealRow(meeting_id, number, _period(list(notices), public=True))
+        for (meeting_id, number), notices in groupby(rows, attrgetter("meeting_id", "number"))
+    ]
 
 
 def attested_versions(session: Session, meeting_id: int) -> list[MinutesVersion]:
@@ -351,6 +461,52 @@ def _still_up() -> Select[Posting]:
     )
 
 
+def _lacks_notice(today: date) -> ColumnElement[bool]:
+    """Hold for a board in force that a version of minutes should be on, and is not (rule F7).
+
+    A member's board waits for the minutes that name the member. Minutes that name no members wait
+    for it only until they have been announced.
+    """
+    owner_id = NoticeBoard.member_organisation_id
+    posted = select(Posting.id).where(
+        Posting.minutes_version_id == MinutesVersion.id, Posting.notice_board_id == NoticeBoard.id
+    )
+    is_member = select(MemberOrganisation.id).where(
+        MemberOrganisation.id == owner_id, has_board_duty(today)
+    )
+    names_owner = _required().where(RequiredNotice.member_organisation_id == owner_id)
+    unannounced = and_(
+        ~_required().exists(),
+        Meeting.state != MeetingState.POSTED,
+        Meeting.state != MeetingState.FINAL,
+        is_member.correlate(NoticeBoard).exists(),
+    )
+    return and_(
+        or_(NoticeBoard.ended_on.is_(None), NoticeBoard.ended_on >= today),
+        ~posted.correlate(MinutesVersion, NoticeBoard).exists(),
+        or_(owner_id.is_(None), names_owner.correlate(NoticeBoard).exists(), unannounced),
+    )
+
+
+def missing_boards(
+    session: Session, meeting_id: int, paragraph_id: int | None = None
+) -> list[NoticeBoard]:
+    """Return the boards that the notice of the minutes, or of one §, is not on yet (rule F7)."""
+    statement = (
+        select(NoticeBoard)
+        .select_from(MinutesVersion)
+        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
+        .join(NoticeBoard, _lacks_notice(clock.today()))
+        .where(
+            MinutesVersion.meeting_id == meeting_id,
+            MinutesVersion.paragraph_id == paragraph_id,
+            MinutesVersion.voided_at.is_(None),
+        )
+        .order_by(NoticeBoard.digital.desc(), NoticeBoard.id)
+    )
+    return list(session.scalars(statement))
+
+
 def waiting_boards(session: Session, today: date) -> list[WaitingBoard]:
     """Return the boards in force that attested minutes wait for (rules K19, F7), one statement.
 
@@ -361,11 +517,6 @@ def waiting_boards(session: Session, today: date) -> list[WaitingBoard]:
         .where(Attestation.minutes_version_id == MinutesVersion.id)
         .scalar_subquery()
     )
-    posted = select(Posting.id).where(
-        Posting.minutes_version_id == MinutesVersion.id,
-        Posting.notice_board_id == NoticeBoard.id,
-    )
-    ended = NoticeBoard.ended_on
     whole = and_(MinutesVersion.paragraph_id.is_(None), Meeting.state == MeetingState.ATTESTED)
     immediate = and_(
         MinutesVersion.paragraph_id.is_not(None),
@@ -380,15 +531,15 @@ def waiting_boards(session: Session, today: date) -> list[WaitingBoard]:
             MinutesVersion.paragraph_id,
             Paragraph.number,
             Meeting.body_id,
+            NoticeBoard.member_organisation_id.is_not(None).label("at_member"),
         )
         .select_from(MinutesVersion)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
-        .join(NoticeBoard, or_(ended.is_(None), ended >= today))
+        .join(NoticeBoard, _lacks_notice(today))
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
         .where(
             or_(whole, immediate),
             MinutesVersion.voided_at.is_(None),
-            ~posted.exists(),
         )
         .order_by(Meeting.held_on, MinutesVersion.id, NoticeBoard.id)
     )
@@ -446,6 +597,11 @@ def every_posting(session: Session) -> Sequence[Posting]:
     return session.scalars(
         select(Posting).order_by(Posting.id).options(joinedload(Posting.proof))
     ).all()
+
+
+def versions_announced_by_members(session: Session) -> set[int]:
+    """Return the ids of the versions whose proofs tell a last day that weighs several boards."""
+    return set(session.scalars(select(RequiredNotice.minutes_version_id)))
 
 
 def logged_postings(session: Session) -> dict[int, str]:

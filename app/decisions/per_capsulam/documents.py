@@ -18,7 +18,7 @@ from app.meetings.minutes.domain.sentences import vacant_words
 
 _FORM = (
     "Beslutet är fattat per capsulam: {who} har svarat för sig, utan sammanträde."
-    " Något tydligt stöd i lag för formen finns inte. Alla har godtagit den."
+    " Formen saknar stöd i lagen om finansiell samordning. Alla har godtagit den."
 )
 
 

@@ -20,7 +20,8 @@ _ASKED = """Hej {name}
 {link}
 
 Du svarar på två saker: om du godtar att beslutet fattas i den här formen, och på själva \
-förslaget. Något tydligt stöd i lag för formen finns inte. Säger någon nej till formen fattas \
+förslaget. Formen saknar stöd i lagen om finansiell samordning. \
+Säger någon nej till formen fattas \
 inget beslut. Är du jävig anger du det i stället. Du behöver ditt lösenord och din kodapp eller \
 passnyckel för att svara.
 

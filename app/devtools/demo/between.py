@@ -76,6 +76,7 @@ def _decide(cast: Cast, day: date) -> None:
             decided_by_id=cast.people["ingrid"].id,
             heading="Yttrande över länets folkhälsoplan",
             clauses=["lämna yttrandet enligt kansliets förslag"],
+            ground="Delegationsordningen punkt 1.1",
             urgency="Yttrandet skulle lämnas före styrelsens nästa sammanträde.",
         )
 

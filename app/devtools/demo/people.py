@@ -36,6 +36,11 @@ _SETTINGS = (
     ("appeal_court", "Förvaltningsrätten i Umeå\nBox 193\n901 05 Umeå"),
     ("login_second_factor", "never"),  # quick to get into; a signature asks for the code anyway
 )
+_REGISTRARS = (
+    ("Region Västerbotten", "registrator.regionen@klubba.example"),
+    ("Skellefteå kommun", "registrator.skelleftea@klubba.example"),
+    ("Norsjö kommun", "registrator.norsjo@klubba.example"),
+)
 _GROUPS = (  # who can log in, the key of their body, and how the list at start names it
     (seed_people.OFFICE, "", ", förbundskansliet"),
     (seed_people.BOARD, "board", ", styrelsen"),
@@ -112,13 +117,8 @@ def load_association(session: Session) -> Cast:
             web_page="klubba.example",
         )
     )
-    session.add_all(
-        [
-            NoticeBoard(name="Förbundets anslagstavla", place="Förbundets webbplats", digital=True),
-            NoticeBoard(
-                name="Skellefteå kommuns anslagstavla", place="Stadshusets entré", digital=False
-            ),
-        ]
+    session.add(
+        NoticeBoard(name="Förbundets anslagstavla", place="Förbundets webbplats", digital=True)
     )
     session.add_all(Setting(name=name, value=one, changed_at=FOUNDED) for name, one in _SETTINGS)
     members = {
@@ -131,6 +131,16 @@ def load_association(session: Session) -> Cast:
         "development": Body(name="Utvecklingsgruppen", kind=BodyKind.PREPARATORY),
     }
     session.add_all([*members.values(), *bodies.values()])
+    session.add_all(
+        NoticeBoard(
+            name=f"{name}s anslagstavla",
+            place=f"{name}s webbplats",
+            digital=False,
+            member_organisation=members[name],
+            registrar_email=email,
+        )
+        for name, email in _REGISTRARS
+    )
     password_hash = strong.hasher.hash(seed_people.PASSWORD)
     people: dict[str, Person] = {}
     for group, body, _ in _GROUPS:

@@ -243,8 +243,8 @@ class Player:
                 act(meeting)
 
     def post(self, meeting: Meeting, paragraph_id: int | None = None) -> None:
-        """Put the notice, or that of one §, up on the board that stands in the town hall."""
-        for board in notice_board.missing_boards(self.session, meeting.id, paragraph_id):
+        """Put the notice, or that of one §, up on the members' boards."""
+        for board in notice_board_queries.missing_boards(self.session, meeting.id, paragraph_id):
             notice_board.register_posting(
                 **self.cast.office,
                 meeting_id=meeting.id,

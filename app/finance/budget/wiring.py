@@ -10,6 +10,7 @@ from app.funding.rulings.queries.frame import budgeted
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.http import menu
+from app.meetings.agenda.services import budget_cases
 
 _PLACES = (
     ("Läget", "outlook", 36, ()),
@@ -24,6 +25,7 @@ def init_app(app: Flask) -> None:
         app.register_blueprint(part.pages)
     budgeted.subscribe(queries.adopted_words)
     decision_recorded.subscribe(adopting.follow_decision)
+    budget_cases.subscribe(queries.filter_budget_cases)
     tasks.subscribe(versions.tasks)
     case_panels.subscribe(versions.case_panel)
     for label, name, order, more in _PLACES:

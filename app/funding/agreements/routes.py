@@ -31,10 +31,12 @@ from app.kernel.database import db
 from app.kernel.http.authz import require_actor
 from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse
+from app.kernel.mail import outbox
+from app.kernel.mail.statuses import MailState
 from app.kernel.text.sensitive import SensitiveFinding, scan_data
 
 if TYPE_CHECKING:
-    from app.funding.rulings.models import ApplicationDecision
+    from app.funding.rulings.models import ApplicationDecision, DecisionLetter
 
 
 _AGREEMENT = f"{routes.ONE}/overenskommelse"
@@ -51,21 +53,39 @@ def letter(found: Application, _: Access) -> ViewResponse:
     if request.method == "POST":
         with db.transaction() as writing:
             letters.send_letter(writing, actor=require_actor(), application_id=found.id)
-        told = routes.if_sent(found, "Beslutsmeddelandet är registrerat och skickat.")
+        outcome = " och skickat." if settings.settings().smtp_host else "."
+        told = routes.if_sent(found, f"Beslutsmeddelandet är registrerat{outcome}")
         return routes.see_page("applications.letter", found.id, told)
     row, context = _letter(found)
+    sent = ruling_queries.letter(session, row.id)
     return render_template(
         "funding/agreements/letter.html",
         application=found,
         d=context,
         row=row,
-        sent=ruling_queries.letter(session, row.id),
+        sent=sent,
+        kept_as_file=sent is not None and _kept_as_file(session, found, sent),
+        has_mail_server=bool(settings.settings().smtp_host),
         recipients=[one for one in notifications.recipients(session, found) if one.email],
         granting=found.outcome in domain.GRANTED,
         agreement=queries.agreement(session, found.id),
         inside=_inside(found, context),
         let_out_form=LetOutForm(formdata=None),
     )
+
+
+def _kept_as_file(session: Session, application: Application, sent: DecisionLetter) -> bool:
+    """Say whether the letter's e-mails were saved as files, or will be, and so reached nobody."""
+    messages = outbox.messages_about(
+        session, subject_type=notifications.SUBJECT, subject_id=application.id
+    )
+    states = {
+        outbox.get_status(message).state
+        for message in messages
+        if sent.file_version.created_at <= message.created_at <= sent.sent_at
+    }
+    waits_in_vain = MailState.COMING in states and not settings.settings().smtp_host
+    return waits_in_vain or MailState.KEPT in states
 
 
 def _finds(application: Application, context: documents.Context) -> list[SensitiveFinding]:

@@ -35,7 +35,6 @@ class Rule:
         return tuple(self.id.split("/"))
 
 
-CHARTER = "lag (2003:1210), förbundsordningen"
 E, W, S, N = Level.ERROR, Level.WARNING, Level.SETTING, Level.NOTED
 
 
@@ -44,7 +43,7 @@ APPLICATIONS: tuple[Rule, ...] = (
         "DEC",
         "Styrelsen beslutar, och en ansökan blir beviljad eller avslagen bara genom en justerad "
         "paragraf. Dessförinnan ser sökanden att ärendet bereds.",
-        CHARTER,
+        "lag (2003:1210) 7 och 10 §§",
         (E,),
         "funding.rulings.services",
     ),
@@ -67,8 +66,10 @@ APPLICATIONS: tuple[Rule, ...] = (
     Rule(
         "SPLIT",
         "Staten betalar hälften av medlemsbidragen, regionen en fjärdedel och kommunerna en "
-        "fjärdedel efter en nyckel som är 100 procent. Delarna är hela kronor och blir summan.",
-        CHARTER,
+        "fjärdedel efter en nyckel som är 100 procent. En kommun som inte ingår i någon region "
+        "räknas också som region, och betalar ensam hälften. Delarna är hela kronor och blir "
+        "summan.",
+        "lag (2003:1210) 5 och 5 a §§",
         (E,),
         "finance.budget.domain",
     ),
@@ -226,8 +227,9 @@ APPLICATIONS: tuple[Rule, ...] = (
     ),
     Rule(
         "F3",
-        "Varje insats tjänar något av ändamålen i 7 § lagen om finansiell samordning.",
-        "lag (2003:1210) 7 §",
+        "Varje insats tjänar ändamålet i 2 § lagen om finansiell samordning och hör till "
+        "förbundets uppgifter enligt 7 §.",
+        "lag (2003:1210) 2 och 7 §§",
         (E,),
         "funding.applying.domain",
     ),
@@ -235,7 +237,7 @@ APPLICATIONS: tuple[Rule, ...] = (
         "F4/F6",
         "Ansökan innehåller inga personuppgifter om deltagare: ett personnummer i fri text "
         "stoppas. Åldrar utanför 16–64 år påpekas.",
-        "lag (2003:1210) 7 §, dataskyddsförordningen",
+        "dataskyddsförordningen; åldrarna är praxis och står inte i lagen",
         (E, W),
         "funding.applications.domain",
     ),
@@ -243,7 +245,7 @@ APPLICATIONS: tuple[Rule, ...] = (
         "F5",
         "Minst två slags parter delar behovet; två kommuner räknas som ett slag. Kansliet kan "
         "godta färre med ett skäl.",
-        "lag (2003:1210) 7 §",
+        "praxis; lag (2003:1210) 2 § kräver bara att insatserna är samordnade",
         (E,),
         "funding.applying.domain",
     ),
@@ -285,7 +287,7 @@ MEETINGS: tuple[Rule, ...] = (
         "F14",
         "Vid lika röstetal avgör ordförandens utslagsröst. I val och ärenden om anställning avgör "
         "lotten i stället.",
-        "kommunallagen 5 kap.",
+        "kommunallagen 6 kap. 33 § och 5 kap. 56 §, genom lag (2003:1210) 19 §",
         (E,),
         "meetings.minutes.domain",
     ),
@@ -293,7 +295,7 @@ MEETINGS: tuple[Rule, ...] = (
         "F15",
         "Beslut fattas med enkel majoritet av de avgivna rösterna. Kvalificerad majoritet gäller "
         "bara där förbundsordningen säger det.",
-        "förbundsordningen",
+        "lag (2003:1210) 9 §, förbundsordningen",
         (S,),
         "meetings.minutes.domain",
     ),
@@ -301,7 +303,7 @@ MEETINGS: tuple[Rule, ...] = (
         "K1",
         "Den som avstår från att rösta och den som inte deltar i beslutet antecknas var för sig. "
         "Ordföranden kan inte avstå när röstetalet är lika.",
-        "kommunallagen 4 kap.",
+        "kommunallagen 4 kap. 25 §, genom lag (2003:1210) 19 §",
         (E,),
         "meetings.minutes.domain",
     ),
@@ -309,7 +311,7 @@ MEETINGS: tuple[Rule, ...] = (
         "K2",
         "Den som har deltagit i beslutet kan reservera sig innan sammanträdet avslutas. En "
         "skriftlig motivering kan lämnas fram till justeringen.",
-        "kommunallagen 4 kap.",
+        "kommunallagen 4 kap. 27 §, genom lag (2003:1210) 19 §",
         (E,),
         "meetings.minutes.domain",
     ),
@@ -317,7 +319,7 @@ MEETINGS: tuple[Rule, ...] = (
         "K3",
         "Yrkanden som inte återtagits, i vilken ordning frågan ställdes och utfallet står i "
         "protokollet.",
-        "kommunallagen 5 kap.",
+        "kommunallagen 6 kap. 35 §, genom lag (2003:1210) 19 §",
         (N,),
         "meetings.minutes.domain",
     ),
@@ -331,19 +333,21 @@ MEETINGS: tuple[Rule, ...] = (
     ),
     Rule(
         "F17/K16",
-        "Delegationsbeslut och ordförandens brådskande beslut har egna nummerserier och anmäls vid "
-        "nästa sammanträde.",
-        "kommunallagen 6 kap., delegationsordningen",
-        (W,),
+        "Delegationsbeslut och brådskande beslut anger den delegation de bygger på, "
+        "har egna nummerserier och anmäls vid nästa "
+        "sammanträde. Verksamhetens mål, inriktning, omfattning och kvalitet får inte "
+        "delegeras, inte heller yttranden över överklagade beslut.",
+        "lag (2003:1210) 10 §, delegationsordningen",
+        (E, W),
         "decisions.delegated.services",
     ),
     Rule(
         "PC",
-        "Något tydligt lagstöd för beslut per capsulam är inte funnet. Formen är avslagen tills "
+        "Beslut per capsulam saknar stöd i lagen. Formen är avslagen tills "
         "förbundet slår på den, kräver svar om både formen och saken från varje ordinarie ledamot "
         "som sitter när beslutet fattas, och ett nej till formen stoppar den. Beslutet får eget "
         "nummer och dokument och anmäls vid nästa sammanträde.",
-        "arbetsordningen",
+        "arbetsordningen; lag (2003:1210) 19 a § medger bara deltagande på distans",
         (S, E),
         "decisions.per_capsulam.services",
     ),
@@ -351,14 +355,22 @@ MEETINGS: tuple[Rule, ...] = (
         "F18",
         "Budgeten beslutas senast den 30 november efter samråd med medlemmarna. Påminnelse från "
         "den 1 oktober.",
-        "lag (2003:1210), förbundsordningen",
+        "lag (2003:1210) 23 §",
         (W,),
         "meetings.calendar.domain",
     ),
     Rule(
+        "F19",
+        "Sammanträdet där budgeten fastställs är offentligt. Kallelsen säger det, sammanträdet "
+        "tillkännages på anslagstavlorna, och förslaget kan från då läsas utan inloggning.",
+        "lag (2003:1210) 19 och 21 §§, kommunallagen 8 kap. 14 §",
+        (E, W),
+        "decisions.budget_meeting.services",
+    ),
+    Rule(
         "F20",
-        "Årsredovisningen lämnas inom tre månader från årets slut. Påminnelse från den 1 mars.",
-        "lag (2018:597), förbundsordningen",
+        "Årsredovisningen upprättas inom tre månader från årets slut. Påminnelse från den 1 mars.",
+        "lag (2003:1210) 24 §",
         (W,),
         "meetings.calendar.domain",
     ),
@@ -373,7 +385,7 @@ MEETINGS: tuple[Rule, ...] = (
     Rule(
         "F25",
         "Varje medlem prövar ansvarsfriheten för styrelsen. Året är avslutat när alla har svarat.",
-        "lag (2003:1210), förbundsordningen",
+        "lag (2003:1210) 26 §",
         (N,),
         "reporting.annual_report.services",
     ),
@@ -384,32 +396,34 @@ RULES: tuple[Rule, ...] = (
     Rule(
         "F1",
         "Förbundet har medlemmar av fyra slag: Arbetsförmedlingen, Försäkringskassan, minst en "
-        "region och minst en kommun.",
-        CHARTER,
+        "region och minst en kommun. För en kommun som inte ingår i någon region behövs ingen "
+        "region.",
+        "lag (2003:1210) 3 §",
         (W,),
         "association.organisation.domain",
     ),
     Rule(
         "F7",
-        "Förbundet anslår på de anslagstavlor som förbundsordningen anger. Varje tavla har sitt "
-        "eget bevis om anslag.",
-        CHARTER,
-        (S,),
+        "Justeringen anslås hos varje kommun och region som är medlem, och på de anslagstavlor "
+        "som förbundsordningen anger. Ingen sista dag för överklagande anges förrän alla "
+        "medlemmarna har anslagit. Varje tavla har sitt eget bevis om anslag.",
+        "lag (2003:1210) 9 och 19 §§",
+        (E, W),
         "decisions.notice_board.services",
     ),
     Rule(
         "F9",
         "Varje medlem har minst en ledamot och en ersättare i styrelsen, lika många av varje, och "
         "ingen person företräder två medlemmar.",
-        CHARTER,
+        "lag (2003:1210) 10 §; att ingen företräder två medlemmar är praxis",
         (W,),
         "association.organisation.domain",
     ),
     Rule(
         "F11",
-        "Ett uppdrag gäller en mandatperiod. Bara den vars uppdrag gäller på sammanträdesdagen kan "
-        "antecknas som närvarande ledamot eller ersättare.",
-        CHARTER,
+        "Ett uppdrag gäller en mandatperiod på högst fyra år. Bara den vars uppdrag gäller på "
+        "sammanträdesdagen kan antecknas som närvarande ledamot eller ersättare.",
+        "lag (2003:1210) 13 §, förbundsordningen",
         (W, S),
         "meetings.minutes.services",
     ),
@@ -418,7 +432,7 @@ RULES: tuple[Rule, ...] = (
         "Styrelsen är beslutsför när fler än hälften av platserna för ledamöter är besatta av "
         "tjänstgörande, räknat för varje paragraf. Annars kan paragrafen bara innehålla "
         "information, ajournering eller bordläggning.",
-        "kommunallagen 5 kap., förbundsordningen",
+        "kommunallagen 6 kap. 27 §, genom lag (2003:1210) 19 §",
         (E,),
         "meetings.minutes.domain",
     ),
@@ -427,7 +441,7 @@ RULES: tuple[Rule, ...] = (
         "För var och en antecknas om deltagandet sker i rummet, på distans med ljud och bild "
         "eller med enbart ljud. Distans kräver att protokollet anger det beslut som tillåter det, "
         "och enbart ljud dessutom ett skäl. Allt skrivs ut i protokollet.",
-        "kommunallagen 5 kap., arbetsordningen",
+        "lag (2003:1210) 19 a §",
         (E,),
         "meetings.minutes.domain",
     ),
@@ -435,7 +449,7 @@ RULES: tuple[Rule, ...] = (
         "F28",
         "Den som är medlem i en kommun eller region som ingår i förbundet får överklaga. "
         "Förbundets medlemmar får det inte.",
-        "kommunallagen 13 kap., förbundsordningen",
+        "lag (2003:1210) 28 §, kommunallagen 13 kap.",
         (S,),
         "association.organisation.domain",
     ),
@@ -443,7 +457,7 @@ RULES: tuple[Rule, ...] = (
         "K6",
         "Protokollet kan inte låsas förrän varje beslutsparagraf har ett beslut. Det som saknas "
         "visas som en lista.",
-        "kommunallagen 5 kap.",
+        "kommunallagen 6 kap. 35 §, genom lag (2003:1210) 19 §",
         (E, W),
         "meetings.minutes.domain",
     ),
@@ -451,7 +465,7 @@ RULES: tuple[Rule, ...] = (
         "K7",
         "Protokollet justeras senast fjorton dagar efter sammanträdet. Påminnelse från dag tio, "
         "försenat efter dag fjorton.",
-        "kommunallagen 5 kap. 69 §",
+        "kommunallagen 6 kap. 35 §, genom lag (2003:1210) 19 §",
         (W,),
         "meetings.minutes.domain",
     ),
@@ -482,7 +496,7 @@ RULES: tuple[Rule, ...] = (
     Rule(
         "K14",
         "Jäv minskar antalet närvarande. Kravet på beslutsförhet sänks inte av det.",
-        "kommunallagen 5 kap.",
+        "kommunallagen 6 kap. 27 §, genom lag (2003:1210) 19 §",
         (E,),
         "meetings.minutes.domain",
     ),
@@ -515,7 +529,7 @@ RULES: tuple[Rule, ...] = (
         "Ordföranden, sekreteraren och de valda justerarna justerar samma låsta fil. Den som leder "
         "eller för protokollet vid vissa paragrafer justerar dem. Ingen justerar två gånger, och "
         "ingen justerar en paragraf som den var jävig i.",
-        "kommunallagen 5 kap.",
+        "kommunallagen 6 kap. 35 §, genom lag (2003:1210) 19 §",
         (E,),
         "meetings.minutes.models",
     ),
@@ -546,15 +560,16 @@ RULES: tuple[Rule, ...] = (
         "K19",
         "Anslaget sätts upp senast andra dagen efter justeringen och anger var protokollet finns "
         "och vilken dag det sattes upp. Det kan varken ändras, tas bort eller tas ned i förtid.",
-        "kommunallagen 8 kap. 12 §",
+        "kommunallagen 6 kap. 35 §, genom lag (2003:1210) 19 §",
         (E,),
         "decisions.notice_board.domain",
     ),
     Rule(
         "K20",
-        "Tiden för överklagande är tre veckor från anslaget. Sista dagen flyttas förbi helger, och "
-        "anslaget tas ned dagen efter. Har det inte visats hela tiden anslås det på nytt.",
-        "kommunallagen 13 kap. 5 §, lag (1930:173)",
+        "Tiden för överklagande är tre veckor från det sista anslaget hos medlemmarna. Sista "
+        "dagen flyttas förbi helger, och anslaget tas ned dagen efter. Har det inte visats hela "
+        "tiden anslås det på nytt. Ett anslag som allmänheten inte når räknas inte.",
+        "lag (2003:1210) 28 §, kommunallagen 13 kap. 5 §, lag (1930:173)",
         (E,),
         "decisions.notice_board.domain",
     ),

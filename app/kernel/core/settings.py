@@ -4,6 +4,7 @@ from typing import cast
 
 from flask import current_app
 
+from app import environment
 from app.config import Settings
 
 
@@ -14,3 +15,8 @@ def settings() -> Settings:
 def absolute_url(path: str) -> str:
     """Prefix a path with the configured base URL, for links in e-mails."""
     return settings().base_url.rstrip("/") + path
+
+
+def has_public_address() -> bool:
+    """Say whether the public pages can be reached from outside this machine and its network."""
+    return environment.is_public(settings().base_url)

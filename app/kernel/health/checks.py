@@ -228,7 +228,11 @@ def check_public_url() -> Iterator[CheckResult]:
     if base_url == f"http://127.0.0.1:{os.environ.get('PORT', '8000')}":  # the default
         if not settings().production:  # in production, ``startup`` reports the missing URL
             message = "Ingen publik adress är inställd: Klubba används på den här datorn."
-            yield CheckResult(ADDRESS, HealthState.OK, message)
+            advice = (
+                "Allmänheten når inte anslagstavlan, så anslag där startar ingen överklagandetid. "
+                "Ange KLUBBA_URL."
+            )
+            yield CheckResult(ADDRESS, HealthState.WARNING, message, advice)
         return
     opener = build_opener(ProxyHandler({}), _NoRedirectHandler)
     try:

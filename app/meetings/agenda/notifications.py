@@ -241,7 +241,9 @@ def _text(meeting: Meeting, letter: Letter, person: Convenee, reply_link: str) -
         when=_when(context),
         where=meeting.place,
         link_line=f"\nDelta digitalt: {meeting.digital_link}" if meeting.digital_link else "",
-        details=f"\n{meeting.details}" if meeting.details else "",
+        details="".join(
+            f"\n{line}" for line in (context.get("offentligt"), meeting.details) if line
+        ),
         changes=f"\n\nDet här är nytt:{changes}" if changes else "",
         document=_about_papers(letter),
         convener=context["sammankallande"],

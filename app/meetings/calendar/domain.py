@@ -143,7 +143,7 @@ def shortcomings(days: Iterable[date], year: int, today: date) -> list[str]:
     if _none_between(date(year, 1, 1), date(year, 3, 31), held, today):
         found.append(
             "Inget sammanträde ligger före den 31 mars, då årsredovisningen för "
-            f"{year - 1} ska lämnas."
+            f"{year - 1} ska vara upprättad."
         )
     return found
 

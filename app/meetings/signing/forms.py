@@ -61,7 +61,7 @@ class PaperForm(_FileForm):
     checked = BooleanField(
         "Jag har kontrollerat att filen visar rätt underskrifter",
         description="Behövs när ingen annan underskrift väntas. Då blir det slutligt och kan inte "
-        "låsas upp, anslaget sätts upp samma dag och tiden att överklaga börjar.",
+        "låsas upp, och anslaget går ut samma dag.",
     )
 
     def choose_from(self, version: MinutesVersion) -> Self:
@@ -89,7 +89,7 @@ class AcceptForm(PaperForm):
         "Jag har läst det som är tillagt, och det visar att de har skrivit under",
         [InputRequired("Läs filen och kryssa i rutan.")],
         description="När ingen annan underskrift väntas blir det slutligt och kan inte låsas upp, "
-        "anslaget sätts upp samma dag och tiden att överklaga börjar.",
+        "och anslaget går ut samma dag.",
     )
 
 

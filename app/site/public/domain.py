@@ -4,6 +4,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, timedelta
 from typing import Any, NamedTuple
 
+from app.decisions.notice_board.domain import AppealPeriod
 from app.decisions.public_minutes.domain import MASK, anchor, plain
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationOutcome
@@ -111,13 +112,18 @@ class Appeal(NamedTuple):
     kind: str = ""
 
 
-def appeal(last_day: date | None, today: date, *, posted: bool, written: str) -> Appeal:
+def appeal(period: AppealPeriod | None, today: date, *, written: str) -> Appeal:
     """Return what is told of the time to appeal (rule K20); ``written`` is the day in words.
 
     Nothing is known of minutes that were announced before they came here.
     """
+    if period is None:
+        return Appeal()
+    last_day = period.last_day
+    if last_day is None and period.restarts:
+        return Appeal("Tiden att överklaga börjar om", "warning")
     if last_day is None:
-        return Appeal("Tiden att överklaga börjar om", "warning") if posted else Appeal()
+        return Appeal("Kan överklagas, sista dag är inte bestämd", "current")
     if last_day < today:
         return Appeal("Tiden att överklaga är slut")
     if last_day == today:

@@ -1,5 +1,7 @@
 """The letters to those who want new decisions by mail."""
 
+from datetime import date
+
 from sqlalchemy.orm import Session
 
 from app.decisions.notice_board.queries import NoticeRow
@@ -25,7 +27,7 @@ _NOTICE = """{title}.
 Så läser du protokollet, och så överklagar du:
 {notice}
 
-Sista dagen att överklaga är den {last_day}.
+{last_day}
 
 Med vänlig hälsning
 {association}
@@ -57,11 +59,20 @@ def send_notice(
     text = _NOTICE.format(
         title=notice.title,
         notice=address,
-        last_day=format_day(notice.last_day),
+        last_day=_last_day_sentence(notice.appeal_until),
         association=association,
         link=link,
     )
     _send(session, subscription, notice.title, text)
+
+
+def _last_day_sentence(last_day: date | None) -> str:
+    if last_day is None:
+        return (
+            "Sista dagen att överklaga bestäms när justeringen är anslagen hos varje kommun och "
+            "region i förbundet. Datumet visas då på sidan ovan."
+        )
+    return f"Sista dagen att överklaga är den {format_day(last_day)}."
 
 
 def _send(session: Session, subscription: Subscription, heading: str, text: str) -> None:

@@ -15,7 +15,7 @@ from app.kernel.core.errors import DomainError
 
 
 class PartyType(StrEnum):
-    """The four kinds of members (rule F1, FinsamL 1 and 4 §§)."""
+    """The four kinds of members (rule F1, FinsamL 3 §)."""
 
     STATE_AF = "state_af"
     STATE_FK = "state_fk"
@@ -29,6 +29,11 @@ PARTY_WORDS = {
     PartyType.REGION: "Region",
     PartyType.MUNICIPALITY: "Kommun",
 }
+
+# The members on whose notice boards minutes are announced (rule F7).
+PARTIES_WITH_BOARD = (PartyType.REGION, PartyType.MUNICIPALITY)
+
+MAX_TERM_YEARS = 4  # rule F11
 
 # In "saknas …": authorities by name, the others by kind.
 MISSING_WORDS = PARTY_WORDS | {
@@ -177,7 +182,8 @@ APPEAL_TEXT = (
     "(invånare) i en kommun eller region som ingår i förbundet har rätt att överklaga. "
     "Kommunerna, regionen och myndigheterna själva har inte den rätten. "
     "Överklagandet ska vara skriftligt och ha kommit in till förvaltningsrätten inom tre veckor "
-    "från den dag då det tillkännagavs på anslagstavlan att protokollet justerats."
+    "från den dag då det tillkännagavs på kommunernas och regionens anslagstavlor att protokollet "
+    "justerats."
 )
 
 _DECIDES = re.compile(r"\b(?:(?:Förbundss|S)tyrelsen|(?:Samordningsf|F)örbundet)\b")
@@ -382,6 +388,18 @@ SENTENCES = {
         "tavlan och lägg till en ny."
     ),
     "association.notice_board_exists": "Det finns redan en anslagstavla som heter {name}.",
+    "association.board_member_kind": "Välj en kommun eller region.",
+    "association.board_member_digital": (
+        "Anslagstavlan på den här webbplatsen är förbundets egen och kan inte tillhöra en medlem."
+    ),
+    "association.board_member_taken": (
+        "{member} har redan {board}. Ange en sista dag för den först."
+    ),
+    "association.board_member_fixed": (
+        "Anslagstavlan har haft anslag och kan inte byta medlem. Ange en sista dag för den och "
+        "lägg till en ny."
+    ),
+    "association.outside_region_kind": "Bara en kommun kan stå utanför en region.",
     "association.seat_ends_before_start": (
         "Uppdraget slutar innan det börjar. Välj ett slutdatum som är {valid_from} eller senare."
     ),

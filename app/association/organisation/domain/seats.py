@@ -73,23 +73,33 @@ def shortcomings(
     seats: Sequence[SeatFacts],
     charter: Charter,
     day: date,
+    *,
+    outside_region: Collection[int] = (),
 ) -> list[Shortcoming]:
     """List what rules F1, F9, F11 and F13 say about the members and the board's seats of a day.
 
-    ``members`` holds (name, party type) by id.
+    ``members`` holds (name, party type) by id; ``outside_region`` are the ids of the kommuner
+    that belong to no region.
     """
     return [
-        *_missing_parties({party for _, party in members.values()}),
+        *_missing_parties(members, outside_region),
         *_unseated(members, seats),
         *_vacant(seats, charter.board_seats),
         *_uneven(seats),
         *_two_members(seats),
+        *_term_too_long(charter),
         *_beyond_term(seats, charter, day),
     ]
 
 
-def _missing_parties(present: set[PartyType]) -> Iterator[Shortcoming]:
-    """Rule F1: all four party types are members."""
+def _missing_parties(
+    members: Mapping[int, tuple[str, PartyType]], outside_region: Collection[int]
+) -> Iterator[Shortcoming]:
+    """Rule F1: all four party types are members; a kommun outside the regions needs no region."""
+    present = {party for _, party in members.values()}
+    kommun_ids = {key for key, (_, party) in members.items() if party is PartyType.MUNICIPALITY}
+    if kommun_ids and kommun_ids <= set(outside_region):
+        present.add(PartyType.REGION)
     for party in PartyType:
         if party not in present:
             yield Shortcoming(
@@ -145,6 +155,13 @@ def _two_members(seats: Sequence[SeatFacts]) -> Iterator[Shortcoming]:
             name = next(iter(by_member.values()))
             text = f"{name} har platser för flera medlemmar: {' och '.join(sorted(by_member))}."
             yield Shortcoming("F9", text, "board")
+
+
+def _term_too_long(charter: Charter) -> Iterator[Shortcoming]:
+    """Rule F11: earlier releases accepted a longer term than the law does."""
+    if charter.term_years > domain.MAX_TERM_YEARS:
+        text = f"Mandatperioden är inställd på {charter.term_years} år. Lagen medger högst fyra."
+        yield Shortcoming("F11", text, "term")
 
 
 def _beyond_term(seats: Sequence[SeatFacts], charter: Charter, day: date) -> Iterator[Shortcoming]:

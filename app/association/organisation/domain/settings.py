@@ -51,7 +51,7 @@ BY_HEADING = {
     },
     "Justering och anslag": {
         "attestation_days": SettingDescription(
-            "Justering senast", "5 kap. 69 § kommunallagen", "dagar efter", 1, 60
+            "Justering senast", "6 kap. 35 § kommunallagen", "dagar efter", 1, 60
         ),
         "attestation_reminder_days": SettingDescription(
             "Påminnelse om justering", "Regel K7", "dagar efter", 1, 60
@@ -119,7 +119,9 @@ BY_HEADING = {
         "board_seats": SettingDescription(
             "Ordinarie platser i styrelsen", _CHARTER, "platser", 0, 99
         ),
-        "term_years": SettingDescription("Mandatperiodens längd", _CHARTER, "år", 1, 10),
+        "term_years": SettingDescription(
+            "Mandatperiodens längd", _CHARTER, "år", 1, domain.MAX_TERM_YEARS
+        ),
         "term_starts": SettingDescription("Mandatperioden börjar", _CHARTER),
     },
 }

@@ -27,7 +27,7 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.hooks import PanelLink, Task
 from app.kernel.core.settings import settings as kernel_settings
 from app.kernel.database import audit_log, db
-from app.kernel.http.authz import PUBLIC, current_actor, require_actor, requires
+from app.kernel.http.authz import PUBLIC, current_actor, require_actor, requires, url_if_allowed
 from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.kernel.ops import startup
@@ -83,14 +83,37 @@ def _missing(
         lines.append(("Förvaltningsrätten som beslut överklagas till saknas.", court))
     if not has_boards:
         lines.append(("Ingen anslagstavla är inlagd.", "#anslagstavlor"))
+    lines += _board_gaps(session, clock.today())
     return [PanelLink(text, href, kind="warning") for text, href in lines]
+
+
+def _board_gaps(session: Session, day: date) -> list[tuple[str, str]]:
+    """List the members that lack a notice board or a registrar's address, with where to add it."""
+    gaps = []
+    for row in queries.list_member_boards(session, day):
+        if row.board_id is None:
+            text = f"Anslagstavla saknas för {row.member_name}."
+            href = url_if_allowed("association.member_board", member_id=row.member_id)
+        elif not row.registrar_email:
+            text = f"Registratorns e-postadress saknas för {row.member_name}."
+            href = url_if_allowed("association.edit_notice_board", board_id=row.board_id)
+        else:
+            continue
+        gaps.append((text, href or "#anslagstavlor"))
+    return gaps
 
 
 def _shortcomings(
     session: Session, seats: Sequence[queries.SeatRow], day: date
 ) -> list[Shortcoming]:
-    members = {m.id: (m.name, m.party_type) for m in queries.members(session, day)}
-    return shortcomings(members, seats, queries.charter(session), day)
+    members = queries.members(session, day)
+    return shortcomings(
+        {member.id: (member.name, member.party_type) for member in members},
+        seats,
+        queries.charter(session),
+        day,
+        outside_region={member.id for member in members if member.outside_region},
+    )
 
 
 @pages.route("/forbundet/andra", methods=GET_POST)
@@ -340,7 +363,7 @@ def set_up_first() -> ViewResponse | None:
 
 
 def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return what the office has to see to among members and seats (rules F1, F9, F11, F13)."""
+    """Return what the office has to see to among members, boards and seats (rules F1, F7, F9)."""
     if not actor.may(domain.MANAGE_ASSOCIATION):
         return []
     board = queries.board(session)
@@ -359,6 +382,14 @@ def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]
         words = pluralize(len(lacking), "En sak saknas", "saker saknas")
         text = f"{words} bland medlemmar och platser i styrelsen"
         ending.append(Task(text=text, href=url_for("association.index")))
+    if gaps := _board_gaps(session, today):
+        ending.append(
+            Task(
+                text="Ange medlemmarnas anslagstavlor och registratorer",
+                href=gaps[0][1] if len(gaps) == 1 else url_for("association.index"),
+                rule="justeringen anslås hos varje kommun och region",
+            )
+        )
     return ending
 
 

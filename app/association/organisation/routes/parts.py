@@ -101,6 +101,7 @@ def edit_body(body_id: int) -> ViewResponse:
 def new_notice_board() -> ViewResponse:
     """Add a board on which the association announces (rule F7)."""
     form = forms.NewNoticeBoardForm()
+    form.offer(_board_owners())
     if form.run_on_submit(services.add_notice_board):
         return flash_and_redirect(
             "Anslagstavlan är tillagd.", "association.index", _anchor="anslagstavlor"
@@ -114,11 +115,40 @@ def edit_notice_board(board_id: int) -> ViewResponse:
     """Change a notice board, or note that it is used no longer."""
     stored = queries.one(db.session(), NoticeBoard, board_id)
     form = forms.NoticeBoardForm(obj=stored)
+    form.offer(_board_owners(stored.member_organisation_id))
     if form.run_on_submit(services.edit_notice_board, board_id=board_id):
         return flash_and_redirect(
             "Anslagstavlan är sparad.", "association.index", _anchor="anslagstavlor"
         )
     return form.render("association/organisation/notice_board.html", stored=stored)
+
+
+def _board_owners(current_id: int | None = None) -> list[MemberOrganisation]:
+    return [
+        member
+        for member in queries.members(db.session())
+        if member.party_type in domain.PARTIES_WITH_BOARD or member.id == current_id
+    ]
+
+
+@pages.route("/forbundet/medlemmar/<int:member_id>/anslagstavla", methods=GET_POST)
+@requires(MANAGE_ASSOCIATION)
+def member_board(member_id: int) -> ViewResponse:
+    """Ask which notice board belongs to a kommun or region that has none (rule F7)."""
+    session = db.session()
+    member, form = queries.one(session, MemberOrganisation, member_id), forms.MemberBoardForm()
+    boards = queries.notice_boards(session, clock.today())
+    form.offer(board for board in boards if not (board.digital or board.member_organisation_id))
+    if form.validate_on_submit() and form.run_service(
+        services.set_member_board,
+        actor=require_actor(),
+        member_id=member_id,
+        board_id=form.board_id.data or None,
+        registrar_email=form.registrar_email.data or "",
+    ):
+        message = f"Anslagstavlan hos {member.name} är sparad."
+        return flash_and_redirect(message, "association.index", _anchor="anslagstavlor")
+    return form.render("association/organisation/member_board.html", member=member)
 
 
 @dataclass(frozen=True, slots=True)

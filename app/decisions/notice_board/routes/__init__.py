@@ -13,7 +13,7 @@ from wtforms import RadioField
 from wtforms.validators import InputRequired
 
 from app.association.organisation import queries as organisation
-from app.decisions.notice_board import domain, queries, services
+from app.decisions.notice_board import domain, notifications, queries, services
 from app.decisions.notice_board.models import Posting
 from app.decisions.notice_board.routes import public
 from app.decisions.notice_board.services import proving
@@ -22,11 +22,13 @@ from app.kernel.core.actor import Actor, Permission, is_auditor, is_office, perm
 from app.kernel.core.actor import is_board as seated
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import Task
+from app.kernel.core.settings import has_public_address, settings
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import DateField, Form
 from app.kernel.http.web import ViewResponse, download_stored, flash_and_redirect
+from app.kernel.mail import outbox
 from app.kernel.text.swedish import format_datetime, join_words
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingState, Panel, PanelLack, PanelLink
@@ -93,7 +95,7 @@ def _meeting(day: date, needed: Permission) -> tuple[Meeting, list[AttestedMinut
 @pages.get("")
 @requires(READ_POSTINGS)
 def board(day: date) -> ViewResponse:
-    """Show every board that the charter names, with its notice or what is left to do."""
+    """Show every board, with its notice or what is left to do."""
     return _page(*_meeting(day, READ_POSTINGS), {})
 
 
@@ -111,6 +113,18 @@ def put_up(day: date, board_id: int, paragraph_id: int | None = None) -> ViewRes
         paragraph_id=paragraph_id,
     )
     return _do(day, form, name, act, "Anslaget är registrerat.")
+
+
+@pages.post("/tavla/<int:board_id>/paragraf/<int:paragraph_id>/skicka")
+@pages.post("/tavla/<int:board_id>/skicka")
+@requires(POST_NOTICES)
+def send_to_registrar(day: date, board_id: int, paragraph_id: int | None = None) -> ViewResponse:
+    """Send the notice to the registrar who posts on a member's board (rule F7)."""
+    act = partial(services.send_to_registrar, board_id=board_id, paragraph_id=paragraph_id)
+    message = "Anslaget skickas till registratorn."
+    if not settings().smtp_host:
+        message = "Meddelandet sparas som fil: ingen e-postserver är inställd."
+    return _do(day, Form(), f"skicka-{board_id}", act, message)
 
 
 def _missing_name(board_id: int, paragraph_id: int | None) -> str:
@@ -225,6 +239,8 @@ def _page(
         groups=[_group(one, forms) for one in attested],
         kept_at=attested[0].kept_at,
         wrong=wrong,
+        has_public_address=has_public_address(),
+        has_mail_server=bool(settings().smtp_host),
     )
     return page, 422 if wrong else 200
 
@@ -234,7 +250,15 @@ def _group(minutes: AttestedMinutes, forms: dict[str, Form]) -> dict[str, Any]:
     session, office = db.session(), require_actor().may(POST_NOTICES)
     due = domain.post_by(minutes.attested_on)
     meeting_id, paragraph_id = minutes.meeting_id, minutes.paragraph_id
+    requests = notifications.latest_requests(session, minutes.version_id)
     return {
+        "period": queries.appeal_period(session, minutes.version_id),
+        "without_board": queries.members_without_board(session, minutes.version_id),
+        "notice_text": notifications.format_notice(session, minutes),
+        "requests": {
+            address: (message.created_at, outbox.get_status(message))
+            for address, message in requests.items()
+        },
         "minutes": minutes,
         "due": due,
         "late": clock.today() > due,
@@ -244,7 +268,7 @@ def _group(minutes: AttestedMinutes, forms: dict[str, Form]) -> dict[str, Any]:
         ],
         "missing": [
             _missing(one, paragraph_id, forms, office=office)
-            for one in services.missing_boards(session, meeting_id, paragraph_id)
+            for one in queries.missing_boards(session, meeting_id, paragraph_id)
         ],
     }
 
@@ -259,10 +283,11 @@ def _row(posting: Posting, forms: dict[str, Form], *, office: bool) -> dict[str,
     by_hand = office and physical and not down and not cut
     return {
         "posting": posting,
+        "appeal_until": proving.appeal_day_on(db.session(), posting),
         "take_down_on": domain.by_hand_on(posting.take_down_on)
         if physical
         else posting.take_down_on,
-        "kind": "late" if (cut or asked) and not down else "done" if down else "current",
+        "kind": "late" if (cut or asked) and not down else _state_mark(posting),
         "word": "Visades anslaget hela tiden?" if asked else _state_word(posting),
         "unseen": domain.between(asked),
         "was_shown": _form(forms, ShownForm, f"visades-{posting.id}") if asked and office else None,
@@ -283,9 +308,17 @@ def _pauses(seen: domain.Shown) -> list[list[str]]:
     ]
 
 
+def _state_mark(posting: Posting) -> str:
+    if not posting.reachable:
+        return "warning"
+    return "done" if posting.taken_down_at else "current"
+
+
 def _state_word(posting: Posting) -> str:
     if posting.broken_at is not None:
         return "Ersatt av ett nytt anslag" if posting.taken_down_at else "Måste sättas upp på nytt"
+    if not posting.reachable:
+        return "Allmänheten når inte anslaget"
     if posting.taken_down_at is not None:
         proof = posting.closing_proof.data if posting.closing_proof else None
         day = date.fromisoformat(proof["anslaget_togs_ned"]) if proof else posting.taken_down_at
@@ -321,9 +354,20 @@ def notice_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
     postings = queries.postings_of(session, meeting.id)
     waiting = _waiting(session, meeting, postings) if actor.may(POST_NOTICES, meeting) else []
     asked = services.unanswered(session, postings)
+    version_ids = sorted({posting.minutes_version_id for posting in postings})
+    periods = {version_id: queries.appeal_period(session, version_id) for version_id in version_ids}
+    without_board = {
+        member.name: PanelLack(f"Anslagstavla saknas för {member.name}", href)
+        for version_id, period in periods.items()
+        if period.last_day is None and actor.may(POST_NOTICES, meeting)
+        for member in queries.members_without_board(session, version_id)
+    }
     return Panel(
         heading="Anslag",
-        links=tuple(_link(one, href, asked=one.id in asked) for one in postings),
+        links=tuple(
+            _link(one, href, periods[one.minutes_version_id], asked=one.id in asked)
+            for one in postings
+        ),
         lacks=tuple(
             PanelLack(
                 f"Svara på om anslaget på {one.notice_board.name} visades hela tiden"
@@ -335,7 +379,8 @@ def notice_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
             for one in postings
             if one.id in asked or (one.broken_at is not None and one.taken_down_at is None)
         )
-        + tuple(_lack(session, row, href) for row in waiting),
+        + tuple(_lack(session, row, href) for row in waiting)
+        + tuple(without_board.values()),
         next_text=_next_text(waiting),
     )
 
@@ -344,7 +389,8 @@ def _next_text(waiting: Sequence[queries.WaitingBoard]) -> str:
     if not any(row.paragraph_id is None for row in waiting):
         return ""
     names = join_words(dict.fromkeys(row.board_name for row in waiting))
-    return f"Protokollet är justerat. Sätt upp anslaget på {names}."
+    act = "Registrera" if any(row.at_member for row in waiting) else "Sätt upp"
+    return f"Protokollet är justerat. {act} anslaget på {names}."
 
 
 def _waiting(
@@ -371,15 +417,18 @@ def _label(session: Session, row: queries.WaitingBoard) -> str:
     return terms.label(pattern, row.number or 0, row.held_on.year)
 
 
-def _link(posting: Posting, href: str, *, asked: bool) -> PanelLink:
+def _link(posting: Posting, href: str, period: domain.AppealPeriod, *, asked: bool) -> PanelLink:
+    last_day = period.day_on_notice(posting.last_day, reachable=posting.reachable)
+    appeal = "Överklagandetiden har inte börjat"
+    if last_day is not None:
+        appeal = f"Sista dag för överklagande {ui.short_date(last_day)}"
     down = posting.taken_down_at is not None
     cut = posting.broken_at is not None
     state = "Nedtaget" if down else "Obesvarat" if asked else "Avbrutet" if cut else "Anslaget"
     return PanelLink(
         posting.notice_board.name,
         href,
-        note=(f"{posting.paragraphs}. " if posting.minutes_version.paragraph_id else "")
-        + f"Sista dag för överklagande {ui.short_date(posting.last_day)}",
+        note=(f"{posting.paragraphs}. " if posting.minutes_version.paragraph_id else "") + appeal,
         state=state,
         kind="done" if down else "late" if cut or asked else "current",
     )
@@ -412,7 +461,9 @@ def _see_to(one: Posting, unseen: Sequence[domain.Pause], today: date) -> Task |
         text = f"Anslaget måste sättas upp på nytt på {where}"
         return Task(text, href, clock.local_date(one.broken_at), "överklagandetiden är bruten")
     if not one.notice_board.digital and one.take_down_on <= today:
-        return Task(f"Ta ned anslaget på {where}", href, domain.by_hand_on(one.take_down_on))
+        at_member = one.notice_board.member_organisation_id is not None
+        act = "Registrera när anslaget togs ned" if at_member else "Ta ned anslaget"
+        return Task(f"{act} på {where}", href, domain.by_hand_on(one.take_down_on))
     return None
 
 
@@ -430,8 +481,9 @@ def _put_up(session: Session, row: queries.WaitingBoard) -> Task:
     what = "protokollet"
     if row.number is not None:
         what = f"den omedelbart justerade {_label(session, row)}"
+    act = "Registrera" if row.at_member else "Sätt upp"
     return Task(
-        f"Sätt upp anslaget på {row.board_name} för {what} från den {ui.long_date(row.held_on)}",
+        f"{act} anslaget på {row.board_name} för {what} från den {ui.long_date(row.held_on)}",
         url_for("publication.board", day=row.held_on),
         due,
         "andra dagen efter justeringen",

@@ -42,6 +42,12 @@ notices = Blueprint("notices", __name__, url_prefix="/anslagstavla")
 
 def lead_of(posting: queries.NoticeRow) -> str:
     """Return what has been announced, a sentence."""
+    if posting.by_members:
+        what = "Paragrafen är justerad" if posting.immediate else "Protokollet är justerat"
+        return (
+            f"{what}. Tiden för att överklaga räknas från den dag då justeringen har "
+            "tillkännagetts på anslagstavlan hos varje kommun och region i förbundet."
+        )
     if posting.immediate:
         return (
             "Justeringen av paragrafen har tillkännagetts på förbundets anslagstavla. Resten av "
@@ -53,6 +59,7 @@ def lead_of(posting: queries.NoticeRow) -> str:
 def facts_of(posting: queries.NoticeRow) -> list[tuple[str, str]]:
     """Return everything that a notice has to tell (rule K19)."""
     days = [ui.full_date(date.fromisoformat(day)) for day in posting.dates.split("–")]
+    last_day = posting.appeal_until
     return [
         ("Organ", posting.body_name),
         ("Sammanträdesdatum", " till ".join(days)),
@@ -62,7 +69,10 @@ def facts_of(posting: queries.NoticeRow) -> list[tuple[str, str]]:
             ui.full_date(posting.attested_on),
         ),
         ("Anslaget sätts upp", ui.full_date(posting.posted_on)),
-        ("Sista dag för överklagande", ui.full_date(posting.last_day)),
+        (
+            "Sista dag för överklagande",
+            ui.full_date(last_day) if last_day else domain.LAST_DAY_PENDING,
+        ),
         ("Anslaget tas ned", ui.full_date(posting.take_down_on)),
         ("Protokollet förvaras hos", posting.kept_at),
     ]
@@ -110,8 +120,15 @@ def _meeting(one: queries.MeetingNotice, number: str, page: str) -> FeedEntry:
         href=f"{page}#sammantraden",
         published=at,
         updated=_moment(one.told_at) if one.told_at else at,
-        lines=(told,),
+        lines=(told, *_public_meeting_lines(one)),
     )
+
+
+def _public_meeting_lines(meeting: queries.MeetingNotice) -> tuple[str, ...]:
+    if not meeting.public or meeting.cancelled:
+        return ()
+    address = _absolute("budget_meeting.proposal", day=meeting.held_on)
+    return (f"Sammanträdet är offentligt. Förslaget till budget: {address}",)
 
 
 def _id(number: str, *parts: object) -> str:
@@ -256,6 +273,7 @@ def _shown(posting: queries.NoticeRow) -> dict[str, Any]:
         "title": posting.title,
         "lead": lead_of(posting),
         "immediate": posting.immediate,
+        "by_members": posting.by_members,
         "href": url_for("notices.show", posting_id=posting.id),
         "broken": posting.broken_at is not None,
         "state": f"Anslaget till och med {ui.short_date(posting.last_day)}",

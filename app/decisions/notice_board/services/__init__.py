@@ -15,8 +15,8 @@ from sqlalchemy import inspect
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.decisions.notice_board import domain, queries
-from app.decisions.notice_board.models import Posting
+from app.decisions.notice_board import domain, notifications, queries
+from app.decisions.notice_board.models import Posting, RequiredNotice
 from app.decisions.notice_board.services.proving import (
     attested_behind,
     prove_closing,
@@ -26,6 +26,7 @@ from app.kernel.core import clock, clock_jumps
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook, PanelLink
+from app.kernel.core.settings import has_public_address
 from app.kernel.database import audit_log
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.text.swedish import format_day
@@ -58,13 +59,70 @@ def _locked(session: Session, meeting_id: int, posting_id: int) -> Posting:
 def announce(session: Session, actor: Actor | None, minutes: AttestedMinutes) -> None:
     """Put the notice up on every digital board the day that the last one signs (rule K19).
 
-    The system does that by itself, whoever it was that signed last. A § attested at once has a
-    notice of its own, which does not take the meeting further (rule IMM).
+    Each member's registrar is asked to post it too (rule F7). The system does both by itself,
+    whoever it was that signed last. A § attested at once has a notice of its own, which does not
+    take the meeting further (rule IMM).
     """
-    for board in organisation.notice_boards(session, clock.today()):
+    _require_member_notices(session, minutes)
+    for board in queries.missing_boards(session, minutes.meeting_id, minutes.paragraph_id):
         if board.digital:
             _put_up(session, None, minutes, board, clock.today())
+        elif board.registrar_email:
+            _request_posting(session, None, minutes, board)
     _step_when_on_every_board(session, actor, minutes)
+
+
+def _require_member_notices(session: Session, minutes: AttestedMinutes) -> None:
+    """Store which members have to announce the minutes, unless announcing has begun (rule F7)."""
+    if queries.is_announced(session, minutes.version_id):
+        return
+    session.add_all(
+        RequiredNotice(
+            minutes_version_id=minutes.version_id,
+            member_organisation_id=member.id,
+            attested_on=minutes.attested_on,
+        )
+        for member in organisation.members_with_board_duty(session, minutes.attested_on)
+    )
+    session.flush()
+
+
+def send_to_registrar(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting_id: int,
+    board_id: int,
+    paragraph_id: int | None = None,
+) -> None:
+    """Send the notice to the registrar of a board, for the first time or again (rule F7).
+
+    Raises:
+        DomainError: ``posting.no_registrar``, ``posting.no_such_board``, ``attest.not_done``.
+    """
+    agenda_queries.lock_meeting(session, meeting_id)
+    minutes, board = attested_of(session, meeting_id, paragraph_id), _board(session, board_id)
+    if not board.registrar_email:
+        raise DomainError("posting.no_registrar", board=board.name)
+    _request_posting(session, actor, minutes, board)
+
+
+def _request_posting(
+    session: Session, actor: Actor | None, minutes: AttestedMinutes, board: NoticeBoard
+) -> None:
+    due = max(domain.post_by(minutes.attested_on), clock.today())
+    notifications.queue_request(
+        session, minutes, board_name=board.name, recipient=board.registrar_email, due=due
+    )
+    sentence = f"begärde anslag om {minutes.paragraphs} på {board.name} hos {board.registrar_email}"
+    _note(session, actor, minutes.meeting_id, "requested", sentence)
+
+
+def _board(session: Session, board_id: int) -> NoticeBoard:
+    for board in organisation.notice_boards(session, clock.today()):
+        if board.id == board_id:
+            return board
+    raise DomainError("posting.no_such_board")
 
 
 def attested_of(
@@ -91,7 +149,7 @@ def register_posting(
     posted_on: date,
     paragraph_id: int | None = None,
 ) -> Posting:
-    """Register that the notice has been put up on a physical board (rules K19, F7).
+    """Register that the notice has been put up on a member's or a physical board (K19, F7).
 
     ``paragraph_id`` is the § when the notice is about one attested at once (rule IMM).
 
@@ -101,14 +159,12 @@ def register_posting(
     """
     agenda_queries.lock_meeting(session, meeting_id)
     minutes = attested_of(session, meeting_id, paragraph_id)
-    boards = organisation.notice_boards(session, clock.today())
-    board = next((one for one in boards if one.id == board_id), None)
-    if board is None:
-        raise DomainError("posting.no_such_board")
+    board = _board(session, board_id)
     posted = queries.postings_about(session, meeting_id, paragraph_id)
     if any(one.notice_board_id == board.id for one in posted):
         raise DomainError("posting.already_up", board=board.name)
     _check_day(minutes, board, posted_on)
+    _require_member_notices(session, minutes)  # minutes that were attested elsewhere
     made = _put_up(session, actor, minutes, board, posted_on)
     _step_when_on_every_board(session, actor, minutes)
     return made
@@ -130,7 +186,9 @@ def post_anew(
     _check_day(minutes, broken.notice_board, posted_on)
     broken.taken_down_at = clock.now()
     prove_closing(session, actor, broken, minutes, down_on=clock.today())
-    return _put_up(session, actor, minutes, broken.notice_board, posted_on, anew=True)
+    posting = _put_up(session, actor, minutes, broken.notice_board, posted_on, anew=True)
+    _step_when_on_every_board(session, actor, minutes)
+    return posting
 
 
 def mark_broken(session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int) -> None:
@@ -168,29 +226,25 @@ def count_after_all(session: Session, *, actor: Actor | None, posting: Posting) 
     return made
 
 
-def missing_boards(
-    session: Session, meeting_id: int, paragraph_id: int | None = None
-) -> list[NoticeBoard]:
-    """Return the boards in force that the notice has not been put up on (rule F7)."""
-    postings = queries.postings_about(session, meeting_id, paragraph_id)
-    posted = {one.notice_board_id for one in postings}
-    boards = organisation.notice_boards(session, clock.today())
-    return [board for board in boards if board.id not in posted]
-
-
 def announced_sentence(session: Session, version_id: int) -> str:
     """Return a sentence on when the attestation was announced, for extracts; or nothing."""
-    postings = queries.postings_of_version(session, version_id)
+    postings = [row for row in queries.postings_of_version(session, version_id) if row.reachable]
     if not postings:
         return ""
+    period = queries.appeal_period(session, version_id)
+    if period.by_members:
+        if period.last_day is None:
+            return ""
+        last = format_day(max(posting.posted_on for posting in postings))
+        return f"Justeringen har tillkännagetts hos varje kommun och region, senast den {last}."
     first = min(one.posted_on for one in postings)
     return f"Justeringen tillkännagavs på förbundets anslagstavla den {format_day(first)}."
 
 
 def find_last_day_to_appeal(session: Session, record_id: int) -> date | None:
-    """Return the last day to appeal a decision, by its record; None before it is posted (K20)."""
+    """Return the last day to appeal a decision, by its record; None while nobody can tell (K20)."""
     version_id = minutes_queries.version_behind(session, record_id)
-    return queries.last_day(session, version_id) if version_id else None
+    return queries.appeal_period(session, version_id).last_day if version_id else None
 
 
 def _check_day(minutes: AttestedMinutes, board: NoticeBoard, posted_on: date) -> None:
@@ -224,14 +278,15 @@ def _put_up(
         posted_at=clock.now(),
         posted_by=actor.name if actor else audit_log.SYSTEM_NAME,
         kept_at=minutes.kept_at,
+        reachable=not board.digital or has_public_address(),
     )
     session.add(made)
     session.flush()
     what = "" if minutes.paragraph_id is None else f"av {minutes.paragraphs} "
     again = "på nytt " if anew else ""
     sentence = (
-        f"anslog justeringen {what}{again}på {board.name}, sista dag för "
-        f"överklagande är {days.last_day.isoformat()}"
+        f"anslog justeringen {what}{again}på {board.name}, där anslaget ska vara uppe till och "
+        f"med {days.last_day.isoformat()}"
     )
     _note(session, actor, minutes.meeting_id, "posted", sentence, posting=made.id)
     prove_posting(session, actor, made, minutes, again=anew)
@@ -246,7 +301,9 @@ def _step_when_on_every_board(
     postings = queries.postings_about(session, minutes.meeting_id)
     if meeting.state is not MeetingState.ATTESTED or not postings:
         return
-    if not missing_boards(session, minutes.meeting_id):
+    if queries.missing_boards(session, minutes.meeting_id):
+        return
+    if queries.appeal_period(session, postings[0].minutes_version_id).last_day is not None:
         sentence = "noterade att justeringen är anslagen på alla anslagstavlor"
         step(session, actor=actor, meeting=meeting, event=MeetingEvent.POST, sentence=sentence)
 
@@ -260,7 +317,8 @@ def unanswered(session: Session, postings: Sequence[Posting]) -> dict[int, Pause
     Only digital notices that are up are asked about: whole ones, and those that an earlier release
     took for broken without asking. Nothing is asked while the clock has just jumped.
     """
-    up = [one for one in postings if one.notice_board.digital and one.taken_down_at is None]
+    watched = [row for row in postings if row.notice_board.digital and row.reachable]
+    up = [posting for posting in watched if posting.taken_down_at is None]
     broken = [one.id for one in up if one.broken_at is not None]
     marked = queries.marked_by_machine(session, broken) if broken else set()
     asked = [one for one in up if one.broken_at is None or one.id in marked]
@@ -426,10 +484,15 @@ def verify_postings(session: Session) -> list[Verification]:
     """Look whether the days of every notice are those it was put up with (rules K19, K20)."""
     told = queries.logged_postings(session)
     postings = queries.every_posting(session)
+    by_members = queries.versions_announced_by_members(session)
     findings = [
         Finding(f"posting {one.id}", f"Anslaget om {one.paragraphs} från {one.meeting_on}: {what}")
         for one in postings
-        for what in _wrong(one, told.get(one.id))
+        for what in _wrong(
+            one,
+            told.get(one.id),
+            tells_own_day=one.reachable and one.minutes_version_id not in by_members,
+        )
     ]
     gone = sorted(set(told) - {one.id for one in postings})
     findings += [
@@ -439,7 +502,7 @@ def verify_postings(session: Session) -> list[Verification]:
     return [Verification(f"{len(postings)} anslag", tuple(findings))]
 
 
-def _wrong(one: Posting, told: str | None) -> Iterator[str]:
+def _wrong(one: Posting, told: str | None, *, tells_own_day: bool) -> Iterator[str]:
     days = domain.period(one.posted_on)
     if (one.last_day, one.take_down_on) != (days.last_day, days.take_down_on):
         yield (
@@ -457,6 +520,8 @@ def _wrong(one: Posting, told: str | None) -> Iterator[str]:
         yield "loggen anger en annan sista dag för överklagande."
     proof: dict[str, Any] = (one.proof.data if one.proof else None) or {}
     for name, column in _PROVED.items():
+        if column == "last_day" and not tells_own_day:
+            continue
         day = getattr(one, column).isoformat()
         if proof.get(name, day) != day:
             yield f"beviset om anslag anger {proof[name]} i stället för {day}."

@@ -26,6 +26,7 @@ from app.association.organisation.domain import ROLE_WORDS
 from app.association.register import services as register
 from app.decisions.notice_board import domain, queries
 from app.decisions.notice_board.documents import closing_context, proof_context
+from app.decisions.notice_board.domain import BOARD_PATH
 from app.decisions.notice_board.models import BoardWatch, Posting
 from app.documents import kinds
 from app.documents.files import services as files
@@ -42,8 +43,6 @@ from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.domain.freezing import AttestedMinutes
 
-BOARD_PATH = "/anslagstavla"
-
 
 def board_address() -> str:
     """Return where the digital board is read."""
@@ -58,13 +57,19 @@ def attested_behind(session: Session, posting: Posting) -> AttestedMinutes:
 
 def shown(session: Session, posting: Posting) -> domain.Shown | None:
     """Return how a digital notice has been shown until now or its end; None on other boards."""
-    if not posting.notice_board.digital:
+    if not posting.notice_board.digital or not posting.reachable:
         return None
     until = min(
         posting.broken_at or clock.now(), clock.now(), domain.midnight(posting.take_down_on)
     )
     spans = queries.spans(session, posting.posted_at)
     return domain.shown(spans, posted_at=posting.posted_at, until=until)
+
+
+def appeal_day_on(session: Session, posting: Posting) -> date | None:
+    """Return the last day to appeal as one notice and its proofs tell it; None while unknown."""
+    period = queries.appeal_period(session, posting.minutes_version_id)
+    return period.day_on_notice(posting.last_day, reachable=posting.reachable)
 
 
 def prove_posting(
@@ -83,6 +88,7 @@ def prove_posting(
         address=board_address(),
         signed_by=_official(session, actor),
         replaces_broken=again,
+        appeal_until=appeal_day_on(session, posting),
     )
     posting.proof_id = register.register_document(
         session,
@@ -116,6 +122,7 @@ def prove_closing(
         down_by=actor.name if actor else audit_log.SYSTEM_NAME,
         address=board_address(),
         signed_by=_official(session, actor),
+        appeal_until=appeal_day_on(session, posting),
         shown=shown(session, posting),
         tolerance=timedelta(hours=organisation.charter(session).board_shown_tolerance_hours),
         vouched=_vouched(session, posting) if posting.notice_board.digital else (),
@@ -264,7 +271,7 @@ def queue_warning_when_unseen(session: Session) -> None:
     Waits until this process has gone for a while too: after a standstill the web comes back first.
     """
     now, today = clock.now(), clock.today()
-    up = queries.notices(session, today)
+    up = [notice for notice in queries.notices(session, today) if notice.reachable]
     if not up or not clock_jumps.is_settled():
         return
     last = queries.last_watch(session, now)
@@ -340,7 +347,7 @@ def keep_watch(own: Window, listening: socket.socket | None = None) -> None:
     When the public address cannot be asked from here, what the server itself shows counts.
     """
     with db.new_session(read_only=True) as session:
-        expected = [one.id for one in queries.notices(session, clock.today())]
+        expected = [row.id for row in queries.notices(session, clock.today()) if row.reachable]
     if not expected:
         own.looked(in_vain=False)
         return

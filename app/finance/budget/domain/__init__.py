@@ -43,7 +43,7 @@ SENTENCES = {
     "contribution.total": "Skriv ett belopp över noll i hela kronor.",
     "contribution.members": (
         "Förbundet behöver ha staten, en region och en kommun som medlemmar. Lägg till dem under "
-        "Förbundet."
+        "Förbundet. För en kommun som inte ingår i någon region behövs ingen region."
     ),
     "contribution.no_key": "Skriv nyckeltalet för {member}, eller 0 om den inte betalar det året.",
     "contribution.not_whole": "Andelarna blir {total} tillsammans. De ska bli 100 %.",

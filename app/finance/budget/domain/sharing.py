@@ -48,6 +48,7 @@ class Member:
     id: int
     name: str
     party_type: PartyType
+    outside_region: bool = False
 
     @property
     def line(self) -> str:
@@ -56,18 +57,27 @@ class Member:
 
 
 def payers(members: Sequence[Member]) -> list[tuple[int, list[Member]]]:
-    """Return each part in fourths, with its payers; Försäkringskassan pays for the state."""
+    """Return each part in fourths, with its payers; Försäkringskassan pays for the state.
+
+    A kommun outside the regions also counts as a region (5 a §). No other kommun may take part
+    without a region, so a sole kommun without one pays both parts.
+    """
 
     def of(kind: PartyType) -> list[Member]:
         return [one for one in members if one.party_type is kind]
 
     state = [one for kind in _STATE for one in of(kind)][:1]
-    return [(2, state), (1, of(PartyType.REGION)), (1, of(PartyType.MUNICIPALITY))]
+    regions, kommuner = of(PartyType.REGION), of(PartyType.MUNICIPALITY)
+    if not regions and len(kommuner) == 1:
+        return [(2, state), (2, kommuner)]
+    regions += [kommun for kommun in kommuner if kommun.outside_region]
+    return [(2, state), (1, regions), (1, kommuner)]
 
 
 def keyed(members: Sequence[Member]) -> list[Member]:
     """Return the members who share a part with others, and so need a key."""
-    return [one for _, group in payers(members) if len(group) > 1 for one in group]
+    shared = (group for _, group in payers(members) if len(group) > 1)
+    return list(dict.fromkeys(member for group in shared for member in group))
 
 
 def by_largest_remainder(whole: int, weights: Sequence[int]) -> list[int]:
@@ -95,7 +105,8 @@ def split(
     parts = by_largest_remainder(ore // 100, [fourths for fourths, _ in groups])
     for part, (_, group) in zip(parts, groups, strict=True):
         shares = by_largest_remainder(part, _weights(group, basis, keys))
-        found |= {one.id: share * 100 for one, share in zip(group, shares, strict=True)}
+        for member, share in zip(group, shares, strict=True):
+            found[member.id] = found.get(member.id, 0) + share * 100
     return found
 
 
@@ -134,10 +145,15 @@ def key_words(key: int, basis: Basis, *, unit: bool = True) -> str:
     return text + (f"{NBSP}%" if unit else "")
 
 
-def share_words(member: Member, key: int, basis: Basis) -> str:
-    """Say which part a member pays."""
+def share_words(member: Member, key: int, basis: Basis, members: Sequence[Member] = ()) -> str:
+    """Say which part a member pays, among the ``members`` who share the year's total."""
     if member.party_type in _STATE:
         return "Statens hälft"
+    fourths = [part for part, group in payers(members) if member in group]
+    if fourths == [2]:
+        return "Hälften"
+    if len(fourths) > 1:
+        return "Del av både regionernas och kommunernas fjärdedel"
     if not key:
         return "En fjärdedel"
     whose = "regionernas" if member.party_type is PartyType.REGION else "kommunernas"

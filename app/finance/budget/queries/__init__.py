@@ -1,6 +1,6 @@
 """Questions about budgets, contributions and samråd; the table of the year is in ``outlook``."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from typing import Any, TypeVar
@@ -82,6 +82,12 @@ def budget_year(session: Session, year: int) -> BudgetYear | None:
 def year_of_case(session: Session, case_id: int) -> BudgetYear | None:
     """Return the year whose budget a case is about."""
     return session.scalar(select(BudgetYear).filter_by(case_id=case_id))
+
+
+def filter_budget_cases(session: Session, case_ids: Collection[int]) -> set[int]:
+    """Return those of some cases that are about a year's budget (rule F19)."""
+    statement = select(BudgetYear.case_id).where(BudgetYear.case_id.in_(case_ids))
+    return set(filter(None, session.scalars(statement)))
 
 
 def versions(session: Session, year: int) -> Sequence[Budget]:
@@ -202,7 +208,11 @@ def _waiting(*, today: date) -> db.Statement:
 def members(session: Session, year: int) -> list[Member]:
     """Return those who were members when a year began."""
     found = organisation.members(session, date(year, 1, 1))
-    return [Member(one.id, one.name, one.party_type) for one in found]
+    return [_member(member) for member in found]
+
+
+def _member(row: MemberOrganisation) -> Member:
+    return Member(row.id, row.name, row.party_type, row.outside_region)
 
 
 def contribution_year(session: Session, year: int) -> ContributionYear | None:
@@ -223,12 +233,13 @@ def contribution(found: ContributionYear, member_id: int) -> Contribution:
 
 def standing(found: ContributionYear, row: Contribution) -> MemberShare:
     """Return how far one member's contribution has come."""
-    member = Member(row.member_id, row.member.name, row.member.party_type)
+    member = _member(row.member)
+    payers = [_member(other.member) for other in found.contributions if other.by_key_ore]
     asked = row.standing(EntryKind.REQUESTED)
     return MemberShare(
         member_id=member.id,
         name=member.name,
-        share=sharing.share_words(member, row.key, found.basis),
+        share=sharing.share_words(member, row.key, found.basis, payers),
         by_key=row.by_key_ore,
         decided=row.ore,
         received=sum(one.ore for one in row.standing(EntryKind.RECEIVED)),

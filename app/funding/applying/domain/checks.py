@@ -184,7 +184,7 @@ def _check_target_group(content: Content, _today: date) -> Iterator[Lack]:
 def _check_purpose(content: Content, _today: date) -> Iterator[Lack]:
     """Ask for one of the purposes in 7 § (rule F3, FinsamL 7 §)."""
     if not (content.get("purpose") or {}).get("purposes"):
-        text = "Välj minst ett av ändamålen i 7 § lagen om finansiell samordning."
+        text = "Välj minst en av förbundets uppgifter enligt 7 § lagen om finansiell samordning."
         yield error("purpose", "purposes", "purpose.none", text)
 
 

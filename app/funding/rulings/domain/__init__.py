@@ -79,7 +79,7 @@ SENTENCES = {
         "komplettering med andra belopp."
     ),
     "grant.no_purpose": (
-        "Ansökan saknar ett ändamål enligt 7 § lagen om finansiell samordning. "
+        "Ansökan saknar ett ändamål enligt 2 och 7 §§ lagen om finansiell samordning. "
         "Be sökanden komplettera innan pengar beviljas."
     ),
     "board.no_proposal_now": (

@@ -13,6 +13,7 @@ from app.meetings.agenda.queries.agenda import (
     taken_up_at,
     waiting,
 )
+from app.meetings.agenda.queries.by_link import withheld
 from app.meetings.agenda.queries.meetings import (
     AnnexRow,
     ItemRow,
@@ -27,4 +28,4 @@ from app.meetings.agenda.queries.meetings import (
 )
 from app.meetings.agenda.queries.replies import ReplyRow, replies
 from app.meetings.agenda.queries.sending import last_document
-from app.meetings.agenda.queries.sent import annex_read, papers
+from app.meetings.agenda.queries.sent import annex_read, papers, sent_papers

@@ -14,7 +14,7 @@ from app.documents.files.models import FileVersion
 from app.kernel.database import audit_log, db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Statement, execute, prepared
-from app.meetings.agenda.domain import AGENDA_OPEN, ItemDetails, MeetingState
+from app.meetings.agenda.domain import AGENDA_OPEN, ItemDetails, ItemKind, MeetingState
 from app.meetings.agenda.domain.agenda import item_labels
 from app.meetings.agenda.models import (
     AgendaItem,
@@ -389,3 +389,13 @@ def _as_ahead(meetings: Iterable[Meeting]) -> tuple[MeetingAhead, ...]:
         MeetingAhead(one.id, one.day, one.body.name, one.state is MeetingState.SUMMONED)
         for one in meetings
     )
+
+
+def cases_of_decision_items(session: Session, meeting_id: int) -> dict[int, int]:
+    """Return the case of each item that is up for decision, by the item's id."""
+    statement = (
+        select(AgendaItem.id, AgendaItem.case_id)
+        .filter_by(meeting_id=meeting_id, kind=ItemKind.DECISION)
+        .order_by(AgendaItem.position)
+    )
+    return {item_id: case_id for item_id, case_id in session.execute(statement) if case_id}

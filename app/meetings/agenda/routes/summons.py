@@ -162,6 +162,7 @@ def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
                 for lack in panel.lacks
             ),
         ],
+        has_mail_server=bool(settings().smtp_host),
         inside=inside,
         in_annexes=in_annexes,
         no_login=[one.name for one in no_login],

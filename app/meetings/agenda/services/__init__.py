@@ -4,13 +4,13 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
-from app.meetings.agenda.documents import SinceSent, since_sent
+from app.meetings.agenda.documents import SinceSent, budget_cases, budget_item_ids, since_sent
 from app.meetings.agenda.domain import Panel
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.notifications import calendar_event
 from app.meetings.agenda.services.agenda import case_left, previous_changed, step, wait_again
 from app.meetings.agenda.services.planning import create_meeting
-from app.meetings.agenda.services.summoning import draft_summons, summons_data
+from app.meetings.agenda.services.summoning import draft_summons, summons_data, summons_sent
 from app.meetings.agenda.services.waiting import (
     drop,
     put_case_on_agenda,

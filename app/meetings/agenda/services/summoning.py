@@ -25,6 +25,7 @@ from app.documents.word import Rendered
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log, db
 from app.kernel.mail.outbox import messages_about
@@ -51,6 +52,9 @@ from app.meetings.agenda.services.replying import LinkOf, ask
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
+
+summons_sent: Hook[[Session, Actor | None, Meeting], None] = Hook()
+"""Called when a summons, a revised one or a cancellation has been sent."""
 
 
 class Concerned(NamedTuple):
@@ -176,6 +180,7 @@ def send_summons(
     for person in who.removed:  # so that the meeting leaves their calendars
         if person.email:
             notifications.send(session, meeting=meeting, letter=gone, person=person, sent=sent)
+    summons_sent(session, actor, meeting)
     return sent
 
 
@@ -381,6 +386,7 @@ def cancel_meeting(
     sent = _record(session, actor, meeting, kind, newest.version + 1, len(people))
     before = queries.last_document(session, meeting.id)
     _mail(session, meeting, sent, _letter(session, meeting, kind, link, before), people)
+    summons_sent(session, actor, meeting)
 
 
 MORNING = 7  # the hour in Sweden before which nobody is reminded

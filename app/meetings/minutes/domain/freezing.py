@@ -304,7 +304,7 @@ def _whole(facts: MinutesFacts) -> Iterator[Problem]:
 
 @dataclass(frozen=True, slots=True)
 class AttestationDates:
-    """When the minutes are to be attested (rule K7, KL 5:69)."""
+    """When the minutes are to be attested (rule K7, KL 6:35)."""
 
     remind_on: date
     last_day: date

@@ -357,7 +357,8 @@ def _proofs(session: Session, version: MinutesVersion) -> Iterator[Paper]:
 def _proof(posting: Posting, file: FileVersion) -> Paper:
     period = domain.ActFacts(
         text=f"Överklagandetid enligt anslaget på {posting.notice_board.name}"
-        + (". Anslaget visades inte hela tiden." if posting.broken_at else ""),
+        + (". Anslaget visades inte hela tiden." if posting.broken_at else "")
+        + ("" if posting.reachable else ". Allmänheten nådde inte anslaget, så det räknas inte."),
         kind="anslag",
         days=(("start", posting.posted_on), ("end", posting.last_day)),
     )

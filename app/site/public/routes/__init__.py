@@ -11,7 +11,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.domain import PartyType
 from app.association.register.domain import DecisionCited
 from app.decisions.notice_board import queries as notice_board
-from app.decisions.notice_board.domain import DecisionLine
+from app.decisions.notice_board.domain import AppealPeriod, DecisionLine
 from app.decisions.public_minutes import queries as public_minutes
 from app.decisions.public_minutes.domain import anchor, masking, matters
 from app.decisions.public_minutes.queries import NewestRow
@@ -97,7 +97,7 @@ def _beside(session: Session, today: date) -> dict[str, Any]:
     members = organisation.members(session, today)
     return {
         "notices": [
-            (one.title, url_for("notices.show", posting_id=one.id), one.last_day)
+            (one.title, url_for("notices.show", posting_id=one.id), one.appeal_until)
             for one in notice_board.notices(session, today)
         ],
         "meetings": notice_board.coming_meetings(session, today),
@@ -164,6 +164,7 @@ def _page(
 ) -> ViewResponse:
     session, today, day = db.session(), clock.today(), met.meeting_on
     ends = ends_of(session, [met.meeting_id])
+    period = period_of(ends, met.meeting_id, number)
     whole = url_for("published.newest", year=day.year, day=day, _anchor=anchor(label))
     return render_template(
         "site/public/decision.html",
@@ -177,7 +178,7 @@ def _page(
         corrected=corrected,
         minutes=whole if paragraph else "",
         appeal=appeal_of(ends, met.meeting_id, number, today),
-        last_day=last_day_of(ends, met.meeting_id, number),
+        last_day=period.last_day if period else None,
         today=today,
         how=organisation.charter(session).how_to_appeal,
     )
@@ -248,25 +249,24 @@ def granted_pages(session: Session, cited: Collection[DecisionCited]) -> dict[De
     }
 
 
-Ends = Mapping[tuple[int, int | None], date | None]
+Ends = Mapping[tuple[int, int | None], AppealPeriod]
 
 
 def ends_of(session: Session, meetings: Collection[int]) -> Ends:
-    """Return the last day to appeal by meeting, and by the number of a § attested at once."""
-    rows = notice_board.last_days(session, meetings)
-    return {(row.meeting_id, row.number): row.last_day for row in rows}
+    """Return the appeal period by meeting, and by the number of a § attested at once."""
+    rows = notice_board.public_appeal_periods(session, meetings)
+    return {(row.meeting_id, row.number): row.period for row in rows}
 
 
-def last_day_of(ends: Ends, meeting_id: int, number: int | None) -> date | None:
-    """Return the last day to appeal a §: its own notice goes before that of the minutes."""
+def period_of(ends: Ends, meeting_id: int, number: int | None) -> AppealPeriod | None:
+    """Return the appeal period of a §: its own notice goes before that of the minutes."""
     return ends.get((meeting_id, number), ends.get((meeting_id, None)))
 
 
 def appeal_of(ends: Ends, meeting_id: int, number: int | None, today: date) -> domain.Appeal:
     """Return until when a § can be appealed, in words."""
-    last_day = last_day_of(ends, meeting_id, number)
-    posted = (meeting_id, number) in ends or (meeting_id, None) in ends
-    return domain.appeal(last_day, today, posted=posted, written=ui.day_and_month(last_day))
+    period = period_of(ends, meeting_id, number)
+    return domain.appeal(period, today, written=ui.day_and_month(period and period.last_day))
 
 
 def announced(rows: Iterable[queries.AwardRow], ends: Ends) -> list[queries.AwardRow]:

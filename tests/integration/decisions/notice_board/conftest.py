@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.factories.people import create_notice_board
-from tests.integration.after_the_meeting import world
+from tests.integration.after_the_meeting import own_board_world as world
 
 __all__ = ["world"]
 

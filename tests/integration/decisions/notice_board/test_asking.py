@@ -233,7 +233,7 @@ def test_the_office_is_asked_to_look_until_somebody_has_read_the_board(
     window().looked(in_vain=True)
     assert asked_of(app, db_session, cycle.office(world)) == [
         (
-            "Se efter att anslagstavlan går att läsa på http://127.0.0.1:8000/anslagstavla",
+            "Se efter att anslagstavlan går att läsa på https://klubba.alvbygden.example/anslagstavla",
             "servern når inte sidan sedan 2016-11-21 kl. 17.00",
         )
     ]
@@ -284,9 +284,9 @@ def test_rule_k20_the_time_to_appeal_is_not_over_until_it_is_on_every_board(
     digital = the_notice(db_session, posted)
 
     def told():
-        (row,) = queries.last_days(db_session, [posted.id])
-        assert queries.last_day(db_session, digital.minutes_version_id) == row.last_day
-        return row.last_day
+        (row,) = queries.public_appeal_periods(db_session, [posted.id])
+        assert queries.appeal_period(db_session, digital.minutes_version_id) == row.period
+        return row.period.last_day
 
     clock.stop("2016-11-22T12:00")
     services.register_posting(

@@ -98,7 +98,7 @@ def test_rule_k19_a_physical_board_waits_for_the_paragraph_from_its_own_attestat
     office.post(action, data=page.form(action))
 
     assert text not in asked()
-    assert services.missing_boards(db_session, meeting.id, paragraph_id) == []
+    assert queries.missing_boards(db_session, meeting.id, paragraph_id) == []
     with pytest.raises(DomainError) as twice:
         services.register_posting(
             db_session,

@@ -52,12 +52,12 @@ def test_rule_f7_the_meeting_is_posted_when_every_board_of_the_charter_has_its_n
 ):
     meeting, _ = cycle.attested(db_session, world)
     assert meeting.state is MeetingState.ATTESTED
-    assert services.missing_boards(db_session, meeting.id) == [physical]
+    assert queries.missing_boards(db_session, meeting.id) == [physical]
 
     put_up(db_session, meeting, physical)
 
     assert meeting.state is MeetingState.POSTED
-    assert services.missing_boards(db_session, meeting.id) == []
+    assert queries.missing_boards(db_session, meeting.id) == []
     assert [p.notice_board.name for p in postings(db_session, meeting)] == [
         "Digital anslagstavla",
         "Kansliets anslagstavla",

@@ -81,7 +81,7 @@ def test_rule_k20_the_decision_tells_what_it_says_and_how_it_is_appealed(
     court = "Förvaltningsrätten i Umeå\nBox 193\n901 05 Umeå"
     db_session.add(Setting(name="appeal_court", value=court, changed_at=now.now()))
     publish()
-    last_day = notice_board.last_days(db_session, [meeting.id])[0].last_day
+    last_day = notice_board.public_appeal_periods(db_session, [meeting.id])[0].period.last_day
 
     page = client.get(decision_address(granted))
 

@@ -113,7 +113,10 @@ def test_rule_f18_a_year_without_a_meeting_for_the_budget_is_pointed_out():
 
 def test_rule_f20_a_year_without_a_meeting_for_the_annual_report_is_pointed_out():
     assert shortcomings([date(2017, 11, 17)], 2017, START) == [
-        "Inget sammanträde ligger före den 31 mars, då årsredovisningen för 2016 ska lämnas."
+        (
+            "Inget sammanträde ligger före den 31 mars, då årsredovisningen för 2016 ska vara "
+            "upprättad."
+        )
     ]
 
 

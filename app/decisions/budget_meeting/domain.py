@@ -1,0 +1,48 @@
+"""What is announced of the meeting that adopts the budget (rule F19). Pure."""
+
+from collections.abc import Mapping
+from datetime import date
+from typing import Any
+
+from app.kernel.core.actor import is_office, permission
+from app.kernel.core.errors import DomainError
+from app.kernel.text.sensitive import mask_personal_numbers
+
+ANNOUNCE_MEETING = permission("budget_meeting.announce", is_office)
+
+SENTENCES = {
+    "budget_meeting.not_announced": (
+        "Sammanträdet tillkännages när en kallelse med budgetärendet är skickad."
+    ),
+    "budget_meeting.no_registrar": (
+        "Registratorns e-postadress saknas för {board}. Ange den under Förbundet."
+    ),
+    "budget_meeting.posted_out_of_range": "Ange ett datum som har varit, senast den {last_day}.",
+}
+
+
+def describe_occasion(summons: Mapping[str, Any]) -> str:
+    """Return when and where a summons says that a public meeting is held; empty for any other."""
+    if not summons.get("offentligt"):
+        return ""
+    time = summons["tid"]
+    return f"{time['dag']} {time['klockslag']}, {mask_personal_numbers(time['plats'])}"
+
+
+def format_notice(*, association: str, body_name: str, occasion: str, address: str) -> str:
+    """Return the text for a notice board; ``address`` is the proposal's, when it has one."""
+    proposal = f"finns på {address}" if address else "finns hos förbundets kansli"
+    return (
+        f"{association}\n{body_name} sammanträder {occasion}.\n"
+        "Sammanträdet är offentligt, och budgeten ska fastställas.\n"
+        f"Förslaget till budget {proposal}"
+    )
+
+
+def check_posted_on(posted_on: date, *, held_on: date, today: date) -> None:
+    """Refuse a day that is yet to come, or that is after the meeting."""
+    last_day = min(held_on, today)
+    if posted_on > last_day:
+        raise DomainError(
+            "budget_meeting.posted_out_of_range", field="posted_on", last_day=last_day.isoformat()
+        )

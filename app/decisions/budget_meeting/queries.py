@@ -1,0 +1,66 @@
+"""Which meetings are announced as public, on which boards, and with what proposal (rule F19)."""
+
+from datetime import date
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.association.organisation.models import NoticeBoard
+from app.decisions.budget_meeting import domain
+from app.decisions.budget_meeting.models import MeetingAnnouncement
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda.domain import UNSENT, MeetingState
+from app.meetings.agenda.models import Meeting
+
+
+def announced_occasion(session: Session, meeting: Meeting) -> str:
+    """Return when and where the summons in force says that a public meeting is held, or ""."""
+    if meeting.state in UNSENT or meeting.state is MeetingState.CANCELLED:
+        return ""
+    summons = agenda_queries.last_document(session, meeting.id)
+    return domain.describe_occasion(summons.data) if summons else ""
+
+
+def list_boards(session: Session, day: date) -> list[NoticeBoard]:
+    """Return the boards in force that a person posts on; the digital one shows every summons."""
+    owners = {None, *(member.id for member in organisation.members_with_board_duty(session, day))}
+    return [
+        board
+        for board in organisation.notice_boards(session, day)
+        if not board.digital and board.member_organisation_id in owners
+    ]
+
+
+def announcements_by_board(session: Session, meeting_id: int) -> dict[int, MeetingAnnouncement]:
+    rows = session.scalars(select(MeetingAnnouncement).filter_by(meeting_id=meeting_id))
+    return {row.notice_board_id: row for row in rows}
+
+
+def list_unposted_meetings(session: Session, today: date) -> list[Meeting]:
+    """Return the coming meetings whose announcement is not up on some board in force."""
+    unposted = (
+        select(MeetingAnnouncement.meeting_id)
+        .join(NoticeBoard, NoticeBoard.id == MeetingAnnouncement.notice_board_id)
+        .where(
+            MeetingAnnouncement.posted_on.is_(None),
+            NoticeBoard.ended_on.is_(None) | (NoticeBoard.ended_on >= today),
+        )
+    )
+    statement = select(Meeting).where(Meeting.id.in_(unposted), Meeting.held_on >= today)
+    return list(session.scalars(statement.order_by(Meeting.held_on, Meeting.id)))
+
+
+def list_proposal_annexes(session: Session, meeting: Meeting) -> list[agenda_queries.AnnexRow]:
+    """Return the budget items' annexes as the summons sent them, but for what may be secret."""
+    summons = agenda_queries.last_document(session, meeting.id)
+    papers = agenda_queries.sent_papers(session, meeting)
+    if summons is None or papers is None:
+        return []
+    item_ids = summons.data.get("budgetarenden", ())
+    withheld = agenda_queries.withheld(session, meeting, summons.data)
+    return [
+        annex
+        for annex in papers.annexes
+        if annex.item_id in item_ids and annex.sha256 not in withheld.files
+    ]

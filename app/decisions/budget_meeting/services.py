@@ -1,0 +1,130 @@
+"""Announcing the meeting that adopts the budget on the notice boards (rule F19)."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.decisions.budget_meeting import domain, notifications, queries
+from app.decisions.budget_meeting.models import MeetingAnnouncement
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.settings import absolute_url, has_public_address
+from app.kernel.database import audit_log, db
+from app.meetings.agenda import queries as agenda_queries
+
+if TYPE_CHECKING:
+    from app.association.organisation.models import NoticeBoard
+    from app.meetings.agenda.models import Meeting
+
+PROPOSAL_PATH = "/anslagstavla/budget/{day}"
+
+_record = audit_log.Recorder("budget_meeting")
+
+
+def notice_text(session: Session, meeting: Meeting, occasion: str) -> str:
+    address = absolute_url(PROPOSAL_PATH.format(day=meeting.day.slug))
+    return domain.format_notice(
+        association=organisation.get_association(session).name,
+        body_name=meeting.body.name,
+        occasion=occasion,
+        address=address if has_public_address() else "",
+    )
+
+
+def on_summons_sent(session: Session, actor: Actor | None, meeting: Meeting) -> None:
+    """Announce a public meeting, again when its time or place is new, or call it back."""
+    occasion = queries.announced_occasion(session, meeting)
+    announcements = queries.announcements_by_board(session, meeting.id)
+    if not occasion:
+        if announcements:
+            _withdraw(session, actor, meeting, announcements)
+        return
+    for board in queries.list_boards(session, clock.today()):
+        earlier = announcements.get(board.id)
+        if earlier is not None and earlier.occasion == occasion:
+            continue
+        _save(session, meeting, board, occasion, posted_on=None)
+        if board.registrar_email:
+            _request_posting(session, actor, meeting, board, occasion)
+
+
+def _withdraw(
+    session: Session,
+    actor: Actor | None,
+    meeting: Meeting,
+    announcements: dict[int, MeetingAnnouncement],
+) -> None:
+    addresses = {board.id: board.registrar_email for board in organisation.notice_boards(session)}
+    for board_id, announcement in announcements.items():
+        if addresses[board_id]:
+            notifications.queue_withdrawal(
+                session,
+                meeting_id=meeting.id,
+                recipient=addresses[board_id],
+                occasion=announcement.occasion,
+            )
+        session.delete(announcement)
+    sentence = "återkallade tillkännagivandet om att sammanträdet är offentligt"
+    _record(session, actor, meeting, "withdrawn", sentence)
+
+
+def send_to_registrar(
+    session: Session, *, actor: Actor | None, meeting: Meeting, board_id: int
+) -> None:
+    """Send the announcement to a board's registrar, for the first time or again."""
+    board, occasion = _board_and_occasion(session, meeting, board_id)
+    if not board.registrar_email:
+        raise DomainError("budget_meeting.no_registrar", board=board.name)
+    if board_id not in queries.announcements_by_board(session, meeting.id):
+        _save(session, meeting, board, occasion, posted_on=None)
+    _request_posting(session, actor, meeting, board, occasion)
+
+
+def register_posting(
+    session: Session, *, actor: Actor | None, meeting: Meeting, board_id: int, posted_on: date
+) -> None:
+    """Register the day when the announcement went up on a board."""
+    board, occasion = _board_and_occasion(session, meeting, board_id)
+    domain.check_posted_on(posted_on, held_on=meeting.held_on, today=clock.today())
+    _save(session, meeting, board, occasion, posted_on=posted_on)
+    sentence = f"registrerade att sammanträdet tillkännagavs på {board.name} {posted_on}"
+    _record(session, actor, meeting, "posted", sentence)
+
+
+def _board_and_occasion(
+    session: Session, meeting: Meeting, board_id: int
+) -> tuple[NoticeBoard, str]:
+    agenda_queries.lock_meeting(session, meeting.id)
+    occasion = queries.announced_occasion(session, meeting)
+    if not occasion:
+        raise DomainError("budget_meeting.not_announced")
+    boards = {board.id: board for board in queries.list_boards(session, clock.today())}
+    return db.or_404(boards.get(board_id)), occasion
+
+
+def _save(
+    session: Session, meeting: Meeting, board: NoticeBoard, occasion: str, *, posted_on: date | None
+) -> None:
+    session.merge(
+        MeetingAnnouncement(
+            meeting_id=meeting.id, notice_board_id=board.id, occasion=occasion, posted_on=posted_on
+        )
+    )
+
+
+def _request_posting(
+    session: Session, actor: Actor | None, meeting: Meeting, board: NoticeBoard, occasion: str
+) -> None:
+    notifications.queue_request(
+        session,
+        meeting_id=meeting.id,
+        recipient=board.registrar_email,
+        notice=notice_text(session, meeting, occasion),
+    )
+    sentence = f"begärde tillkännagivande på {board.name} hos {board.registrar_email}"
+    _record(session, actor, meeting, "requested", sentence)
