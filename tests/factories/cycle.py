@@ -8,7 +8,9 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
 from app.association.register import services as register
+from app.decisions.notice_board import services as notice_board
 from app.decisions.notice_board.models import BoardWatch
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind
@@ -20,7 +22,7 @@ from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.services import freezing, writing
 from app.meetings.minutes.services.session import close_meeting, open_meeting, set_duties
 from app.meetings.signing import services as signing
-from tests.factories.people import PASSWORD, World
+from tests.factories.people import PASSWORD, World, create_member_boards
 from tests.support.kept import kept
 from tests.support.second_factor import strong
 
@@ -173,4 +175,17 @@ def attested(
 def watched(session: Session, until: datetime, since: datetime = AFTERNOON) -> None:
     """Let the web have shown the notice board all the time between two moments."""
     session.add(BoardWatch(first_seen_at=since, last_seen_at=until, longest_pause=300))
+    session.flush()
+
+
+def post_at_members(session: Session, world: World, meeting: Meeting) -> None:
+    """Give the kommuner and the region their boards, and register the notice on each today."""
+    for board in create_member_boards(session, world):
+        notice_board.register_posting(
+            session,
+            actor=office(world),
+            meeting_id=meeting.id,
+            board_id=board.id,
+            posted_on=clock.today(),
+        )
     session.flush()

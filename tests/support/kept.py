@@ -142,7 +142,8 @@ def _key(session: Session, name: str, args: Any, kwargs: Any) -> tuple[bytes | N
     if moment != clock.now():  # it ticks
         moment = moment.replace(hour=0, minute=0, second=0, microsecond=0)
     try:
-        given, named = _dumped(session, (name, moment, args, sorted(kwargs.items())))
+        address = current_app.extensions["settings"].base_url  # decides whether a notice counts
+        given, named = _dumped(session, (name, moment, address, args, sorted(kwargs.items())))
     except (TypeError, AttributeError, pickle.PicklingError):
         return None, {}
     return _history.written + given, named

@@ -59,7 +59,7 @@ class TestSettings:
             "per_capsulam",
             "papers_by_link",
         }
-        assert "5 kap. 69 § kommunallagen" in page.words
+        assert "6 kap. 35 § kommunallagen" in page.words
         client.post("/forbundet/installningar", data=page.form())
         assert db_session.scalars(select(Setting)).all() == []
         assert queries.charter(db_session) == Charter()

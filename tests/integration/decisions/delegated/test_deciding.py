@@ -21,7 +21,7 @@ from app.meetings.minutes.models import DecisionClause, Paragraph
 from tests.factories import board
 from tests.factories import meetings as make
 
-URGENT = {"kind": DecisionKind.URGENT, "urgency": "Kursen börjar i morgon.", "ground": ""}
+URGENT = {"kind": DecisionKind.URGENT, "urgency": "Kursen börjar i morgon.", "ground": "Punkt 1.1"}
 
 
 def waiting(db_session, world):
@@ -74,7 +74,8 @@ def test_rule_f17_k16_a_decision_waits_for_the_next_agenda_by_itself(db_session,
 def test_an_urgent_decision_is_the_boards_own_peoples(world, decide):
     made = decide(**URGENT, decided_by_id=world.chair.person_id)
     assert made.decided_by.endswith(", ordförande")
-    assert made.ground == "6 kap. 36 § kommunallagen (1991:900)"
+    assert made.ground == "Punkt 1.1"
+    assert made.file_version.data["beslut_inledning"] == "Ordföranden beslutar"
 
     with pytest.raises(DomainError, match=r"delegation\.not_on_board"):
         decide(**URGENT)
@@ -82,8 +83,8 @@ def test_an_urgent_decision_is_the_boards_own_peoples(world, decide):
 
 def test_another_member_than_a_chair_needs_a_ground_and_is_named(world, decide):
     by = {**URGENT, "decided_by_id": world.board_users[2].person_id}
-    with pytest.raises(DomainError, match=r"delegation\.not_chair"):
-        decide(**by)
+    with pytest.raises(DomainError, match=r"delegation\.no_ground"):
+        decide(**by | {"ground": ""})
 
     made = decide(**by | {"ground": "Styrelsen 2017-01-10, § 4"})
     assert made.file_version.data["beslut_inledning"] == f"{made.decided_by}, beslutar"

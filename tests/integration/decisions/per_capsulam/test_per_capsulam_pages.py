@@ -34,7 +34,7 @@ def test_rule_pc_an_association_that_has_not_turned_it_on_is_told_what_is_safer(
     assert "Formen är rättsligt osäker" in page.words
     assert "Förbundet använder inte formen." in page.words
     assert office.get(f"{PATH}/ny").location == PATH
-    assert "Något tydligt stöd i lag" in office.get("/forbundet/installningar").words
+    assert "Formen saknar stöd i lagen" in office.get("/forbundet/installningar").words
 
 
 def test_rule_pc_from_the_draft_to_the_question_that_is_sent(office, db_session, world):

@@ -10,7 +10,6 @@ from app.decisions.delegated.domain import (
     DecisionFacts,
     DecisionKind,
     check_decision,
-    ground_words,
     label,
     series,
 )
@@ -38,6 +37,7 @@ def facts(**changes):
         ({"clauses": ()}, "clauses"),
         ({"ground": ""}, "ground"),
         ({"kind": DecisionKind.URGENT, "urgency": " "}, "urgency"),
+        ({"kind": DecisionKind.URGENT, "urgency": "Kursen börjar", "ground": " "}, "ground"),
         ({"decided_on": date(2017, 2, 16)}, "decided_on"),
     ],
 )
@@ -50,9 +50,7 @@ def test_a_decision_that_lacks_something_is_refused_on_its_field(changes, field)
 
 def test_a_whole_decision_is_let_through():
     check_decision(facts(), today=TODAY)
-    check_decision(
-        facts(kind=DecisionKind.URGENT, urgency="Kursen börjar i morgon", ground=""), today=TODAY
-    )
+    check_decision(facts(kind=DecisionKind.URGENT, urgency="Kursen börjar i morgon"), today=TODAY)
 
 
 def test_rule_f17_k16_each_kind_and_year_has_its_own_series():
@@ -61,12 +59,3 @@ def test_rule_f17_k16_each_kind_and_year_has_its_own_series():
     assert len(names) == 4
     assert label(DecisionKind.DELEGATED, 3, 2017) == "Delegationsbeslut 3/2017"
     assert label(DecisionKind.URGENT, 1, 2017) == "Ordförandebeslut 1/2017"
-
-
-def test_an_urgent_decision_rests_on_the_act_of_its_day_unless_something_else_is_said():
-    urgent = DecisionKind.URGENT
-
-    assert ground_words(urgent, "", date(2017, 12, 31)) == ("6 kap. 36 § kommunallagen (1991:900)")
-    assert ground_words(urgent, "", date(2018, 1, 1)) == "6 kap. 39 § kommunallagen (2017:725)"
-    assert ground_words(urgent, " Arbetsordningen 12 § ", TODAY) == "Arbetsordningen 12 §"
-    assert ground_words(DecisionKind.DELEGATED, "", TODAY) == ""

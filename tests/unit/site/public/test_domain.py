@@ -6,6 +6,7 @@ from datetime import date
 
 import pytest
 
+from app.decisions.notice_board.domain import AppealPeriod
 from app.decisions.public_minutes.domain import matters
 from app.funding.applications.domain import ApplicationOutcome
 from app.site.public.domain import Appeal, Award, appeal, awards_in, note_of, place_of, title_of
@@ -96,17 +97,21 @@ def test_what_a_meeting_decides_about_itself_is_left_out():
 
 
 @pytest.mark.parametrize(
-    ("last_day", "posted", "told"),
+    ("period", "told"),
     [
-        (date(2026, 12, 28), True, Appeal("Kan överklagas till 28 dec", "current")),
-        (date(2026, 12, 24), True, Appeal("Sista dagen att överklaga är i dag", "warning")),
-        (date(2026, 12, 23), True, Appeal("Tiden att överklaga är slut")),
-        (None, True, Appeal("Tiden att överklaga börjar om", "warning")),
-        (None, False, Appeal()),
+        (AppealPeriod(date(2026, 12, 28)), Appeal("Kan överklagas till 28 dec", "current")),
+        (AppealPeriod(date(2026, 12, 24)), Appeal("Sista dagen att överklaga är i dag", "warning")),
+        (AppealPeriod(date(2026, 12, 23)), Appeal("Tiden att överklaga är slut")),
+        (
+            AppealPeriod(by_members=True),
+            Appeal("Kan överklagas, sista dag är inte bestämd", "current"),
+        ),
+        (AppealPeriod(restarts=True), Appeal("Tiden att överklaga börjar om", "warning")),
+        (None, Appeal()),
     ],
 )
-def test_rule_k20_the_public_is_told_until_when_it_can_appeal(last_day, posted, told):
-    found = appeal(last_day, date(2026, 12, 24), posted=posted, written="28 dec")
+def test_rule_k20_the_public_is_told_until_when_it_can_appeal(period, told):
+    found = appeal(period, date(2026, 12, 24), written="28 dec")
 
     assert found == told
 

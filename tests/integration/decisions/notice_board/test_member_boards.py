@@ -1,0 +1,162 @@
+"""Minutes are announced by every member kommun and region, and only that starts the appeal."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date
+
+import pytest
+
+from app.association.organisation import services as organisation
+from app.association.organisation.domain import PartyType
+from app.decisions.notice_board import domain, queries, services
+from app.kernel.core.errors import DomainError
+from app.meetings.agenda.domain import MeetingState
+from tests.factories import cycle
+from tests.factories.people import (
+    create_member_boards,
+    create_notice_board,
+    postpone_local_members,
+)
+from tests.integration.after_the_meeting import world
+
+__all__ = ["world"]
+
+PAGE = "/sammantraden/2016-11-18/anslag"
+
+
+def post(session, meeting, board, day):
+    return services.register_posting(
+        session, actor=None, meeting_id=meeting.id, board_id=board.id, posted_on=day
+    )
+
+
+def last_day(session, version):
+    session.flush()
+    return queries.appeal_period(session, version.id).last_day
+
+
+def requests(outbox):
+    return [mail for mail in outbox() if mail.subject_type == "notice_request"]
+
+
+@pytest.mark.both_databases
+def test_rule_f7_the_appeal_period_runs_from_the_last_members_notice(
+    db_session, world, clock, outbox, client, public_address
+):
+    region, alvby, norrsele = create_member_boards(db_session, world)
+    meeting, version = cycle.attested(db_session, world)
+    (own,) = queries.postings_of(db_session, meeting.id)
+
+    mails = requests(outbox)
+    assert [mail.recipient for mail in mails] == [
+        board.registrar_email for board in (region, alvby, norrsele)
+    ]
+    assert mails[0].heading.endswith("sätt upp senast 23 november 2016")
+    assert "Paragrafer: §§ 1–8\nJusteringsdatum: 2016-11-21" in mails[0].body
+    assert own.proof.data["overklagande_sista_dag"] == domain.LAST_DAY_PENDING
+
+    clock.stop("2016-11-24T10:00")
+    post(db_session, meeting, region, date(2016, 11, 22))
+    post(db_session, meeting, alvby, date(2016, 11, 24))
+    assert (last_day(db_session, version), meeting.state) == (None, MeetingState.ATTESTED)
+    assert services.announced_sentence(db_session, version.id) == ""
+    for address in ("/anslagstavla", "/anslagstavla/flode.xml"):
+        assert domain.LAST_DAY_PENDING in client.get(address).text
+
+    final = post(db_session, meeting, norrsele, date(2016, 11, 23))
+
+    assert last_day(db_session, version) == date(2016, 12, 15)
+    assert meeting.state is MeetingState.POSTED
+    assert final.proof.data["overklagande_sista_dag"] == "2016-12-15"
+    assert queries.notices(db_session, date(2016, 11, 24))[0].appeal_until == date(2016, 12, 15)
+    assert services.announced_sentence(db_session, version.id).endswith("24 november 2016.")
+    assert services.verify_postings(db_session)[0].findings == ()
+
+    services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=final.id)
+    assert last_day(db_session, version) is None
+
+
+def test_rule_f7_the_period_never_ends_while_a_member_has_no_board(
+    db_session, world, clock, public_address
+):
+    meeting, version = cycle.attested(db_session, world)
+    cycle.watched(db_session, clock.stop("2017-02-01T10:00"))
+    services.take_down_due(db_session)
+
+    assert (last_day(db_session, version), meeting.state) == (None, MeetingState.ATTESTED)
+    assert queries.members_without_board(db_session, version.id) == world.members[2:]
+
+    cycle.post_at_members(db_session, world, meeting)
+
+    assert (last_day(db_session, version), meeting.state) == (
+        date(2017, 2, 22),
+        MeetingState.POSTED,
+    )
+
+
+def test_boards_and_members_that_come_later_leave_earlier_notices_alone(
+    db_session, world, public_address
+):
+    postpone_local_members(db_session, world)
+    meeting, version = cycle.attested(db_session, world)
+
+    for member in world.members:
+        member.joined_on = None
+    create_member_boards(db_session, world)
+    organisation.add_member(
+        db_session, actor=None, name="Malå kommun", party_type=PartyType.MUNICIPALITY
+    )
+
+    assert last_day(db_session, version) == date(2016, 12, 12)
+    assert queries.missing_boards(db_session, meeting.id) == []
+    assert queries.waiting_boards(db_session, date(2016, 11, 21)) == []
+
+
+def test_rule_k20_a_board_without_a_public_address_starts_no_appeal_period(db_session, world):
+    postpone_local_members(db_session, world)
+    meeting, version = cycle.attested(db_session, world)
+    (own,) = queries.postings_of(db_session, meeting.id)
+
+    assert (own.reachable, meeting.state) == (False, MeetingState.ATTESTED)
+    assert last_day(db_session, version) is None
+    assert own.proof.data["tavla"]["plats"] == "Ingen publik adress"
+    assert own.proof.data["overklagande_sista_dag"] == domain.LAST_DAY_PENDING
+
+    wall = create_notice_board(db_session, "Entrén", digital=False)
+    post(db_session, meeting, wall, date(2016, 11, 21))
+    assert last_day(db_session, version) == date(2016, 12, 12)
+
+
+def test_the_office_names_a_members_board_sends_the_notice_and_records_the_day(
+    app, db_session, world, client, sign_in, outbox, monkeypatch
+):
+    with_mail = replace(app.extensions["settings"], smtp_host="127.0.0.1")
+    monkeypatch.setitem(app.extensions, "settings", with_mail)
+    board = create_notice_board(db_session, "Stadshuset", digital=False)
+    meeting, version = cycle.attested(db_session, world)
+    alvby = world.members[3]
+    sign_in(client, world.director)
+    question = f"/forbundet/medlemmar/{alvby.id}/anslagstavla"
+    assert question in client.get("/forbundet").text
+    assert question in client.get(PAGE).text
+    with pytest.raises(DomainError, match="no_registrar"):
+        services.send_to_registrar(db_session, actor=None, meeting_id=meeting.id, board_id=board.id)
+
+    answer = {"board_id": board.id, "registrar_email": "registrator@alvby.example"}
+    assert client.post(question, data=client.get(question).form() | answer).status_code == 303
+    assert client.post(f"{PAGE}/tavla/{board.id}/skicka").status_code == 303
+    assert "registrator@alvby.example" in client.get(PAGE).words
+    day = {f"tavla-{board.id}-posted_on": "2016-11-21"}
+    assert client.post(f"{PAGE}/tavla/{board.id}", data=day).status_code == 303
+
+    assert [mail.recipient for mail in requests(outbox)] == ["registrator@alvby.example"]
+    assert queries.members_without_board(db_session, version.id) == [
+        world.members[2],
+        world.members[4],
+    ]
+    assert question not in client.get("/forbundet").text
+    with pytest.raises(DomainError, match="board_member_fixed"):
+        organisation.set_member_board(
+            db_session, actor=None, member_id=world.members[4].id, board_id=board.id
+        )
