@@ -18,12 +18,12 @@ TRIGGERS = {
     "sqlite": [
         """CREATE TRIGGER posting_no_update BEFORE UPDATE OF id, notice_board_id, minutes_version_id, body_name, meeting_on, paragraphs, attested_on, posted_on, posted_at, posted_by, last_day, take_down_on, kept_at, reachable ON posting BEGIN SELECT RAISE(ABORT, 'append-only: posting'); END""",
         """CREATE TRIGGER required_notice_no_delete BEFORE DELETE ON required_notice BEGIN SELECT RAISE(ABORT, 'append-only: required_notice'); END""",
-        """CREATE TRIGGER required_notice_no_update BEFORE UPDATE OF minutes_version_id, member_organisation_id, attested_on ON required_notice BEGIN SELECT RAISE(ABORT, 'append-only: required_notice'); END""",
+        """CREATE TRIGGER required_notice_no_update BEFORE UPDATE OF id, minutes_version_id, member_organisation_id, attested_on ON required_notice BEGIN SELECT RAISE(ABORT, 'append-only: required_notice'); END""",
     ],
     "postgresql": [
         """CREATE TRIGGER posting_no_update BEFORE UPDATE OF id, notice_board_id, minutes_version_id, body_name, meeting_on, paragraphs, attested_on, posted_on, posted_at, posted_by, last_day, take_down_on, kept_at, reachable ON posting FOR EACH ROW EXECUTE FUNCTION klubba_refuse()""",
         """CREATE TRIGGER required_notice_no_delete BEFORE DELETE ON required_notice FOR EACH ROW EXECUTE FUNCTION klubba_refuse()""",
-        """CREATE TRIGGER required_notice_no_update BEFORE UPDATE OF minutes_version_id, member_organisation_id, attested_on ON required_notice FOR EACH ROW EXECUTE FUNCTION klubba_refuse()""",
+        """CREATE TRIGGER required_notice_no_update BEFORE UPDATE OF id, minutes_version_id, member_organisation_id, attested_on ON required_notice FOR EACH ROW EXECUTE FUNCTION klubba_refuse()""",
         """CREATE TRIGGER required_notice_no_truncate BEFORE TRUNCATE ON required_notice EXECUTE FUNCTION klubba_refuse()""",
     ],
 }
@@ -41,12 +41,14 @@ def upgrade() -> None:
     sa.PrimaryKeyConstraint('meeting_id', 'notice_board_id', name=op.f('pk_meeting_announcement'))
     )
     op.create_table('required_notice',
+    sa.Column('id', sa.Integer(), nullable=False),
     sa.Column('minutes_version_id', sa.Integer(), nullable=False),
     sa.Column('member_organisation_id', sa.Integer(), nullable=False),
     sa.Column('attested_on', sa.Date(), nullable=False),
     sa.ForeignKeyConstraint(['member_organisation_id'], ['member_organisation.id'], name=op.f('fk_required_notice_member_organisation_id_member_organisation')),
     sa.ForeignKeyConstraint(['minutes_version_id'], ['minutes_version.id'], name=op.f('fk_required_notice_minutes_version_id_minutes_version')),
-    sa.PrimaryKeyConstraint('minutes_version_id', 'member_organisation_id', name=op.f('pk_required_notice'))
+    sa.PrimaryKeyConstraint('id', name=op.f('pk_required_notice')),
+    sa.UniqueConstraint('minutes_version_id', 'member_organisation_id', name=op.f('uq_required_notice_minutes_version_id_member_organisation_id'))
     )
     with op.batch_alter_table('member_organisation', schema=None) as batch_op:
         batch_op.add_column(sa.Column('outside_region', sa.Boolean(), nullable=True))

@@ -15,6 +15,7 @@ from app.funding.rulings import queries
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.services import decisions, proposals
 from app.funding.rulings.services.decisions import Stated
+from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.services.session import close_meeting, open_meeting, set_duties
 from tests.factories import cycle
@@ -139,3 +140,9 @@ def clauses_of(session: Session, meeting: Meeting, case_id: int | None) -> Seque
     """Return the att-satser of the § about a case as the minutes have them."""
     facts = cycle.facts(session, meeting)
     return next(one.clauses for one in facts.paragraphs if one.case_id == case_id)
+
+
+def announced(session: Session, world: World, application: Application) -> None:
+    """Let every kommun and the region post the minutes that decided an application."""
+    meeting = agenda_queries.meeting_on(session, application.decided_on)
+    cycle.post_at_members(session, world, meeting)

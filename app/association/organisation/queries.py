@@ -44,12 +44,19 @@ class PageHead(NamedTuple):
 
 
 class MemberBoard(NamedTuple):
-    """A kommun or region and its notice board; the board's values are None when it has none."""
+    """A member and its notice board; the board's values are None when it has none."""
 
     member_id: int
     member_name: str
+    party_type: PartyType
+    outside_region: bool
+    needs_board: bool
     board_id: int | None
     registrar_email: str | None
+
+    @property
+    def lacks_board(self) -> bool:
+        return self.needs_board and self.board_id is None
 
 
 @dataclass(frozen=True, slots=True)
@@ -299,7 +306,7 @@ def has_board_duty(day: date | InstrumentedAttribute[date]) -> ColumnElement[boo
 
 
 def list_member_boards(session: Session, day: date) -> list[MemberBoard]:
-    """Return every kommun and region that is a member on a day, with its board if it has one."""
+    """Return the members that remain on a day, each with its notice board if it has one."""
     in_force = and_(
         NoticeBoard.member_organisation_id == MemberOrganisation.id,
         _lasts(NoticeBoard.ended_on, day),
@@ -308,11 +315,14 @@ def list_member_boards(session: Session, day: date) -> list[MemberBoard]:
         select(
             MemberOrganisation.id.label("member_id"),
             MemberOrganisation.name.label("member_name"),
+            MemberOrganisation.party_type,
+            MemberOrganisation.outside_region,
+            has_board_duty(day).label("needs_board"),
             NoticeBoard.id.label("board_id"),
             NoticeBoard.registrar_email,
         )
         .outerjoin(NoticeBoard, in_force)
-        .where(has_board_duty(day))
+        .where(_lasts(MemberOrganisation.left_on, day))
         .order_by(MemberOrganisation.position, MemberOrganisation.id, NoticeBoard.id)
     )
     return db.fetch_all(session, MemberBoard, statement)

@@ -121,7 +121,7 @@ def _announcement_page(day: date, refused: dict[int, PostingForm]) -> str:
         refused=refused.values(),
         announcements=queries.announcements_by_board(session, meeting.id),
         without_board=[
-            row for row in organisation.list_member_boards(session, today) if row.board_id is None
+            row for row in organisation.list_member_boards(session, today) if row.lacks_board
         ],
         requests={
             address: (message.created_at, outbox.get_status(message))

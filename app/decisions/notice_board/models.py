@@ -2,7 +2,7 @@
 
 from datetime import date, datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, text
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.organisation.models import NoticeBoard
@@ -68,13 +68,11 @@ class RequiredNotice(Base):
     """
 
     __tablename__ = "required_notice"
+    __table_args__ = (UniqueConstraint("minutes_version_id", "member_organisation_id"),)
 
-    minutes_version_id: Mapped[int] = mapped_column(
-        ForeignKey("minutes_version.id"), primary_key=True
-    )
-    member_organisation_id: Mapped[int] = mapped_column(
-        ForeignKey("member_organisation.id"), primary_key=True
-    )
+    id: Mapped[int] = mapped_column(primary_key=True)
+    minutes_version_id: Mapped[int] = mapped_column(ForeignKey("minutes_version.id"))
+    member_organisation_id: Mapped[int] = mapped_column(ForeignKey("member_organisation.id"))
     attested_on: Mapped[date]
 
 

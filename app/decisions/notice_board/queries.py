@@ -330,7 +330,7 @@ def members_without_board(session: Session, version_id: int) -> list[MemberOrgan
 def is_announced(session: Session, version_id: int) -> bool:
     """Say whether a version has a notice, or names the members that are to announce it."""
     posted = select(Posting.id).filter_by(minutes_version_id=version_id).exists()
-    named = select(RequiredNotice.attested_on).filter_by(minutes_version_id=version_id).exists()
+    named = select(RequiredNotice.id).filter_by(minutes_version_id=version_id).exists()
     return bool(session.scalar(select(or_(posted, named))))
 
 
@@ -597,11 +597,6 @@ def every_posting(session: Session) -> Sequence[Posting]:
     return session.scalars(
         select(Posting).order_by(Posting.id).options(joinedload(Posting.proof))
     ).all()
-
-
-def versions_announced_by_members(session: Session) -> set[int]:
-    """Return the ids of the versions whose proofs tell a last day that weighs several boards."""
-    return set(session.scalars(select(RequiredNotice.minutes_version_id)))
 
 
 def logged_postings(session: Session) -> dict[int, str]:

@@ -285,11 +285,12 @@ def sign(signer):
 
 
 def post_on_the_wall(helena):
-    """The digital board has the notice already; the one on the wall waits for the office."""
+    """The digital board has the notice already; the office records those of the three members."""
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.told(re.compile("^Anslaget är inte uppsatt på"))
     helena.link("Gå till anslagstavlan", "Anslag av protokollet")
-    helena.press("Registrera att anslaget sitter uppe", "Anslag av protokollet")
+    for _ in range(3):
+        helena.press("Registrera att anslaget sitter uppe", "Anslag av protokollet")
     helena.link("Läs beviset om anslag", "Bevis om anslag")
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.link("Se anslaget", "Anslag av protokollet")

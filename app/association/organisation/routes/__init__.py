@@ -72,8 +72,11 @@ def _missing(
         "term": f"{url_for('association.settings')}#term_starts",
     }
     seated = [seat for seat in seats if seat.body_id == board.id]
+    today = clock.today()
+    members = queries.list_member_boards(session, today)
     lines = [
-        (found.text, places[found.place]) for found in _shortcomings(session, seated, clock.today())
+        (found.text, places[found.place])
+        for found in _shortcomings(session, members, seated, today)
     ]
     if not queries.charter(session).data_protection_officer:
         settings = f"{url_for('association.settings')}#data_protection_officer"
@@ -83,18 +86,18 @@ def _missing(
         lines.append(("Förvaltningsrätten som beslut överklagas till saknas.", court))
     if not has_boards:
         lines.append(("Ingen anslagstavla är inlagd.", "#anslagstavlor"))
-    lines += _board_gaps(session, clock.today())
+    lines += _board_gaps(members)
     return [PanelLink(text, href, kind="warning") for text, href in lines]
 
 
-def _board_gaps(session: Session, day: date) -> list[tuple[str, str]]:
+def _board_gaps(members: Sequence[queries.MemberBoard]) -> list[tuple[str, str]]:
     """List the members that lack a notice board or a registrar's address, with where to add it."""
     gaps = []
-    for row in queries.list_member_boards(session, day):
-        if row.board_id is None:
+    for row in members:
+        if row.lacks_board:
             text = f"Anslagstavla saknas för {row.member_name}."
             href = url_if_allowed("association.member_board", member_id=row.member_id)
-        elif not row.registrar_email:
+        elif row.needs_board and not row.registrar_email:
             text = f"Registratorns e-postadress saknas för {row.member_name}."
             href = url_if_allowed("association.edit_notice_board", board_id=row.board_id)
         else:
@@ -104,15 +107,17 @@ def _board_gaps(session: Session, day: date) -> list[tuple[str, str]]:
 
 
 def _shortcomings(
-    session: Session, seats: Sequence[queries.SeatRow], day: date
+    session: Session,
+    members: Sequence[queries.MemberBoard],
+    seats: Sequence[queries.SeatRow],
+    day: date,
 ) -> list[Shortcoming]:
-    members = queries.members(session, day)
     return shortcomings(
-        {member.id: (member.name, member.party_type) for member in members},
+        {member.member_id: (member.member_name, member.party_type) for member in members},
         seats,
         queries.charter(session),
         day,
-        outside_region={member.id for member in members if member.outside_region},
+        outside_region={member.member_id for member in members if member.outside_region},
     )
 
 
@@ -378,11 +383,12 @@ def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]
         for day, names in ending_soon(seats, today).items()
     ]
     sitting = [seat for seat in seats if seat.valid_from <= today <= (seat.valid_to or date.max)]
-    if lacking := _shortcomings(session, sitting, today):
+    members = queries.list_member_boards(session, today)
+    if lacking := _shortcomings(session, members, sitting, today):
         words = pluralize(len(lacking), "En sak saknas", "saker saknas")
         text = f"{words} bland medlemmar och platser i styrelsen"
         ending.append(Task(text=text, href=url_for("association.index")))
-    if gaps := _board_gaps(session, today):
+    if gaps := _board_gaps(members):
         ending.append(
             Task(
                 text="Ange medlemmarnas anslagstavlor och registratorer",

@@ -473,26 +473,14 @@ decided_at: Hook[[Session, int], tuple[domain.DecisionLine, ...]] = Hook()
 """Asked with the id of a posting: the published decisions that it is about, a line each."""
 
 
-_PROVED = {
-    "anslaget_satts_upp": "posted_on",
-    "overklagande_sista_dag": "last_day",
-    "anslaget_tas_ned": "take_down_on",
-}
-
-
 def verify_postings(session: Session) -> list[Verification]:
     """Look whether the days of every notice are those it was put up with (rules K19, K20)."""
     told = queries.logged_postings(session)
     postings = queries.every_posting(session)
-    by_members = queries.versions_announced_by_members(session)
     findings = [
         Finding(f"posting {one.id}", f"Anslaget om {one.paragraphs} från {one.meeting_on}: {what}")
         for one in postings
-        for what in _wrong(
-            one,
-            told.get(one.id),
-            tells_own_day=one.reachable and one.minutes_version_id not in by_members,
-        )
+        for what in _wrong(one, told.get(one.id))
     ]
     gone = sorted(set(told) - {one.id for one in postings})
     findings += [
@@ -502,7 +490,7 @@ def verify_postings(session: Session) -> list[Verification]:
     return [Verification(f"{len(postings)} anslag", tuple(findings))]
 
 
-def _wrong(one: Posting, told: str | None, *, tells_own_day: bool) -> Iterator[str]:
+def _wrong(one: Posting, told: str | None) -> Iterator[str]:
     days = domain.period(one.posted_on)
     if (one.last_day, one.take_down_on) != (days.last_day, days.take_down_on):
         yield (
@@ -519,9 +507,14 @@ def _wrong(one: Posting, told: str | None, *, tells_own_day: bool) -> Iterator[s
     elif one.last_day.isoformat() not in told:
         yield "loggen anger en annan sista dag för överklagande."
     proof: dict[str, Any] = (one.proof.data if one.proof else None) or {}
-    for name, column in _PROVED.items():
-        if column == "last_day" and not tells_own_day:
-            continue
-        day = getattr(one, column).isoformat()
-        if proof.get(name, day) != day:
-            yield f"beviset om anslag anger {proof[name]} i stället för {day}."
+    if "anslaget_tas_ned" not in proof:
+        return
+    # The proof's last day to appeal weighs all boards; this one's own is the day before it is down.
+    take_down_on = date.fromisoformat(proof["anslaget_tas_ned"])
+    for proved, stored in (
+        (date.fromisoformat(proof["anslaget_satts_upp"]), one.posted_on),
+        (take_down_on - timedelta(days=1), one.last_day),
+        (take_down_on, one.take_down_on),
+    ):
+        if proved != stored:
+            yield f"beviset om anslag anger {proved} i stället för {stored}."

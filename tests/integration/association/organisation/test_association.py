@@ -24,11 +24,13 @@ Counting = Callable[..., object]
 
 
 def test_a_whole_association_shows_its_parts_and_lacks_nothing(
-    client: HtmlClient, office: Actor
+    client: HtmlClient, office: Actor, db_session: Session, world: World
 ) -> None:
     before = client.get("/forbundet").words
     assert "Dataskyddsombudets kontaktuppgifter saknas" in before
     assert "Förvaltningsrätten som beslut överklagas till saknas" in before
+    assert "Anslagstavla saknas för Norrsele kommun" in before
+    factory.create_member_boards(db_session, world)
     form = client.get("/forbundet/installningar").form() | {
         "data_protection_officer": "Siv Ek",
         "appeal_court": "Förvaltningsrätten i Umeå",

@@ -32,7 +32,7 @@ def test_a_new_kommun_or_region_gets_a_board_and_a_name_proves_nothing(db_sessio
         ("Region Norrs anslagstavla", region.id),
     ]
     rows = queries.list_member_boards(db_session, TODAY)
-    assert [row.member_name for row in rows if row.board_id is None] == ["Malå kommun"]
+    assert [row.member_name for row in rows if row.lacks_board] == ["Malå kommun"]
 
 
 def test_a_board_belongs_to_a_kommun_or_region_that_has_no_other(db_session, world):
@@ -51,13 +51,13 @@ def test_a_board_belongs_to_a_kommun_or_region_that_has_no_other(db_session, wor
         assert refused.value.code == code
 
 
-def test_a_members_board_can_be_ended(db_session, world, office):
+def test_a_members_board_can_be_ended(db_session, world, office, client):
     board, *_ = create_member_boards(db_session, world)
     address = f"/forbundet/anslagstavlor/{board.id}"
 
-    office.post(address, data=office.get(address).form() | {"ended_on": "2017-02-14"})
+    client.post(address, data=client.get(address).form() | {"ended_on": "2017-02-14"})
 
-    assert queries.list_member_boards(db_session, TODAY)[0].board_id is None
+    assert queries.list_member_boards(db_session, TODAY)[2].lacks_board
     assert board.member_organisation_id == world.members[2].id
 
 

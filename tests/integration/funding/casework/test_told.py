@@ -93,6 +93,9 @@ class TestTheDecision:
         assert 'class="tag tag-rejected"' in shown.text
         assert "Ingen utlysning är öppen just nu." in shown.words
         assert "Läs hur man överklagar" in shown.words
+        assert "Sista dagen är" not in shown.words
+        board.announced(db_session, world, refused)
+        shown = client.get(page)
         last_day = notice_board.find_last_day_to_appeal(
             db_session, queries.effect(db_session, refused.id)[1].record_id
         )

@@ -313,7 +313,11 @@ def test_rule_a5_who_is_refused_reads_where_and_until_when_to_appeal(
     )
     address = f"/ansokningar/{application.id}/beslutsmeddelande"
     until = "Sista dagen att överklaga det här beslutet är den 8 mars 2017."
-    assert until in office.get(address).words
+    assert "Sista dagen att överklaga" not in office.get(address).words
+    board.announced(db_session, world, application)
+    words = office.get(address).words
+    assert until in words
+    assert "Ingen e-postserver är inställd" in words
 
     before = len(outbox())
     office.post(address)
@@ -321,6 +325,7 @@ def test_rule_a5_who_is_refused_reads_where_and_until_when_to_appeal(
     (mail,) = outbox()[before:]
     assert "ha kommit in till förvaltningsrätten inom tre veckor" in mail.body
     assert until in mail.body
+    assert "och skickat till" not in office.get(address).words
 
 
 @pytest.mark.parametrize("reason", ["", "Det är ett beslutsnummer."])

@@ -99,7 +99,7 @@ def test_the_public_address_is_asked_as_a_visitor_would(ask, answer, state, word
 def test_an_address_that_nobody_has_set_is_not_asked(ask):
     (here,) = ask(checks.check_public_url)
 
-    assert here.state is HealthState.OK
+    assert here.state is HealthState.WARNING
     assert ask(checks.check_public_url, production=True) == []  # told among the settings
 
 

@@ -281,7 +281,7 @@ def test_rule_att_of_two_last_signers_at_once_one_finishes_and_both_have_signed(
     assert db_session.scalar(select(func.count(Attestation.id))) == 3
     done = select(func.count(StateChange.id)).where(StateChange.event == "attest")
     assert db_session.scalar(done) == 1
-    assert db_session.get_one(Meeting, meeting.id).state is MeetingState.POSTED
+    assert db_session.get_one(Meeting, meeting.id).state is MeetingState.ATTESTED
     decisions = select(func.count(Record.id)).where(Record.content.startswith("Beslut"))
     assert db_session.scalar(decisions) == 1
 

@@ -345,7 +345,7 @@ def test_the_page_shows_the_frozen_text_whatever_is_written_afterwards(db_sessio
 
     page = as_user(world.director).get(f"{DAY}/protokoll")
 
-    assert meeting.state is MeetingState.POSTED
+    assert meeting.state is MeetingState.ATTESTED
     assert "Bo Almqvist" in page.words
     assert "Nynamn" not in page.words
 

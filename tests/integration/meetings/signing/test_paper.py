@@ -42,7 +42,7 @@ def test_rule_att_one_scan_holds_the_signatures_of_several(db_session, world):
     assert {one.method for one in made} == {AttestationMethod.ON_PAPER}
     assert len({one.scan_id for one in made}) == 1
     assert attested_document(db_session, version.id) is not None
-    assert meeting.state.value == "posted"
+    assert meeting.state.value == "attested"
 
 
 def test_rule_att_when_one_of_them_is_not_to_sign_nothing_is_registered(db_session, world):
@@ -102,7 +102,7 @@ def test_the_last_signatures_on_paper_are_asked_about_once_and_a_wrong_scan_is_r
     assert "protokollet blir slutligt av dem" in asked.words
     assert minutes.current_version(db_session, meeting.id).attestations == []
     assert send(**{"papper-checked": "y"}).status_code == 303
-    assert meeting.state.value == "posted"
+    assert meeting.state.value == "attested"
 
     scan = f"{page}/underskrift/{people[0]}"
     right = PDF + b"% den ratta sidan"

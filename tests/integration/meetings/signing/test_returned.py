@@ -65,7 +65,7 @@ def test_rule_att_a_signed_pdf_is_compared_read_and_registered(sent, world, as_u
     assert "Läs filen och kryssa i rutan." in unread.words
     assert office.post(done.location, data=form | {"checked": "y"}).status_code == 303
     assert {one.method for one in version.attestations} == {AttestationMethod.UPLOADED}
-    assert meeting.state.value == "posted"
+    assert meeting.state.value == "attested"
     after = office.get(PAGE)
     assert "Undertecknat hos en signeringstjänst 2016-11-21, registrerat av" in after.words
     assert done.location in [link.get("href") for link in after.tree.iter("a")]

@@ -122,7 +122,7 @@ def test_rule_att_when_all_have_signed_there_the_minutes_are_attested(
     assert {one.sha256 for one in given} == {version.sha256}
     kept = file_services.read_content(files.get_file_version(db_session, made.evidence_id))
     assert kept == upload.documents[made.reference]["signed"]
-    assert db_session.get_one(Meeting, meeting.id).state is MeetingState.POSTED
+    assert db_session.get_one(Meeting, meeting.id).state is MeetingState.ATTESTED
     assert idle(db_session)
 
 

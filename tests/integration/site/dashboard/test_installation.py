@@ -9,7 +9,7 @@ from app.kernel.core.actor import Role
 from app.kernel.health import heartbeat
 from app.kernel.health.conditions import CheckResult, HealthState
 from tests.conftest import Clock, SignIn
-from tests.factories.people import World, create_world
+from tests.factories.people import World, create_member_boards, create_world
 from tests.support.health import ask_only
 from tests.support.html_client import HtmlClient
 
@@ -25,6 +25,7 @@ def world(db_session: Session, clock: Clock) -> World:
 def test_the_office_reads_first_what_stands_still_and_others_do_not(
     client: HtmlClient, db_session: Session, sign_in: SignIn, world: World, clock: Clock
 ) -> None:
+    create_member_boards(db_session, world)
     heartbeat.save_report(db_session, [RIGHT, STOPPED])
     sign_in(client, world.administrator)
     words = client.get("/oversikt").words

@@ -18,7 +18,7 @@ from app.kernel.mail import outbox as mail_outbox
 from app.site.public import services
 from app.site.public.models import Subscription
 from tests.factories import cycle
-from tests.factories.people import create_notice_board
+from tests.factories.people import create_notice_board, postpone_local_members
 
 ASK = "/beslut/med-e-post"
 EVA = "eva@post.example"
@@ -89,8 +89,9 @@ def test_each_notice_is_one_letter_that_leads_to_it(
 
 
 def test_a_notice_put_up_anew_is_told_of_with_its_new_last_day(
-    client, db_session, world, following, outbox, clock
+    client, db_session, world, following, outbox, clock, public_address
 ):
+    postpone_local_members(db_session, world)
     clock.move(hours=1)
     meeting, _ = cycle.attested(db_session, world)
     services.queue_letters(db_session)

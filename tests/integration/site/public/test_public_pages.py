@@ -76,11 +76,13 @@ def test_a_notice_leads_to_its_published_decision_in_one_click(
 
 
 def test_rule_k20_the_decision_tells_what_it_says_and_how_it_is_appealed(
-    client, db_session, granted, meeting, publish
+    client, db_session, world, granted, meeting, publish
 ):
     court = "Förvaltningsrätten i Umeå\nBox 193\n901 05 Umeå"
     db_session.add(Setting(name="appeal_court", value=court, changed_at=now.now()))
     publish()
+    assert "sista dag är inte bestämd" in client.get(decision_address(granted)).words
+    cycle.post_at_members(db_session, world, meeting)
     last_day = notice_board.public_appeal_periods(db_session, [meeting.id])[0].period.last_day
 
     page = client.get(decision_address(granted))

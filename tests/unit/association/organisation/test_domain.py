@@ -230,7 +230,7 @@ def test_only_settings_that_differ_are_stored() -> None:
     ("values", "field", "words"),
     [
         ({"summons_days": 61}, "summons_days", "från 0 till 60"),
-        ({"term_years": 0}, "term_years", "från 1 till 10"),
+        ({"term_years": 0}, "term_years", "från 1 till 4"),
         ({"attestation_reminder_days": 15}, "attestation_reminder_days", "högst 14 dagar"),
         ({"paragraph_pattern": "§ 7"}, "paragraph_pattern", "{nummer}"),
         ({"paragraph_pattern": "§ {nummer}"}, "paragraph_pattern", "{nummer} eller {år}"),

@@ -1,0 +1,125 @@
+"""The meeting that adopts the budget is public and announced, with its proposal (rule F19)."""
+
+from __future__ import annotations
+
+from datetime import date, time
+
+import pytest
+
+from app.decisions.budget_meeting import queries, services
+from app.kernel.core.errors import DomainError
+from app.meetings.agenda.services import annexes, planning, summoning
+from tests.factories import cycle
+from tests.factories.meetings import create_meeting
+from tests.factories.people import create_member_boards
+from tests.integration.finance.budget.conftest import desk
+
+__all__ = ["desk"]
+
+PROPOSAL = "/anslagstavla/budget/2017-02-24"
+ANNOUNCEMENT = "/sammantraden/2017-02-24/tillkannagivande"
+
+
+@pytest.fixture
+def boards(desk):
+    return create_member_boards(desk.session, desk.world)
+
+
+@pytest.fixture
+def meeting(desk, boards):
+    """A meeting with the budget for 2018 on its agenda, not yet summoned."""
+    meeting = create_meeting(desk.session, desk.world)
+    desk.draft(state="6 000 000")
+    desk.fill("/budget/2018/1/styrelsen", meeting=meeting.id)
+    desk.session.expire_all()
+    return meeting
+
+
+def summon(desk, meeting, after_version=0):
+    return summoning.send_summons(
+        desk.session, actor=desk.actor, meeting=meeting, after_version=after_version
+    )
+
+
+def to_registrars(outbox):
+    return [mail for mail in outbox() if mail.subject_type == "meeting_announcement"]
+
+
+@pytest.mark.both_databases
+def test_rule_f19_the_summons_announces_the_meeting_and_opens_the_proposal(
+    desk, meeting, boards, new_client, outbox, public_address
+):
+    anyone = new_client()
+    assert anyone.get(PROPOSAL).status_code == 404
+    assert "Ingen e-postserver" in desk.client.get("/sammantraden/2017-02-24/kallelse").words
+
+    summons = summon(desk, meeting)
+
+    assert summons.data["tid"]["detaljer"].startswith("Sammanträdet är offentligt")
+    assert "Sammanträdet är offentligt" in outbox()[0].body
+    mails = to_registrars(outbox)
+    assert [mail.recipient for mail in mails] == [board.registrar_email for board in boards]
+    assert public_address + PROPOSAL in mails[0].body
+    assert PROPOSAL in anyone.get("/anslagstavla").text
+    assert PROPOSAL in anyone.get("/anslagstavla/flode.xml").text
+    assert f"{PROPOSAL}/bilagor/1" in anyone.get(PROPOSAL).text
+    with anyone.get(f"{PROPOSAL}/bilagor/1") as file:
+        assert file.data.startswith(b"PK")
+
+    annexes.edit_annex(
+        desk.session, actor=desk.actor, meeting=meeting, number=1, title="Budget", secrecy="19:3"
+    )
+    assert anyone.get(f"{PROPOSAL}/bilagor/1").status_code == 404
+
+
+def test_the_days_are_recorded_and_a_new_place_or_a_cancellation_is_passed_on(
+    desk, meeting, boards, outbox, new_client
+):
+    summon(desk, meeting)
+    assert ANNOUNCEMENT in desk.client.get("/oversikt").text
+    assert ANNOUNCEMENT in desk.client.get("/sammantraden/2017-02-24").text
+    for board, day in zip(boards, ("2017-02-14", "2017-02-15", "2017-02-16"), strict=True):
+        desk.send(f"{ANNOUNCEMENT}/tavla/{board.id}", {f"tavla-{board.id}-posted_on": day})
+    desk.send(f"{ANNOUNCEMENT}/tavla/{boards[2].id}/skicka", {})
+
+    def days():
+        desk.session.flush()
+        desk.session.expire_all()
+        rows = queries.announcements_by_board(desk.session, meeting.id)
+        return [rows[board_id].posted_on for board_id in sorted(rows)]
+
+    assert days() == [date(2017, 2, 14), date(2017, 2, 15), None]  # the last is in the future
+    assert len(to_registrars(outbox)) == 4
+
+    values = {"held_on": meeting.held_on, "starts_at": time(9), "ends_at": time(12)}
+    office = {"actor": desk.actor, "meeting": meeting}
+    planning.edit_meeting(
+        desk.session, version=meeting.version_id, place="Folkets hus", **office, **values
+    )
+    summon(desk, meeting, after_version=1)
+    assert days() == [None] * 3
+    assert ["Folkets hus" in mail.body for mail in to_registrars(outbox)[4:]] == [True] * 3
+
+    summoning.cancel_meeting(desk.session, reason="Snöoväder", **office)
+    assert days() == []
+    assert [mail.heading[:6] for mail in to_registrars(outbox)[7:]] == ["Ta ned"] * 3
+    assert new_client().get(PROPOSAL).status_code == 404
+
+
+def test_an_announcement_waits_for_a_missing_address(desk, meeting, boards, outbox):
+    boards[0].registrar_email = ""
+    summon(desk, meeting)
+
+    assert len(to_registrars(outbox)) == 2
+    with pytest.raises(DomainError, match="no_registrar"):
+        services.send_to_registrar(desk.session, actor=None, meeting=meeting, board_id=boards[0].id)
+
+
+def test_a_meeting_without_the_budget_is_not_public(db_session, world, outbox, client):
+    board, *_ = create_member_boards(db_session, world)
+    meeting = cycle.summoned(db_session, world, date(2017, 2, 24))
+
+    assert to_registrars(outbox) == []
+    assert client.get(PROPOSAL).status_code == 404
+    with pytest.raises(DomainError, match="not_announced"):
+        services.send_to_registrar(db_session, actor=None, meeting=meeting, board_id=board.id)
