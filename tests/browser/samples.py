@@ -355,6 +355,7 @@ BY_ENDPOINT: dict[str, Maker] = {
     "applications.give_up_agreement": _agreed,
     "applications.signed_document": _agreed,
     "meetings.annex": _of(Annex, "number", "number"),
+    "budget_meeting.proposal_file": _of(Annex, "number", "number"),
     "meetings.edit_annex": _of(Annex, "number", "number"),
     "meetings.remove_annex": _of(Annex, "number", "number"),
     "meetings.reply_for": _of(Reply, "person_id", "person_id"),

@@ -15,7 +15,8 @@ from tests.factories.people import create_world
 
 def granted(session):
     """A grant that has been announced today."""
-    board.decided(session, create_world(session))
+    world = create_world(session)
+    board.announced(session, world, board.decided(session, world))
 
 
 def test_a_citizen_finds_a_decision_and_follows_those_to_come(

@@ -156,7 +156,8 @@ def the_notice_is_up(house, clock):
     clock.stop("2016-11-24T08:00")
     anyone.goto("/anslagstavla", "Anslagstavla")
     anyone.told("Styrelsens protokoll den 18 november 2016 är justerat")
-    anyone.told("onsdag 14 december 2016")  # three weeks after the 23rd
+    anyone.told("Bestäms när justeringen är anslagen")  # no member has posted it yet
+    anyone.told("torsdag 15 december 2016")  # taken down, three weeks and a day after the 23rd
     assert "den 18 november 2016" in anyone.page.request.get("/anslagstavla/flode.xml").text()
 
 

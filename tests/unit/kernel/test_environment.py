@@ -138,3 +138,15 @@ def test_data_that_lies_under_the_name_that_was_written_stays_found(tmp_path, na
     environment.tidy(env)
 
     assert env == {name: f"{before}{place}"}
+
+
+@pytest.mark.parametrize(
+    "address",
+    ["", "http://127.0.0.1:8000", "http://192.168.1.5", "http://kansli", "https://klubba.local"],
+)
+def test_an_address_of_one_machine_or_network_is_not_public(address):
+    assert not environment.is_public(address)
+
+
+def test_a_domain_name_environment.is_public():
+    assert environment.is_public("https://klubba.example")
