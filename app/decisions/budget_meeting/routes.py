@@ -24,7 +24,6 @@ from app.kernel.http.forms import DateField, Form
 from app.kernel.http.web import ViewResponse, download_stored, flash_and_redirect, redirect_to
 from app.kernel.mail import outbox
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingState, Panel, PanelLack, PanelLink
 
 if TYPE_CHECKING:
@@ -138,7 +137,7 @@ def announcement_panel(session: Session, meeting: Meeting, actor: Actor) -> Pane
     """Tell the office that a summoned meeting is public, and what its announcement lacks."""
     if meeting.state is not MeetingState.SUMMONED or not actor.may(ANNOUNCE_MEETING):
         return Panel()
-    if not agenda_services.budget_item_ids(session, meeting):
+    if not agenda_queries.budget_item_ids(session, meeting):
         return Panel()
     if not queries.announced_occasion(session, meeting):
         text = "Budgeten är på dagordningen. Tillkännage sammanträdet med en reviderad kallelse"

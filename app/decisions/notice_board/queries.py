@@ -1,5 +1,6 @@
 """Every question about notices, with a deterministic order; no draft is public (K18, O5)."""
 
+from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta
@@ -263,6 +264,18 @@ def postings_of(session: Session, meeting_id: int) -> Sequence[Posting]:
     Those about one § attested at once are among them: their ``minutes_version`` says which.
     """
     return _last_of_each(session.scalars(_postings(meeting_id)))
+
+
+def postings_with_periods(
+    session: Session, meeting_id: int
+) -> tuple[Sequence[Posting], dict[int, AppealPeriod]]:
+    """Return :func:`postings_of`, and the appeal period of each version, in one statement."""
+    rows = session.execute(_postings(meeting_id).add_columns(*_appeal_columns(Posting))).all()
+    by_version = defaultdict(list)
+    for row in rows:
+        by_version[row.Posting.minutes_version_id].append(row)
+    periods = {key: _period(notices, public=False) for key, notices in by_version.items()}
+    return _last_of_each(row.Posting for row in rows), periods
 
 
 def _last_of_each(postings: Iterable[Posting]) -> list[Posting]:

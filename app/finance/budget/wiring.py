@@ -10,7 +10,7 @@ from app.funding.rulings.queries.frame import budgeted
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.http import menu
-from app.meetings.agenda.services import budget_cases
+from app.meetings.agenda.queries import budget_cases
 
 _PLACES = (
     ("Läget", "outlook", 36, ()),
@@ -25,7 +25,7 @@ def init_app(app: Flask) -> None:
         app.register_blueprint(part.pages)
     budgeted.subscribe(queries.adopted_words)
     decision_recorded.subscribe(adopting.follow_decision)
-    budget_cases.subscribe(queries.filter_budget_cases)
+    budget_cases.subscribe(queries.select_budget_cases)
     tasks.subscribe(versions.tasks)
     case_panels.subscribe(versions.case_panel)
     for label, name, order, more in _PLACES:

@@ -79,10 +79,11 @@ def _kept_as_file(session: Session, application: Application, sent: DecisionLett
     messages = outbox.messages_about(
         session, subject_type=notifications.SUBJECT, subject_id=application.id
     )
+    made_at = sent.file_version.created_at
     states = {
         outbox.get_status(message).state
         for message in messages
-        if sent.file_version.created_at <= message.created_at <= sent.sent_at
+        if made_at <= message.created_at <= (sent.sent_at or made_at)
     }
     waits_in_vain = MailState.COMING in states and not settings.settings().smtp_host
     return waits_in_vain or MailState.KEPT in states

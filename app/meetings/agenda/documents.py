@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from datetime import time
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -12,7 +12,6 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind, in_text, letterhead, whose
 from app.kernel.core import clock
-from app.kernel.core.hooks import Hook
 from app.meetings.agenda.domain import ItemKind, MeetingState, agenda, changes
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries import AnnexRow, ItemRow, sending
@@ -27,19 +26,6 @@ Context = dict[str, Any]
 _AFTER = {"Nytt": "Tillagt efter kallelsen", "Ändrat": "Ändrat efter kallelsen"}
 HELD_AFTER_ALL = "Sammanträdet hålls. Beskedet om att det är inställt gäller inte längre."
 _PUBLIC = "Sammanträdet är offentligt, eftersom budgeten ska fastställas."
-
-budget_cases: Hook[[Session, Collection[int]], Collection[int]] = Hook()
-"""Asked with ids of cases: those in which a budget is adopted (rule F19)."""
-
-
-def budget_item_ids(session: Session, meeting: Meeting) -> list[int]:
-    """Return the items of the board's agenda that adopt a budget, and so make it public (F19)."""
-    if meeting.body.kind is not BodyKind.BOARD:
-        return []
-    cases = item_queries.cases_of_decision_items(session, meeting.id)
-    answers = budget_cases(session, set(cases.values())) if cases else ()
-    budgets = {case_id for answer in answers for case_id in answer}
-    return [item_id for item_id, case_id in cases.items() if case_id in budgets]
 
 
 def summons_context(session: Session, meeting: Meeting, before: Summons | None) -> Context:
@@ -75,7 +61,7 @@ def summons_context(session: Session, meeting: Meeting, before: Summons | None) 
         ),
         "ovriga_bilagor": [_annex(paper) for paper in papers if paper.item_id is None],
     }
-    if budget_items := budget_item_ids(session, meeting):
+    if budget_items := item_queries.budget_item_ids(session, meeting):
         context |= {"offentligt": _PUBLIC, "budgetarenden": budget_items}
         # Among the details, which an office's own Word template prints too.
         context["tid"]["detaljer"] = f"{_PUBLIC}\n{meeting.details}".strip()

@@ -1,6 +1,6 @@
 """Every question about the documents of the year, with a deterministic order."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 
@@ -341,9 +341,6 @@ def meeting(session: Session, found: YearDocument) -> Meeting | None:
     return next((one for one in about if one.held_on == found.meeting_on), None)
 
 
-def filter_budget_cases(session: Session, case_ids: Collection[int]) -> set[int]:
-    """Return those of some cases whose verksamhetsplan holds a budget to adopt (rule F19)."""
-    statement = select(YearDocument.case_id).where(
-        YearDocument.case_id.in_(case_ids), YearDocument.budget_id.is_not(None)
-    )
-    return set(filter(None, session.scalars(statement)))
+def select_budget_cases() -> Select[*tuple[int | None]]:
+    """Select the cases whose verksamhetsplan holds a budget to adopt (rule F19)."""
+    return select(YearDocument.case_id).where(YearDocument.budget_id.is_not(None))

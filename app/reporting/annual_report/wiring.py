@@ -13,7 +13,7 @@ from app.kernel.core.hooks import tasks
 from app.kernel.database import audit_chain
 from app.kernel.http import menu
 from app.kernel.jobs import worker
-from app.meetings.agenda.services import budget_cases
+from app.meetings.agenda.queries import budget_cases
 from app.reporting.annual_report import notifications, queries, routes, services
 from app.reporting.annual_report.domain import READ_DOCUMENT, SENTENCES
 from app.reporting.annual_report.routes import deciding, writing  # their views join the blueprint
@@ -31,7 +31,7 @@ def init_app(app: Flask) -> None:
     register.returns_itself.subscribe(adopting.returns_itself)
     register.case_panels.subscribe(routes.case_panel)
     plan_papers.subscribe(services.plan_for_members)
-    budget_cases.subscribe(queries.filter_budget_cases)
+    budget_cases.subscribe(queries.select_budget_cases)
     book_users.subscribe(queries.made_of)
     signed_tables.subscribe(queries.signed_tables)
     frozen_tables.subscribe(queries.frozen_tables)

@@ -148,5 +148,5 @@ def test_an_address_of_one_machine_or_network_is_not_public(address):
     assert not environment.is_public(address)
 
 
-def test_a_domain_name_environment.is_public():
+def test_a_domain_name_is_public():
     assert environment.is_public("https://klubba.example")

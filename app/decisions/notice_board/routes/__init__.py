@@ -351,17 +351,12 @@ def notice_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
     if meeting.state not in terms.ATTESTED or not actor.may(READ_POSTINGS, meeting):
         return Panel()
     href = url_for("publication.board", day=meeting.day)
-    postings = queries.postings_of(session, meeting.id)
+    postings, periods = queries.postings_with_periods(session, meeting.id)
     waiting = _waiting(session, meeting, postings) if actor.may(POST_NOTICES, meeting) else []
     asked = services.unanswered(session, postings)
-    version_ids = sorted({posting.minutes_version_id for posting in postings})
-    periods = {version_id: queries.appeal_period(session, version_id) for version_id in version_ids}
-    without_board = {
-        member.name: PanelLack(f"Anslagstavla saknas för {member.name}", href)
-        for version_id, period in periods.items()
-        if period.last_day is None and actor.may(POST_NOTICES, meeting)
-        for member in queries.members_without_board(session, version_id)
-    }
+    unstarted = any(not (period.last_day or period.restarts) for period in periods.values())
+    no_board = PanelLack("Anslagstavla saknas, så överklagandetiden har inte börjat", href)
+    lacks_board = unstarted and not waiting and actor.may(POST_NOTICES, meeting)
     return Panel(
         heading="Anslag",
         links=tuple(
@@ -380,7 +375,7 @@ def notice_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
             if one.id in asked or (one.broken_at is not None and one.taken_down_at is None)
         )
         + tuple(_lack(session, row, href) for row in waiting)
-        + tuple(without_board.values()),
+        + ((no_board,) if lacks_board else ()),
         next_text=_next_text(waiting),
     )
 

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any, TypeVar
 
-from sqlalchemy import Integer, case, cast, extract, func, null, select, union, union_all
+from sqlalchemy import Integer, Select, case, cast, extract, func, null, select, union, union_all
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.accounts.domain import hash_token
@@ -84,10 +84,9 @@ def year_of_case(session: Session, case_id: int) -> BudgetYear | None:
     return session.scalar(select(BudgetYear).filter_by(case_id=case_id))
 
 
-def filter_budget_cases(session: Session, case_ids: Collection[int]) -> set[int]:
-    """Return those of some cases that are about a year's budget (rule F19)."""
-    statement = select(BudgetYear.case_id).where(BudgetYear.case_id.in_(case_ids))
-    return set(filter(None, session.scalars(statement)))
+def select_budget_cases() -> Select[*tuple[int | None]]:
+    """Select the cases that are about a year's budget (rule F19)."""
+    return select(BudgetYear.case_id)
 
 
 def versions(session: Session, year: int) -> Sequence[Budget]:

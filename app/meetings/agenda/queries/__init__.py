@@ -2,6 +2,7 @@
 
 from app.meetings.agenda.queries.agenda import (
     annex_of_document,
+    budget_item_ids,
     cases_for_items,
     item_about,
     list_meetings_ahead,
@@ -13,6 +14,7 @@ from app.meetings.agenda.queries.agenda import (
     taken_up_at,
     waiting,
 )
+from app.meetings.agenda.queries.budget import budget_cases
 from app.meetings.agenda.queries.by_link import withheld
 from app.meetings.agenda.queries.meetings import (
     AnnexRow,

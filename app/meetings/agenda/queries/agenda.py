@@ -8,13 +8,14 @@ from sqlalchemy import ColumnElement, and_, case, func, or_, select
 from sqlalchemy.orm import Session, contains_eager, joinedload
 
 from app.association.accounts.models import Person, User
+from app.association.organisation.domain import BodyKind
 from app.association.register.domain import CaseState, MeetingAhead
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
 from app.kernel.database import audit_log, db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Statement, execute, prepared
-from app.meetings.agenda.domain import AGENDA_OPEN, ItemDetails, ItemKind, MeetingState
+from app.meetings.agenda.domain import AGENDA_OPEN, ItemDetails, MeetingState
 from app.meetings.agenda.domain.agenda import item_labels
 from app.meetings.agenda.models import (
     AgendaItem,
@@ -24,6 +25,7 @@ from app.meetings.agenda.models import (
     ProposalClause,
     WaitingMatter,
 )
+from app.meetings.agenda.queries.budget import adopts_budget
 from app.meetings.agenda.queries.meetings import AnnexRow, ItemRow, meetings
 
 AUTOSAVED = "agenda_item.autosaved"
@@ -106,6 +108,7 @@ def _items(*, meeting_id: int) -> Statement:
             ).label("secrecy"),
             AgendaItem.marked_up,
             ProposalClause.text.label("clause"),
+            adopts_budget().label("adopts_budget"),
             *(getattr(AgendaItem, name).label(f"own_{name}") for name in ItemDetails.__slots__),
         )
         .outerjoin(Case, Case.id == AgendaItem.case_id)
@@ -115,16 +118,30 @@ def _items(*, meeting_id: int) -> Statement:
     )
 
 
+def _item_rows(session: Session, meeting_id: int) -> Sequence[Any]:
+    statement = _items(meeting_id=meeting_id)
+    return db.memoize(
+        session, f"agenda {meeting_id}", lambda: db.fetch_rows(session, statement).all()
+    )
+
+
+def budget_item_ids(session: Session, meeting: Meeting) -> list[int]:
+    """Return the items of the board's agenda that adopt a budget (rule F19)."""
+    if meeting.body.kind is not BodyKind.BOARD:
+        return []
+    rows = _item_rows(session, meeting.id)
+    return list(dict.fromkeys(row.id for row in rows if row.adopts_budget))
+
+
 def agenda(
     session: Session, meeting_id: int, annex_rows: Iterable[AnnexRow] | None = None
 ) -> tuple[ItemRow, ...]:
     """Return the agenda in order with numbers, proposals and annexes, in two statements."""
-    rows = db.fetch_rows(session, _items(meeting_id=meeting_id))
     facts: dict[int, dict[str, Any]] = {}
     clauses: dict[int, tuple[str, ...]] = {}
-    columns = tuple(rows.keys())
-    for row in rows:
-        fact = dict(zip(columns, row, strict=True))
+    for row in _item_rows(session, meeting_id):
+        fact = row._asdict()
+        del fact["adopts_budget"]
         number, clause = fact["id"], fact.pop("clause")
         if number not in facts:  # an item has a row for each of its clauses
             own = {name: fact.pop(f"own_{name}") for name in ItemDetails.__slots__}
@@ -389,13 +406,3 @@ def _as_ahead(meetings: Iterable[Meeting]) -> tuple[MeetingAhead, ...]:
         MeetingAhead(one.id, one.day, one.body.name, one.state is MeetingState.SUMMONED)
         for one in meetings
     )
-
-
-def cases_of_decision_items(session: Session, meeting_id: int) -> dict[int, int]:
-    """Return the case of each item that is up for decision, by the item's id."""
-    statement = (
-        select(AgendaItem.id, AgendaItem.case_id)
-        .filter_by(meeting_id=meeting_id, kind=ItemKind.DECISION)
-        .order_by(AgendaItem.position)
-    )
-    return {item_id: case_id for item_id, case_id in session.execute(statement) if case_id}

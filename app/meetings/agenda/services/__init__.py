@@ -4,7 +4,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
-from app.meetings.agenda.documents import SinceSent, budget_cases, budget_item_ids, since_sent
+from app.meetings.agenda.documents import SinceSent, since_sent
 from app.meetings.agenda.domain import Panel
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.notifications import calendar_event

@@ -266,7 +266,8 @@ def period_of(ends: Ends, meeting_id: int, number: int | None) -> AppealPeriod |
 def appeal_of(ends: Ends, meeting_id: int, number: int | None, today: date) -> domain.Appeal:
     """Return until when a § can be appealed, in words."""
     period = period_of(ends, meeting_id, number)
-    return domain.appeal(period, today, written=ui.day_and_month(period and period.last_day))
+    written = ui.day_and_month(period.last_day if period else None)
+    return domain.appeal(period, today, written=written)
 
 
 def announced(rows: Iterable[queries.AwardRow], ends: Ends) -> list[queries.AwardRow]:

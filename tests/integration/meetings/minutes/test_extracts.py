@@ -77,6 +77,7 @@ def test_an_extract_of_several_paragraphs_tells_at_which_somebody_took_part(db_s
 
 def test_an_extract_holds_the_certification_the_signatures_and_the_notice(db_session, world, clock):
     meeting, _ = cycle.attested(db_session, world)
+    cycle.post_at_members(db_session, world, meeting)
     clock.move(days=2)
 
     data = context(db_session, world, meeting, 5)
@@ -86,7 +87,7 @@ def test_an_extract_holds_the_certification_the_signatures_and_the_notice(db_ses
     assert data["rubrik"] == "Utdrag ur protokoll från styrelsens sammanträde den 18 november 2016"
     assert data["justerat"] == "Protokollet justerades den 21 november 2016."
     assert data["anslaget"] == (
-        "Justeringen tillkännagavs på förbundets anslagstavla den 21 november 2016."
+        "Justeringen har tillkännagetts hos varje kommun och region, senast den 21 november 2016."
     )
     assert [row["justerat"] for row in data["underskrifter"]] == ["Justerat 2016-11-21"] * 3
     assert data["bestyrkande"]["ort_datum"] == "Älvby den 23 november 2016"

@@ -145,6 +145,8 @@ def test_rule_f18_the_plans_paragraph_adopts_the_budget_that_it_printed(
     adopting.freeze(db_session, **at)
     assert "Siffrorna har ändrats" not in office.get(found.path).words
     make.place(db_session, world, found)
+    meeting = agenda_queries.meeting_on(db_session, found.meeting_on)
+    assert len(agenda_queries.budget_item_ids(db_session, meeting)) == 1  # rule F19
     make.decide(db_session, found)
     assert budgets.plan(db_session, 2018).adopted
     assert calendar.duty_row(db_session, 2017, DutyKind.BUDGET) is not None
