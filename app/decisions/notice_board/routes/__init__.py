@@ -435,11 +435,16 @@ def notice_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
         return []
     up = queries.still_up(session)
     asked = services.unanswered(session, up)
-    return [
+    tasks = [
         *_out_of_reach(),
         *(_put_up(session, row) for row in queries.waiting_boards(session, today)),
         *filter(None, (_see_to(one, asked.get(one.id, ()), today) for one in up)),
     ]
+    # The members' boards share one task for the same minutes; the first that is due stands.
+    unique: dict[tuple[str, str], Task] = {}
+    for task in sorted(tasks, key=lambda task: task.due or date.max):
+        unique.setdefault((task.text, task.href), task)
+    return list(unique.values())
 
 
 def _see_to(one: Posting, unseen: Sequence[domain.Pause], today: date) -> Task | None:
@@ -456,9 +461,10 @@ def _see_to(one: Posting, unseen: Sequence[domain.Pause], today: date) -> Task |
         text = f"Anslaget måste sättas upp på nytt på {where}"
         return Task(text, href, clock.local_date(one.broken_at), "överklagandetiden är bruten")
     if not one.notice_board.digital and one.take_down_on <= today:
-        at_member = one.notice_board.member_organisation_id is not None
-        act = "Registrera när anslaget togs ned" if at_member else "Ta ned anslaget"
-        return Task(f"{act} på {where}", href, domain.by_hand_on(one.take_down_on))
+        text = f"Ta ned anslaget på {where}"
+        if one.notice_board.member_organisation_id is not None:
+            text = f"Registrera nedtagna anslag för protokollet från den {ui.long_date(day)}"
+        return Task(text, href, domain.by_hand_on(one.take_down_on))
     return None
 
 
@@ -476,9 +482,13 @@ def _put_up(session: Session, row: queries.WaitingBoard) -> Task:
     what = "protokollet"
     if row.number is not None:
         what = f"den omedelbart justerade {_label(session, row)}"
-    act = "Registrera" if row.at_member else "Sätt upp"
+    act = (
+        "Registrera medlemmarnas anslag"
+        if row.at_member
+        else f"Sätt upp anslaget på {row.board_name}"
+    )
     return Task(
-        f"{act} anslaget på {row.board_name} för {what} från den {ui.long_date(row.held_on)}",
+        f"{act} för {what} från den {ui.long_date(row.held_on)}",
         url_for("publication.board", day=row.held_on),
         due,
         "andra dagen efter justeringen",

@@ -9,7 +9,7 @@ import pytest
 
 from app.association.organisation import services as organisation
 from app.association.organisation.domain import PartyType
-from app.decisions.notice_board import domain, queries, services
+from app.decisions.notice_board import domain, queries, routes, services
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import MeetingState
 from tests.factories import cycle
@@ -42,7 +42,7 @@ def requests(outbox):
 
 @pytest.mark.both_databases
 def test_rule_f7_the_appeal_period_runs_from_the_last_members_notice(
-    db_session, world, clock, outbox, client, public_address
+    app, db_session, world, clock, outbox, client, public_address
 ):
     region, alvby, norrsele = create_member_boards(db_session, world)
     meeting, version = cycle.attested(db_session, world)
@@ -55,6 +55,10 @@ def test_rule_f7_the_appeal_period_runs_from_the_last_members_notice(
     assert mails[0].heading.endswith("sätt upp senast 23 november 2016")
     assert "Paragrafer: §§ 1–8\nJusteringsdatum: 2016-11-21" in mails[0].body
     assert own.proof.data["overklagande_sista_dag"] == domain.LAST_DAY_PENDING
+
+    with app.test_request_context():
+        tasks = routes.notice_tasks(db_session, cycle.office(world), date(2016, 11, 21))
+    assert [(task.href, task.due) for task in tasks] == [(PAGE, date(2016, 11, 23))]
 
     clock.stop("2016-11-24T10:00")
     post(db_session, meeting, region, date(2016, 11, 22))
