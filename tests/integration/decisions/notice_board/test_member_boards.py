@@ -42,7 +42,7 @@ def requests(outbox):
 
 @pytest.mark.both_databases
 def test_rule_f7_the_appeal_period_runs_from_the_last_members_notice(
-    app, db_session, world, clock, outbox, client, public_address
+    db_session, world, clock, outbox, client, public_address
 ):
     region, alvby, norrsele = create_member_boards(db_session, world)
     meeting, version = cycle.attested(db_session, world)
@@ -55,10 +55,6 @@ def test_rule_f7_the_appeal_period_runs_from_the_last_members_notice(
     assert mails[0].heading.endswith("sätt upp senast 23 november 2016")
     assert "Paragrafer: §§ 1–8\nJusteringsdatum: 2016-11-21" in mails[0].body
     assert own.proof.data["overklagande_sista_dag"] == domain.LAST_DAY_PENDING
-
-    with app.test_request_context():
-        tasks = routes.notice_tasks(db_session, cycle.office(world), date(2016, 11, 21))
-    assert [(task.href, task.due) for task in tasks] == [(PAGE, date(2016, 11, 23))]
 
     clock.stop("2016-11-24T10:00")
     post(db_session, meeting, region, date(2016, 11, 22))
@@ -164,3 +160,13 @@ def test_the_office_names_a_members_board_sends_the_notice_and_records_the_day(
         organisation.set_member_board(
             db_session, actor=None, member_id=world.members[4].id, board_id=board.id
         )
+
+
+def test_the_members_boards_share_one_task(app, db_session, world):
+    create_member_boards(db_session, world)
+    cycle.attested(db_session, world)
+
+    with app.test_request_context():
+        tasks = routes.notice_tasks(db_session, cycle.office(world), date(2016, 11, 21))
+
+    assert [(task.href, task.due) for task in tasks] == [(PAGE, date(2016, 11, 23))]
