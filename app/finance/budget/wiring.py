@@ -10,6 +10,7 @@ from app.funding.rulings.queries.frame import budgeted
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.http import menu
+from app.meetings.agenda.queries import budget_cases
 
 _PLACES = (
     ("Läget", "outlook", 36, ()),
@@ -25,6 +26,7 @@ def init_app(app: Flask) -> None:
     budgeted.subscribe(queries.adopted_words)
     matter_of_case.subscribe(matter.find_budget_matter)
     matters_waiting.subscribe(matter.list_waiting)
+    budget_cases.subscribe(queries.select_budget_cases)
     tasks.subscribe(versions.tasks)
     case_panels.subscribe(versions.case_panel)
     for label, name, order, more in _PLACES:

@@ -2,6 +2,7 @@
 
 from app.meetings.agenda.queries.agenda import (
     annex_of_document,
+    budget_item_ids,
     cases_for_items,
     item_about,
     list_meetings_ahead,
@@ -13,6 +14,8 @@ from app.meetings.agenda.queries.agenda import (
     taken_up_at,
     waiting,
 )
+from app.meetings.agenda.queries.budget import budget_cases
+from app.meetings.agenda.queries.by_link import withheld
 from app.meetings.agenda.queries.meetings import (
     AnnexRow,
     ItemRow,
@@ -27,4 +30,4 @@ from app.meetings.agenda.queries.meetings import (
 )
 from app.meetings.agenda.queries.replies import ReplyRow, replies
 from app.meetings.agenda.queries.sending import last_document
-from app.meetings.agenda.queries.sent import annex_read, papers
+from app.meetings.agenda.queries.sent import annex_read, papers, sent_papers
