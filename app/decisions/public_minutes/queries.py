@@ -25,7 +25,7 @@ from app.documents.sealing.models import PdfExport
 from app.kernel.database import db, text_search
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.text import lemmas, search_terms
-from app.meetings.agenda.domain.agenda import StandingPart
+from app.meetings.agenda.domain.agenda import ItemKind, StandingPart
 from app.meetings.agenda.models import Meeting
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes.domain.terms import ATTESTED, Outcome
@@ -34,8 +34,9 @@ from app.meetings.minutes.models import MinutesVersion, Paragraph
 MOST_HITS = 100
 PUBLISHED = "disclosure.published"
 """The action of the log row that says what was published, with its SHA-256."""
-_PROCEDURAL = {StandingPart.AGENDA, StandingPart.ATTESTERS, StandingPart.PREVIOUS_MINUTES}
-_TAKES_NOTE = {Outcome.NOTED, Outcome.FILED}
+_PROCEDURAL = (StandingPart.AGENDA, StandingPart.ATTESTERS, StandingPart.PREVIOUS_MINUTES)
+_TAKES_NOTE = (Outcome.NOTED, Outcome.FILED)
+_REPORTED = (ItemKind.INFORMATION, ItemKind.NOTIFICATION)
 
 
 class NewestRow(NamedTuple):
@@ -202,15 +203,12 @@ def list_decisions(session: Session, minutes: Sequence[NewestRow]) -> list[Publi
         select(
             Paragraph.meeting_id,
             Paragraph.number,
-            Paragraph.standing,
-            Paragraph.outcome,
+            Paragraph.standing.in_(_PROCEDURAL),
+            Paragraph.outcome.in_(_TAKES_NOTE) | Paragraph.kind.in_(_REPORTED),
             Paragraph.at_once,
         ).where(Paragraph.meeting_id.in_([row.meeting_id for row in minutes]))
     )
-    formalities = {
-        (meeting_id, number): Formality(standing in _PROCEDURAL, outcome in _TAKES_NOTE, at_once)
-        for meeting_id, number, standing, outcome, at_once in rows
-    }
+    formalities = {(meeting_id, number): Formality(*facts) for meeting_id, number, *facts in rows}
     decisions = []
     for row in minutes:
         for paragraph in row.data["paragrafer"]:

@@ -371,7 +371,7 @@ class Formality(NamedTuple):
     """How much of a § is about the meeting itself."""
 
     is_standing: bool = False  # the agenda, the attesters or the previous minutes
-    takes_note: bool = False
+    takes_note: bool = False  # by its outcome, or because it is information or an anmälan
     is_immediate: bool = False
 
 
