@@ -22,21 +22,25 @@ from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.services import agenda, summoning
 from app.meetings.minutes import queries
+from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.facts import (
     BallotFacts,
     CandidateFacts,
     DissentFacts,
     MinutesFacts,
     MotionFacts,
+    Option,
     PropositionFacts,
     StatementFacts,
 )
+from app.meetings.minutes.domain.options import PROPOSAL, REJECTION, TODAY
 from app.meetings.minutes.domain.terms import (
     BallotKind,
     ChangeKind,
     Choice,
     Mode,
     MotionKind,
+    OptionKind,
     Outcome,
     RecusalGround,
     Ruling,
@@ -48,6 +52,7 @@ from app.meetings.minutes.services import (
     deliberating,
     freezing,
     outcomes,
+    rulings,
     writing,
 )
 from app.meetings.minutes.services.attendance import ModeMark, RosterMark
@@ -226,7 +231,7 @@ def extension(play: Play) -> None:
 
 
 def decide(play: Play, paragraph_id: int, clauses: tuple[str, ...]) -> None:
-    """Write the decision of a §."""
+    """Type the att-satser of a §, and confirm them if that is asked for."""
     here = next(one for one in play.facts.paragraphs if one.id == paragraph_id)
     play.do(
         writing.save_paragraph,
@@ -239,6 +244,7 @@ def decide(play: Play, paragraph_id: int, clauses: tuple[str, ...]) -> None:
         dispatch_to=here.dispatch_to,
         confirmed=True,
     )
+    play.do(rulings.confirm_text, paragraph_id=paragraph_id)
 
 
 def budget(play: Play) -> None:
@@ -259,9 +265,9 @@ def budget(play: Play) -> None:
     ]
     for motion in motions:
         play.do(deliberating.save_motion, paragraph_id=here, motion=motion)
-    put(play, here, "bifall respektive avslag", "styrelsen bifaller förslaget")
+    put(play, here, PROPOSAL, REJECTION)
     votes = {"Bo": YES, "Kent": YES, "Mia": YES, "Ann": NO, "Mats": NO, "Rut": NO}
-    vote(play, here, votes, yes="bifall till förslaget", no="avslag på förslaget", casting=YES)
+    vote(play, here, votes, yes=PROPOSAL, no=REJECTION, casting=YES)
     decide(play, here, ITEMS[1][2])
     against = next(
         motion.id
@@ -279,9 +285,9 @@ def budget(play: Play) -> None:
     play.do(adjourn, paragraph_id=here, **adjourned)
 
 
-def put(play: Play, paragraph_id: int, asked: str, found: str) -> None:
+def put(play: Play, paragraph_id: int, winner: Option, loser: Option) -> None:
     """Let the chair put a question."""
-    proposition = PropositionFacts(0, asked, found)
+    proposition = PropositionFacts(0, winner=winner, loser=loser)
     play.do(deliberating.save_proposition, paragraph_id=paragraph_id, proposition=proposition)
 
 
@@ -290,15 +296,18 @@ def vote(
     paragraph_id: int,
     votes: dict[str, Choice],
     *,
-    yes: str,
-    no: str,
+    yes: Option,
+    no: Option,
+    labels: tuple[str, str] = ("", ""),
     casting: Choice | None = None,
 ) -> None:
     """Take a vote by name."""
     ballot = BallotFacts(
         0,
-        yes_means=yes,
-        no_means=no,
+        yes=yes,
+        no=no,
+        yes_means=labels[0],
+        no_means=labels[1],
         votes=tuple((play.rows[name], choice) for name, choice in votes.items()),
         casting=casting,
     )
@@ -312,19 +321,21 @@ def application(play: Play) -> None:
         0,
         MotionKind.REFERRAL_BACK,
         (rows["Ann"],),
-        "ärendet återremitteras för att budgeten ska förtydligas",
+        ending=Ending(Outcome.REFERRED_BACK, "budgeten ska förtydligas"),
     )
-    play.do(deliberating.save_motion, paragraph_id=here, motion=back)
+    saved = play.do(deliberating.save_motion, paragraph_id=here, motion=back)
+    referral = Option(OptionKind.MOTION, saved.id)
     rejection = MotionFacts(0, MotionKind.REJECTION, (rows["Kent"],))
     play.do(deliberating.save_motion, paragraph_id=here, motion=rejection)
     play.do(deliberating.set_not_taking_part, paragraph_id=here, attendance_ids=[rows["Mia"]])
-    put(play, here, "återremiss mot avgörande i dag", "ärendet ska avgöras i dag")
+    put(play, here, TODAY, referral)
     first = {"Bo": YES, "Kent": YES, "Mats": YES, "Ann": NO}
-    vote(play, here, first, yes="att ärendet avgörs i dag", no="att ärendet återremitteras")
-    put(play, here, "bifall respektive avslag", "styrelsen avslår ansökan")
+    vote(play, here, first, yes=TODAY, no=referral)
+    put(play, here, REJECTION, PROPOSAL)
     second = {"Bo": YES, "Kent": YES, "Mats": NO, "Ann": ABSTAINS}
-    vote(play, here, second, yes="avslag på ansökan", no="bifall till ansökan")
-    reasons = "avslå ansökan med motiveringen att insatsen inte bygger på ett gemensamt behov"
+    labels = ("avslag på ansökan", "bifall till ansökan")
+    vote(play, here, second, yes=REJECTION, no=PROPOSAL, labels=labels)
+    reasons = "motivera avslaget med att insatsen inte bygger på ett gemensamt behov"
     decide(play, here, (reasons,))
     statement = StatementFacts(
         0,
