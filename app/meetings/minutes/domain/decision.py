@@ -175,14 +175,15 @@ def _postpone(parts: _Parts, paragraph: ParagraphFacts, postponement: Postponeme
 
 
 def _apply_motions(parts: _Parts, paragraph: ParagraphFacts, standing: Standing) -> None:
-    instead = parts.draft.ruling_if_rejected
+    is_ruling_postponed = parts.draft.ruling is not None and RULING_KEY not in parts.open
+    instead = None if is_ruling_postponed else parts.draft.ruling_if_rejected
     if standing.rejected:
         rejection = [Clause(endings.REJECTED_CLAUSE, ClauseSource.REJECTION)]
         parts.replace((), _ruling_clauses(instead) or rejection, instead)
     for motion in standing.amendments:
         if motion.kind is MotionKind.AMENDMENT:
-            clauses = _ruling_clauses(motion.ruling) or _motion_clauses(motion)
-            parts.replace(motion.keys, clauses, motion.ruling)
+            ruling = None if is_ruling_postponed else motion.ruling
+            parts.replace(motion.keys, _ruling_clauses(ruling) or _motion_clauses(motion), ruling)
         else:
             rejected = endings.format_parts(motions.list_part_texts(paragraph, motion.keys))
             clause = Clause(endings.REJECTED_CLAUSE + rejected, ClauseSource.REJECTION)

@@ -192,8 +192,9 @@ def _contradicts(paragraph: ParagraphFacts, answer: Answer, postponement: Postpo
         return not postponement.keys
     if not any(motions.overlap(motion.keys, postponement.keys) for motion in moved):
         return False
-    if answer.question.first != TODAY:
-        return True
+    if answer.question.first != TODAY:  # a motion about more than was postponed is put for the rest
+        postponed = set(postponement.keys)
+        return not postponed or any(m.keys and set(m.keys) <= postponed for m in moved)
     is_same_outcome = motions.ending_of(moved[0]).outcome is postponement.ending.outcome
     if answer.winner == TODAY:
         return is_same_outcome and (moved[0].keys == postponement.keys or bool(moved[0].keys))

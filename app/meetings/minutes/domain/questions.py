@@ -124,6 +124,7 @@ def list_pending(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Questio
     answered = {answer.question for answer in standing.answers}
     tried = {side.motion_id for question in answered for side in question.sides}
     postponed = {key for motion in standing.postponing for key in motion.keys}
+    postponed |= {key for stated in paragraph.draft.postponements for key in stated.keys}
     untried = [
         motion
         for motion in moved
