@@ -41,7 +41,10 @@ def next_words(facts: MinutesFacts, place: int) -> Spoken | None:
 
 
 def has_stated_outcome(paragraph: ParagraphFacts) -> bool:
-    return paragraph.draft.outcome is not Outcome.NONE or bool(paragraph.draft.postponements)
+    """An approval counts only until the proposal is put as a question, whose answer replaces it."""
+    put = {questions.question_of(paragraph, act) for act in paragraph.deliberation.in_turn}
+    unstated = {Outcome.NONE, Outcome.DECIDED} if options.MAIN_QUESTION in put else {Outcome.NONE}
+    return paragraph.draft.outcome not in unstated or bool(paragraph.draft.postponements)
 
 
 def may_undo(paragraph: ParagraphFacts) -> bool:
