@@ -356,11 +356,18 @@ class Count(WholeNumberField):
         super().__init__(label, validators=_COUNT, **kwargs)
 
 
+class VoteField(RadioField):
+    """Nothing chosen is no vote. A plain radio would take what was stored after the page opened."""
+
+    def process_formdata(self, valuelist: list[Any]) -> None:
+        super().process_formdata(valuelist or [""])
+
+
 class VoteForm(PlainForm):
     """How one person voted; nothing chosen is no vote yet."""
 
     person = WholeNumberField("Person", widget=HiddenInput())
-    choice = RadioField(
+    choice = VoteField(
         "Röst",
         [Optional()],
         choices={sent: ballots.CHOICE_WORDS[choice] for sent, choice in _CHOICES.items()},
@@ -400,7 +407,7 @@ class BallotForm(ActForm):
     no_count = Count("Nej-röster")
     abstain_count = Count("Avstår eller blank")
     candidates = FieldList(FormField(CandidateRow), "Kandidater", max_entries=_MOST)
-    casting = RadioField(
+    casting = VoteField(
         "Ordförandens utslagsröst",
         choices={sent: ballots.CHOICE_WORDS[_CHOICES[sent]] for sent in ("ja", "nej")},
         validate_choice=False,  # asked for only at a tie, and then by the page once more
