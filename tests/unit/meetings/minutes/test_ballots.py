@@ -11,7 +11,6 @@ from hypothesis import strategies as st
 from app.meetings.minutes.domain.ballots import (
     abstention_sentences,
     chair_abstains_at_tie,
-    decided_words,
     entitled,
     introduction,
     not_entitled,
@@ -27,6 +26,7 @@ from app.meetings.minutes.domain.facts import (
     Deliberation,
     MinutesFacts,
 )
+from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
 from app.meetings.minutes.domain.terms import BallotKind, ChangeKind, Choice, Majority
 from tests.unit.meetings.minutes.people import (
     AKE,
@@ -49,18 +49,19 @@ from tests.unit.meetings.minutes.test_presence_properties import PLACES, rosters
 
 YES, NO, ABSTAINS = Choice
 FIVE = (CHAIR, VICE, KARIN, GORAN, ANNELI)
-MEANS = {"yes_means": "bifall till förslaget", "no_means": "avslag på förslaget"}
+SIDES = {"yes": PROPOSAL, "no": REJECTION}
+TURNED = {"yes": REJECTION, "no": PROPOSAL}
 
 
 def voted(*choices: Choice, **values) -> BallotFacts:
     """Return an open ballot of the five, in the order of the roster."""
     votes = tuple(zip(FIVE, choices, strict=False))
-    return BallotFacts(1, votes=votes, **{**MEANS, **values})
+    return BallotFacts(1, votes=votes, **{**SIDES, **values})
 
 
 def slips(yes, no, abstains=0, **values) -> BallotFacts:
     counts = {"yes_count": yes, "no_count": no, "abstain_count": abstains}
-    return BallotFacts(1, secret=True, **counts, **{**MEANS, **values})
+    return BallotFacts(1, secret=True, **counts, **{**SIDES, **values})
 
 
 def election(*candidates, lot="", **values) -> BallotFacts:
@@ -93,12 +94,10 @@ def test_rule_f15_the_simple_majority_of_the_votes_cast_decides():
 
 
 def test_a_yes_may_mean_rejection():
-    found = of(voted(YES, YES, YES, NO, yes_means="avslag på ansökan", no_means="bifall"))
-    assert found.sentence == (
-        "Resultat: 3 ja, 1 nej. Styrelsen har därmed beslutat att avslå ansökan."
+    assert of(voted(YES, YES, YES, NO, **TURNED)).sentence == (
+        "Resultat: 3 ja, 1 nej. Styrelsen har därmed beslutat att avslå förslaget."
     )
-    other = of(voted(NO, NO, NO, YES, yes_means="avslag på ansökan", no_means="bifall till den"))
-    assert other.sentence.endswith("beslutat att bifalla den.")
+    assert of(voted(NO, NO, NO, YES, **TURNED)).sentence.endswith("att bifalla förslaget.")
 
 
 @pytest.mark.parametrize(
@@ -264,35 +263,27 @@ def test_the_table_has_everybody_in_the_order_of_the_roster_with_organisation():
 
 
 def test_what_the_ballot_is_about():
-    assert introduction(voted(YES)) == (
+    assert introduction(at(), 1, voted(YES)) == (
         "Votering begärs och verkställs. Ja-röst innebär bifall till förslaget; nej-röst innebär "
         "avslag på förslaget."
     )
-    assert introduction(slips(1, 0)).startswith("Sluten votering begärs och verkställs.")
-    assert introduction(BallotFacts(1)).endswith("innebär –; nej-röst innebär –.")
-    assert introduction(election()) == "Valet sker med slutna sedlar."
-    assert introduction(election(secret=False)) == "Valet sker genom öppen omröstning."
+    assert introduction(at(), 1, slips(1, 0)).startswith("Sluten votering begärs och verkställs.")
+    assert introduction(at(), 1, BallotFacts(1)).endswith("innebär –; nej-röst innebär –.")
+    assert introduction(at(), 1, election()) == "Valet sker med slutna sedlar."
+    assert introduction(at(), 1, election(secret=False)) == "Valet sker genom öppen omröstning."
 
 
-@pytest.mark.parametrize(
-    ("meaning", "words"),
-    [
-        ("bifall till Karin Wallmarks yrkande", "att bifalla Karin Wallmarks yrkande"),
-        ("Avslag på ansökan", "att avslå ansökan"),
-        ("bifall", "att bifalla förslaget"),
-        ("avslag", "att avslå förslaget"),
-        ("återremiss", "att återremittera ärendet"),
-        ("bordläggning", "att bordlägga ärendet"),
-        ("avgörande i dag", "att avgöra ärendet i dag"),
-        ("att beloppet blir 300 000 kr", "att beloppet blir 300 000 kr"),
-        ("det längre förslaget", "att bifalla det längre förslaget"),
-        ("Malms yrkande som motförslag", "att bifalla Malms yrkande"),
-        ("Malms yrkande att höja beloppet", "att bifalla Malms yrkande att höja beloppet"),
-        ("alternativ B", "i enlighet med det vinnande förslaget: alternativ B"),
-    ],
-)
-def test_what_the_winning_side_meant_is_told_as_a_decision(meaning, words):
-    assert decided_words(meaning) == words
+def test_own_words_label_a_side_but_do_not_say_what_was_decided():
+    ballot = voted(YES, yes_means="avslag på ansökan")
+
+    assert "Ja-röst innebär avslag på ansökan;" in introduction(at(), 1, ballot)
+    assert of(ballot).sentence.endswith("beslutat att bifalla förslaget.")
+
+
+def test_a_ballot_that_release_2_stored_repeats_the_words_of_the_winning_side():
+    ballot = voted(NO, yes=None, no=None, yes_means="alternativ A", no_means="alternativ B")
+
+    assert of(ballot).sentence.endswith("i enlighet med det vinnande förslaget: alternativ B.")
 
 
 choices = st.lists(st.sampled_from(Choice), min_size=1, max_size=5)
@@ -307,7 +298,8 @@ def test_totals_sentence_and_outcome_agree_for_any_votes(given_votes, casting, m
     assert ("avstår" in found.sentence) == (found.abstains > 0)
     assert ("därmed beslutat" in found.sentence) == (found.passed is not None)
     assert ("utslagsröst" in found.sentence) == found.tie
-    assert found.winner == {True: ballot.yes_means, False: ballot.no_means, None: ""}[found.passed]
+    winners = {True: "bifall till förslaget", False: "avslag på förslaget", None: ""}
+    assert found.winner == winners[found.passed]
     if majority is Majority.SIMPLE and found.yes != found.no:
         assert found.passed is (found.yes > found.no)
 
@@ -320,8 +312,7 @@ def test_a_ballot_turned_round_has_the_opposite_outcome_and_the_same_winner(give
         voted(
             *[swap[choice] for choice in given_votes],
             casting=swap[casting],
-            yes_means=MEANS["no_means"],
-            no_means=MEANS["yes_means"],
+            **TURNED,
         )
     )
     assert (one.yes, one.no, one.abstains) == (other.no, other.yes, other.abstains)
@@ -348,7 +339,7 @@ def test_voters_are_among_those_who_serve_for_any_attendance(people, place, data
     serving = [service.person.id for service in table.serving(place)]
     out = data.draw(st.sets(st.sampled_from(serving))) if serving else set()
     votes = tuple((key, data.draw(st.sampled_from(Choice))) for key in serving if key not in out)
-    ballot = BallotFacts(1, votes=votes, **MEANS)
+    ballot = BallotFacts(1, votes=votes, **SIDES)
     held = Deliberation(ballots=(ballot,), not_taking_part=tuple(out))
     paragraphs = [paragraph(each) for each in range(1, PLACES + 1)]
     paragraphs[place - 1] = replace(paragraphs[place - 1], deliberation=held)

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import date, time
-
-import pytest
+from datetime import time
 
 from app.meetings.minutes.domain.acts import act_words, acts, deliberation_problems
 from app.meetings.minutes.domain.facts import (
@@ -18,16 +16,13 @@ from app.meetings.minutes.domain.facts import (
     PropositionFacts,
     StatementFacts,
 )
-from app.meetings.minutes.domain.outcomes import put_off_whole
+from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
 from app.meetings.minutes.domain.terms import (
     BallotKind,
     ChangeKind,
     Choice,
-    MendedAt,
     MotionKind,
-    Outcome,
     StatementKind,
-    Weight,
 )
 from app.meetings.minutes.domain.wall import Mark, mark_of
 from tests.unit.meetings.minutes.people import (
@@ -45,7 +40,7 @@ from tests.unit.meetings.minutes.people import (
 
 YES, NO, ABSTAINS = Choice
 FIVE = (CHAIR, VICE, KARIN, GORAN, ANNELI)
-MEANS = {"yes_means": "bifall", "no_means": "avslag"}
+MEANS = {"yes": PROPOSAL, "no": REJECTION}
 ALL_YES = BallotFacts(1, votes=tuple((who, YES) for who in FIVE), **MEANS)
 
 
@@ -67,32 +62,6 @@ def motion(number=1, kind=MotionKind.APPROVAL, who=KARIN, **values):
 def test_a_paragraph_where_nothing_happened_lacks_nothing():
     assert found() == []
     assert found(ballots=(ALL_YES,)) == []
-
-
-def test_rule_k6_several_motions_and_no_proposition_are_pointed_out():
-    (problem,) = found(motions=(motion(), motion(2, MotionKind.REJECTION, GORAN)))
-    assert problem.weight is Weight.WARNING
-    assert problem.place is MendedAt.PARAGRAPH
-    assert problem.sentence.startswith("§ 57: det finns yrkanden men inte hur ordföranden")
-    assert codes(motions=(motion(kind=MotionKind.REJECTION),)) == ["no_proposition"]
-    assert codes(motions=(motion(),)) == []
-    assert codes(motions=(motion(), motion(2, MotionKind.REJECTION, withdrawn=True))) == []
-    put = (PropositionFacts(1, "bifall respektive avslag", "styrelsen bifaller förslaget"),)
-    assert codes(motions=(motion(), motion(2)), propositions=put) == []
-    assert codes(motions=(motion(), motion(2)), ballots=(ALL_YES,)) == []
-
-
-def test_a_motion_that_the_chair_never_put_is_pointed_out():
-    both = (motion(1, MotionKind.AMENDMENT, text="den blir blå"), motion(2, MotionKind.REJECTION))
-    amended = PropositionFacts(1, "förslaget mot Karin Wallmarks ändringsyrkande", "…")
-    (problem,) = found(motions=both, propositions=(amended,))
-    assert problem.weight is Weight.WARNING
-    assert "ställde proposition på bifall respektive avslag." in problem.sentence
-    rejected = PropositionFacts(2, "bifall respektive avslag", "…")
-    assert codes(motions=both, propositions=(amended, rejected)) == []
-    assert codes(motions=both, propositions=(PropositionFacts(1, "alla yrkanden", "…"),)) == []
-    voted = replace(ALL_YES, no_means="avslag på förslaget")
-    assert codes(motions=both, propositions=(amended,), ballots=(voted,)) == []
 
 
 def test_a_motion_by_somebody_who_does_not_serve_stops_the_freezing():
@@ -161,7 +130,7 @@ def test_rule_k2_a_dissent_by_one_who_was_not_there_or_too_late_stops_the_freezi
 def test_the_list_of_paragraphs_tells_of_ballots_and_what_is_wrong_in_them():
     def mark(ballot):
         happened = Deliberation(ballots=(ballot,))
-        one = paragraph(1, clauses=("bevilja",), deliberation=happened)
+        one = paragraph(1, clauses=("bevilja",), proposal=("bevilja",), deliberation=happened)
         facts = minutes(board(), paragraphs=[one])
         return mark_of(facts, one)
 
@@ -212,56 +181,3 @@ def test_everything_that_happened_reads_in_the_order_of_the_minutes():
     assert act_words(facts, 1, other) == (
         "Ordföranden ställer proposition på bifall och finner att styrelsen bifaller förslaget."
     )
-
-
-def test_rule_k6_a_decision_that_still_is_the_proposal_that_fell_is_pointed_out():
-    def warned(clauses, vote, yes_means="bifall till förslaget", proposal=("bevilja 50 000 kr",)):
-        ballot = BallotFacts(
-            1, votes=tuple((who, vote) for who in FIVE), yes_means=yes_means, no_means="avslag"
-        )
-        one = paragraph(
-            1,
-            clauses=clauses,
-            proposal=proposal,
-            deliberation=Deliberation(ballots=(ballot,)),
-        )
-        facts = minutes(board(), paragraphs=[one])
-        problems = deliberation_problems(facts, facts.at(1))
-        return [problem.code for problem in problems]
-
-    assert warned(("bevilja 50 000 kr",), NO) == ["freeze.ballot_against"]
-    assert warned(("avslå ansökan",), NO) == []
-    assert warned(("bevilja 50 000 kr",), NO, proposal=()) == ["freeze.ballot_against"]
-    assert warned(("avslå förslaget",), NO, proposal=()) == []
-    assert warned(("bevilja 60 000 kr",), NO) == ["freeze.ballot_against"]
-    assert warned(("bevilja 50 000 kr",), YES) == []
-    assert warned(("bevilja 50 000 kr",), NO, yes_means="bifall till yrkandet från Malm") == []
-
-
-def test_rule_k6_a_decision_that_names_another_than_was_elected_is_pointed_out():
-    def warned(clause):
-        tied = (CandidateFacts("Karin Ek", 2), CandidateFacts("Göran Ek (S)", 2))
-        lots = BallotFacts(
-            1, kind=BallotKind.ELECTION, secret=True, candidates=tied, lot_fell_on="Göran Ek (S)"
-        )
-        one = paragraph(1, clauses=(clause,), deliberation=Deliberation(ballots=(lots,)))
-        facts = minutes(board(), paragraphs=[one])
-        return [problem.code for problem in deliberation_problems(facts, facts.at(1))]
-
-    assert warned("utse Karin Ek") == ["freeze.ballot_against"]
-    assert warned("utse Göran Ek") == []
-
-
-@pytest.mark.parametrize(
-    ("outcome", "clauses", "found"),
-    [
-        ("tabled", ["bordlägga ärendet till den 3 maj 2017"], (True, date(2017, 5, 3), "")),
-        ("referred_back", ["återremittera ärendet till LSG"], (False, None, "till LSG")),
-        ("referred_back", ["återremittera ärendet"], None),
-        ("decided", ["bordlägga frågan om lokal och bevilja resten"], None),
-        ("tabled", ["bordlägga ärendet", "bevilja 50 000 kr"], None),
-        ("tabled", ["bordlägga ärendet till nästa möte i den del som gäller att hyra"], None),
-    ],
-)
-def test_rule_dec_only_a_matter_that_is_put_off_whole_is_said_to_be(outcome, clauses, found):
-    assert put_off_whole(paragraph(1, outcome=Outcome(outcome), clauses=tuple(clauses))) == found

@@ -18,7 +18,7 @@ from app.meetings.minutes.domain.freezing import (
     stops,
 )
 from app.meetings.minutes.domain.immediate import differences
-from app.meetings.minutes.domain.terms import ChangeKind, MendedAt, SignerRole, Weight
+from app.meetings.minutes.domain.terms import ChangeKind, MendedAt, Outcome, SignerRole, Weight
 from app.meetings.minutes.domain.wall import decides
 from tests.unit.decisions.public_minutes import data
 from tests.unit.meetings.minutes.people import (
@@ -42,6 +42,8 @@ WHOLE = {
     "attestation_on": date(2016, 11, 28),
     "attestation_time": time(13),
 }
+
+TABLING = "bordlägga ärendet till nästa sammanträde"
 
 
 def facts(*others, paragraphs=None, **values):
@@ -165,32 +167,32 @@ def test_rule_f13_without_quorum_a_decision_stops_the_freezing_and_tabling_does_
     rows = [
         paragraph(1, clauses=("bevilja medel",)),
         paragraph(2, clauses=("bevilja medel",)),
-        paragraph(3, clauses=("bordlägga ärendet till sammanträdet den 24 februari 2017",)),
+        paragraph(3, clauses=(TABLING,), outcome=Outcome.TABLED),
     ]
     found = freezing_problems(
         facts(person(VICE, *away), person(GORAN, *away), person(ANNELI, *away), paragraphs=rows)
     )
 
-    assert codes(found) == ["no_quorum", "outcome_missing"]
-    assert stops(found) == found[:1]
+    assert codes(found) == ["no_quorum"]
+    assert stops(found) == found
     assert found[0].position == 2
     assert "2 av 5, inte beslutsför" in found[0].sentence
 
 
 @pytest.mark.parametrize(
-    ("clause", "expected"),
+    ("clause", "outcome", "expected"),
     [
-        ("bevilja medel", True),
-        ("att bordlägga ärendet", False),
-        ("Bordlägga ärendet", False),
-        ("ajournera sammanträdet", False),
-        ("anteckna informationen till protokollet", False),
-        ("anteckna att bolaget får medel", True),
-        ("bordläggas", True),
+        ("bevilja medel", Outcome.NONE, True),
+        (TABLING, Outcome.TABLED, False),
+        (TABLING, Outcome.NONE, True),
+        ("anteckna informationen till protokollet", Outcome.NONE, False),
+        ("anteckna att bolaget får medel", Outcome.NOTED, True),
     ],
 )
-def test_rule_f13_tabling_adjourning_and_taking_note_are_no_decisions(clause, expected):
-    assert decides(paragraph(1, clauses=(clause,))) is expected
+def test_rule_f13_tabling_and_taking_note_are_no_decisions(clause, outcome, expected):
+    row = paragraph(1, clauses=(clause,), outcome=outcome)
+
+    assert decides(facts(paragraphs=[row]), row) is expected
 
 
 def test_rule_att_the_secretary_does_not_attest_and_an_attester_was_there():

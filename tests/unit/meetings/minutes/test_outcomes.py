@@ -6,21 +6,15 @@ from dataclasses import replace
 from datetime import date, time
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
 
+from app.meetings.minutes.domain.endings import Ending, outcome_clause
 from app.meetings.minutes.domain.facts import Break
 from app.meetings.minutes.domain.freezing import freezing_problems
 from app.meetings.minutes.domain.outcomes import (
-    IMMEDIATE_CLAUSE,
     OUTCOME_WORDS,
-    Ending,
-    clauses_after,
     closing_notes,
-    ending_in,
     ending_words,
     immediate_sentence,
-    outcome_clause,
     outcome_problems,
     outcomes_offered,
 )
@@ -63,65 +57,12 @@ def test_rule_f13_without_quorum_a_matter_is_tabled_or_noted_and_nothing_else():
     assert set(OUTCOME_WORDS) == set(Outcome)
 
 
-def test_what_is_tabled_or_referred_back_is_not_decided():
-    for ending in (TABLED, BACK):
-        assert clauses_after(ending, ["bevilja 100 kronor", IMMEDIATE_CLAUSE]) == (
-            outcome_clause(ending),
-            IMMEDIATE_CLAUSE,
-        )
-
-
-def test_what_is_filed_or_noted_keeps_the_rest_of_the_decision():
-    noted = clauses_after(Ending(Outcome.NOTED), ["tacka för rapporten", IMMEDIATE_CLAUSE])
-    assert noted == (
-        "tacka för rapporten",
-        "anteckna informationen till protokollet",
-        IMMEDIATE_CLAUSE,
-    )
-    assert clauses_after(Ending(Outcome.NOTED), noted) == noted
-    assert clauses_after(Ending(Outcome.FILED), noted) == (
-        "tacka för rapporten",
-        "lägga redovisningen till handlingarna",
-        IMMEDIATE_CLAUSE,
-    )
-
-
-def test_what_is_decided_after_all_gets_its_proposal_back():
-    tabled = clauses_after(TABLED, ["bevilja"])
-    assert clauses_after(Ending(Outcome.DECIDED), tabled, ["bevilja"]) == ("bevilja",)
-    assert clauses_after(Ending(), ["avslå"], ["bevilja"]) == ("avslå",)
-
-
 def test_a_matter_that_is_taken_off_has_no_decision_and_needs_none():
-    assert clauses_after(Ending(Outcome.WITHDRAWN), ["bevilja"]) == ()
     gone = paragraph(1, outcome=Outcome.WITHDRAWN)
     assert not lacks_decision(gone)
     assert closing_notes(gone) == ["Ärendet utgår."]
     assert lacks_decision(paragraph(1))
     assert closing_notes(paragraph(1)) == []
-
-
-@pytest.mark.parametrize(
-    ("clauses", "said"),
-    [
-        (["bordlägga ärendet till sammanträdet den 24 februari 2017"], TABLED),
-        (["tacka", "Bordlägga frågan"], Ending(Outcome.TABLED)),
-        (["bordlägga ärendet till den 30 februari 2017"], Ending(Outcome.TABLED)),
-        (["återremittera ärendet till utvecklingsgruppen för ny beredning"], BACK),
-        (["återremittera"], Ending(Outcome.REFERRED_BACK)),
-        (["bevilja"], None),
-        ([], None),
-    ],
-)
-def test_a_decision_that_was_worded_elsewhere_says_what_becomes_of_the_matter(clauses, said):
-    assert ending_in(clauses) == said
-
-
-@given(st.dates(date(2000, 1, 1), date(2100, 1, 1)))
-def test_the_day_that_a_clause_names_is_read_back(day):
-    said = ending_in([outcome_clause(Ending(Outcome.TABLED, until=day))])
-    assert said is not None
-    assert said.until == day
 
 
 def test_the_page_says_the_outcome_in_a_sentence():
@@ -138,7 +79,6 @@ TABLING = "bordlägga ärendet till nästa sammanträde"
     ("values", "codes"),
     [
         ({"outcome": Outcome.TABLED, "clauses": (TABLING,)}, []),
-        ({"outcome": Outcome.TABLED, "clauses": ("bordlägga ärendet",)}, ["tabled_no_day"]),
         (
             {"outcome": Outcome.TABLED, "tabled_until": date(2017, 2, 24), "clauses": (TABLING,)},
             [],
@@ -147,14 +87,8 @@ TABLING = "bordlägga ärendet till nästa sammanträde"
             {"outcome": Outcome.REFERRED_BACK, "clauses": ("återremittera ärendet",)},
             ["referred_no_reason"],
         ),
-        (
-            {"outcome": Outcome.REFERRED_BACK, "outcome_reason": "x", "clauses": ("bevilja",)},
-            ["outcome_not_said"],
-        ),
-        ({"clauses": (TABLING,)}, ["outcome_missing"]),
+        ({"outcome": Outcome.REFERRED_BACK, "outcome_reason": "för ny beredning"}, []),
         ({"outcome": Outcome.WITHDRAWN, "clauses": ("bevilja",)}, ["withdrawn_decides"]),
-        ({"at_once": True, "clauses": ("bevilja",)}, ["immediate_not_said"]),
-        ({"at_once": True, "clauses": ("bevilja", IMMEDIATE_CLAUSE)}, []),
         ({"outcome": Outcome.DECIDED, "clauses": ("bevilja",)}, []),
     ],
 )
@@ -180,11 +114,3 @@ def test_an_adjournment_outside_the_meeting_stops_the_freezing():
     found = [p for p in freezing_problems(facts) if p.code == "freeze.break_outside"]
     assert [problem.position for problem in found] == [3]
     assert found[0].sentence.startswith("§ 59: ajourneringen kl. 13.30–14.30 ligger utanför")
-
-
-def test_a_proposal_to_take_note_stands_beside_what_was_added_to_it():
-    noted, added = "anteckna informationen till protokollet", "LSG ska återkomma i mars"
-    decided = Ending(Outcome.DECIDED)
-
-    assert clauses_after(decided, [noted, added], proposal=[noted]) == (noted, added)
-    assert clauses_after(decided, [noted, added], proposal=[added]) == (added,)

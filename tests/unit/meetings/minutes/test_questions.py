@@ -151,7 +151,9 @@ def test_those_who_take_part_in_a_question_vote_in_it(facts: MinutesFacts) -> No
     assert ids(entitled(facts, AT, WAY)) == {CHAIR, VICE, GORAN, ANNELI, ULLA}
     assert ids(not_entitled(facts, AT, ballot)) == {KARIN}
     assert ids(without_vote(facts, AT, ballot)) == {ULLA}
-    assert introduction(ballot).startswith(f"Votering begärs i frågan om {WAY} och verkställs.")
+    assert introduction(facts, AT, ballot).startswith(
+        f"Votering begärs i frågan om {WAY} och verkställs."
+    )
     assert {KARIN, ULLA} <= ids(may_move(table, AT)) & ids(may_dissent(facts, AT))
 
 

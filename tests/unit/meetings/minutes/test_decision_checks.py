@@ -1,0 +1,210 @@
+"""What keeps a decision from being locked (rules K3, K6, DEC)."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from app.meetings.minutes.domain.decision import decide
+from app.meetings.minutes.domain.decision_checks import (
+    confirmation_problems,
+    decision_problems,
+    find_query,
+)
+from app.meetings.minutes.domain.drafts import RULING_KEY, Confirmation, draft_from_proposal
+from app.meetings.minutes.domain.endings import Ending
+from app.meetings.minutes.domain.facts import (
+    BallotFacts,
+    CandidateFacts,
+    ImmediateFacts,
+    PropositionFacts,
+)
+from app.meetings.minutes.domain.options import POINT_OF_ORDER, PROPOSAL, REJECTION, TODAY
+from app.meetings.minutes.domain.terms import BallotKind, ClauseSource, MotionKind, Outcome, Weight
+from tests.unit.meetings.minutes.matters import (
+    POINTS,
+    REFUSAL,
+    ballot,
+    finding,
+    grant,
+    matter,
+    motion,
+)
+
+TABLED, BACK = Ending(Outcome.TABLED), Ending(Outcome.REFERRED_BACK, "för ny beredning")
+GRANT = grant(600)
+DRAFT = draft_from_proposal(POINTS)
+GRANT_DRAFT = draft_from_proposal([*GRANT.clauses, *POINTS], GRANT)
+TABLING = motion(1, MotionKind.TABLING)
+AGAINST = motion(2, MotionKind.REJECTION)
+AMENDMENT = motion(3, MotionKind.AMENDMENT, "sänka budgeten", keys=(2,))
+LESS = motion(4, MotionKind.AMENDMENT, keys=(RULING_KEY,), ruling=grant(200))
+ADDITION = motion(5, MotionKind.ADDITION, "följa upp")
+APPROVED, FELL = finding(PROPOSAL, REJECTION), finding(REJECTION, PROPOSAL)
+
+
+def list_codes(facts, paragraph, **how):
+    return [p.code.removeprefix("freeze.") for p in decision_problems(facts, paragraph, **how)]
+
+
+def codes(*acts, **values):
+    return list_codes(*matter(*acts, **values))
+
+
+def test_what_nobody_opposes_needs_no_question():
+    assert codes(ruling=GRANT) == []
+    assert codes(motion(1, MotionKind.APPROVAL), replace(AGAINST, withdrawn=True)) == []
+    assert codes(finding(*POINT_OF_ORDER.sides)) == []
+
+
+@pytest.mark.parametrize(("ruling", "weight"), [(None, Weight.WARNING), (GRANT, Weight.ERROR)])
+def test_rule_k6_a_motion_that_was_never_put_stops_the_lock_where_there_is_a_ruling(ruling, weight):
+    acts = (AMENDMENT, AGAINST, finding(PROPOSAL, AMENDMENT))
+
+    (problem,) = decision_problems(*matter(*acts, ruling=ruling))
+
+    assert (problem.code, problem.weight) == ("freeze.motion_not_put", weight)
+    assert codes(*acts, ballot(REJECTION, PROPOSAL, 1, 4), ruling=ruling) == []
+    assert codes(AGAINST, draft=DRAFT.with_postponement(TABLED)) == []
+
+
+@pytest.mark.parametrize(
+    "act",
+    [
+        PropositionFacts(0, "bifall respektive avslag", "styrelsen bifaller förslaget"),
+        BallotFacts(0, secret=True, yes_means="bifall", no_means="avslag", yes_count=3),
+        finding(AMENDMENT, PROPOSAL),
+    ],
+    ids=["words of a proposition", "words of a ballot", "a withdrawn motion"],
+)
+def test_a_question_must_name_what_was_moved(act):
+    (problem,) = decision_problems(*matter(replace(AMENDMENT, withdrawn=True), act))
+
+    assert (problem.code, problem.weight) == ("freeze.question_unknown", Weight.ERROR)
+    assert problem.act == (act.part, 2)
+
+
+def test_the_chair_may_be_overruled_by_a_vote_but_not_overrule_it():
+    vote = ballot(PROPOSAL, REJECTION, 2, 3)
+
+    assert codes(APPROVED, vote) == []
+    assert codes(vote, FELL) == []
+    assert codes(vote, APPROVED) == ["ballot_against"]
+
+
+def test_a_motion_about_something_that_is_gone_is_refused():
+    against_addition = replace(AGAINST, target_id=ADDITION.id)
+
+    assert codes(AMENDMENT, finding(AMENDMENT, PROPOSAL), draft=DRAFT.without_clause(2)) == [
+        "motion_without_parts"
+    ]
+    assert codes(replace(ADDITION, withdrawn=True), against_addition) == ["motion_without_parts"]
+
+
+def test_an_amendment_that_replaces_the_ruling_must_carry_one():
+    words = replace(LESS, text="sänka beloppet", ruling=None)
+
+    assert codes(words, finding(words, PROPOSAL), ruling=GRANT) == ["motion_without_ruling"]
+    assert codes(LESS, finding(LESS, PROPOSAL), ruling=GRANT) == []
+
+
+@pytest.mark.parametrize(
+    ("acts", "draft", "refused"),
+    [
+        ([APPROVED], DRAFT.with_postponement(TABLED), True),
+        ([APPROVED], DRAFT.with_postponement(TABLED, [2]), False),
+        ([APPROVED], DRAFT.with_outcome(Outcome.WITHDRAWN), True),
+        ([APPROVED], GRANT_DRAFT.with_outcome(Outcome.NOTED), True),
+        ([TABLING, finding(TODAY, TABLING)], DRAFT.with_postponement(TABLED), True),
+        ([TABLING, finding(TODAY, TABLING)], DRAFT.with_postponement(BACK), False),
+        ([TABLING, finding(TABLING, TODAY)], DRAFT.with_postponement(BACK), True),
+        ([AMENDMENT, finding(AMENDMENT, PROPOSAL)], DRAFT.with_postponement(TABLED, [2]), True),
+        ([AMENDMENT, finding(AMENDMENT, PROPOSAL)], DRAFT.with_postponement(TABLED, [3]), False),
+    ],
+)
+def test_an_outcome_cannot_go_against_a_question(acts, draft, refused):
+    assert codes(*acts, draft=draft) == ["outcome_against"] * refused
+
+
+def test_a_motion_about_more_than_was_tabled_is_put_for_the_rest():
+    draft, wider = DRAFT.with_postponement(TABLED, [2]), replace(AMENDMENT, keys=(2, 3))
+
+    assert codes(AMENDMENT, draft=draft) == []
+    assert codes(wider, draft=draft) == ["motion_not_put"]
+    assert codes(wider, finding(wider, PROPOSAL), draft=draft) == []
+
+
+def test_what_is_tabled_is_not_settled_afterwards():
+    assert codes(TABLING, finding(TABLING, TODAY), APPROVED) == ["ballot_against"]
+
+
+@pytest.mark.parametrize(("instead", "refused"), [(None, True), (grant(5), True), (REFUSAL, False)])
+def test_rule_k6_a_proposal_that_fell_needs_the_opposite_ruling(instead, refused):
+    draft = replace(GRANT_DRAFT, ruling_if_rejected=instead)
+
+    assert codes(FELL, ruling=GRANT, draft=draft) == ["ruling_missing"] * refused
+
+
+def test_rule_k6_a_proposal_that_won_is_the_ruling():
+    changed = {"ruling": GRANT, "draft": replace(GRANT_DRAFT, ruling=grant(200))}
+
+    assert codes(LESS, finding(PROPOSAL, LESS), **changed) == ["ballot_against"]
+    assert codes(AMENDMENT, finding(PROPOSAL, AMENDMENT), **changed) == []
+
+
+def test_a_stored_decision_that_no_longer_follows_is_refused_until_it_is_locked():
+    facts, paragraph = matter(FELL)
+    outdated = replace(paragraph, clauses=POINTS)
+    locked = replace(outdated, immediate_version=ImmediateFacts(1))
+
+    assert list_codes(facts, outdated) == ["decision_outdated"]
+    assert list_codes(facts, locked) == []
+    assert list_codes(facts, locked, even_if_locked=True) == ["decision_outdated"]
+
+
+def test_a_postponement_that_release_2_stored_in_free_text_is_stated_again():
+    facts, paragraph = matter()
+    stored = replace(paragraph, stored_draft=None, outcome=Outcome.TABLED)
+
+    assert list_codes(facts, stored) == ["outcome_not_said"]
+
+
+def is_asked(*acts, title="", **values):
+    facts, paragraph = matter(*acts, **values)
+    return bool(list(confirmation_problems(paragraph, decide(facts, paragraph), title)))
+
+
+def test_free_text_is_confirmed_where_a_matter_is_at_stake():
+    assert is_asked(ruling=GRANT, title="ansökan")
+    assert is_asked(title="ansökan")
+    assert not is_asked(ruling=GRANT, proposal=(), title="ansökan")
+    assert is_asked(
+        ADDITION, finding(ADDITION, REJECTION), ruling=GRANT, proposal=(), title="ansökan"
+    )
+
+
+def test_text_that_differs_from_the_proposal_is_confirmed_after_a_question():
+    added = DRAFT.with_clause("tacka", ClauseSource.FREE)
+
+    assert not is_asked(draft=added)
+    assert not is_asked(APPROVED)
+    assert not is_asked(AMENDMENT, finding(AMENDMENT, PROPOSAL))
+    assert is_asked(APPROVED, draft=added)
+    assert is_asked(APPROVED, draft=DRAFT.without_clause(2))
+
+
+def elect(name):
+    return BallotFacts(0, BallotKind.ELECTION, candidates=(CandidateFacts(name, 3),))
+
+
+def test_rule_k6_an_election_is_confirmed_and_the_answer_lapses_with_another_winner():
+    facts, paragraph = matter(elect("Karin Ek"))
+    decision = decide(facts, paragraph)
+    statement = find_query(paragraph, decision).statement
+    draft = replace(DRAFT, confirmation=Confirmation(decision.digest, "Helena", statement))
+
+    assert is_asked(elect("Karin Ek"))
+    assert not is_asked(elect("Karin Ek"), draft=draft)
+    assert is_asked(elect("Göran Ek"), draft=draft)
+    assert is_asked(elect("Karin Ek"), draft=draft.without_clause(2))

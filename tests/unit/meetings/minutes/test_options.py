@@ -1,0 +1,138 @@
+"""The questions that motions give rise to, and their standard wording (rule K3)."""
+
+from __future__ import annotations
+
+import pytest
+
+from app.meetings.minutes.domain.facts import PropositionFacts
+from app.meetings.minutes.domain.options import (
+    MAIN_QUESTION,
+    POINT_OF_ORDER,
+    PROPOSAL,
+    REJECTION,
+    TODAY,
+    Question,
+    find_question,
+    list_questions,
+    proposition_sentences,
+    word_option,
+    word_question,
+)
+from app.meetings.minutes.domain.terms import MotionKind
+from tests.unit.meetings.minutes.matters import finding, matter, motion, option
+from tests.unit.meetings.minutes.people import GORAN
+
+TABLING = motion(1, MotionKind.TABLING, keys=(2,))
+REFERRAL = motion(2, MotionKind.REFERRAL_BACK)
+LOWER = motion(3, MotionKind.AMENDMENT, "sänka budgeten", keys=(2,))
+HIGHER = motion(4, MotionKind.AMENDMENT, "höja budgeten", keys=(2,), by=GORAN)
+ADDITION = motion(5, MotionKind.ADDITION, "följa upp", by=GORAN)
+AGAINST = motion(6, MotionKind.REJECTION)
+MOTIONS = (TABLING, REFERRAL, LOWER, HIGHER, ADDITION, AGAINST)
+
+
+def test_without_motions_there_is_the_proposal_and_a_point_of_order():
+    withdrawn = motion(1, MotionKind.AMENDMENT, "vänta", withdrawn=True)
+
+    assert list_questions(matter(withdrawn)[1]) == [MAIN_QUESTION, POINT_OF_ORDER]
+
+
+def test_counter_proposals_meet_each_other_only_about_the_same_part():
+    other_part = motion(7, MotionKind.AMENDMENT, "vänta med planen", keys=(1,))
+    _, paragraph = matter(LOWER, HIGHER, other_part)
+
+    assert find_question(paragraph, option(HIGHER), option(LOWER)) == Question(
+        option(LOWER), option(HIGHER)
+    )
+    assert find_question(paragraph, option(LOWER), option(other_part)) is None
+    assert find_question(paragraph, None, None) is None
+
+
+@pytest.mark.parametrize(
+    ("sides", "asked", "findings"),
+    [
+        (
+            (TODAY, TABLING),
+            "bordläggning mot avgörande i dag",
+            [
+                "ärendet ska avgöras i dag i den del som gäller att anta budgeten",
+                "ärendet ska bordläggas i den del som gäller att anta budgeten",
+            ],
+        ),
+        (
+            (TODAY, REFERRAL),
+            "återremiss mot avgörande i dag",
+            ["ärendet ska avgöras i dag", "ärendet ska återremitteras"],
+        ),
+        (
+            (PROPOSAL, LOWER),
+            "förslaget mot Karin Wallmarks ändringsyrkande",
+            ["styrelsen bifaller förslaget", "styrelsen bifaller Karin Wallmarks ändringsyrkande"],
+        ),
+        (
+            (PROPOSAL, REJECTION),
+            "bifall respektive avslag",
+            ["styrelsen bifaller förslaget", "styrelsen avslår förslaget"],
+        ),
+        (
+            (ADDITION, REJECTION),
+            "bifall respektive avslag på Göran Lidgrens tilläggsyrkande",
+            [
+                "styrelsen bifaller Göran Lidgrens tilläggsyrkande",
+                "styrelsen avslår Göran Lidgrens tilläggsyrkande",
+            ],
+        ),
+    ],
+)
+def test_rule_k3_each_question_has_its_standard_words(sides, asked, findings):
+    facts, paragraph = matter(*MOTIONS)
+    question = Question(*map(option, sides))
+
+    assert question in list_questions(paragraph)
+    assert word_question(facts, paragraph, question) == asked
+    assert [word_option(facts, paragraph, question, s).found for s in question.sides] == findings
+
+
+def test_several_motions_of_one_mover_are_told_apart_by_what_is_moved():
+    facts, paragraph = matter(LOWER, motion(4, MotionKind.AMENDMENT, "höja budgeten", keys=(2,)))
+
+    assert [word_question(facts, paragraph, q) for q in list_questions(paragraph)[:2]] == [
+        "förslaget mot Karin Wallmarks ändringsyrkande att sänka budgeten",
+        "förslaget mot Karin Wallmarks ändringsyrkande att höja budgeten",
+    ]
+
+
+def test_rule_k3_of_several_questions_the_first_comes_first():
+    facts, _ = matter(REFERRAL, AGAINST, finding(TODAY, REFERRAL), finding(PROPOSAL, REJECTION))
+
+    assert proposition_sentences(facts, 1) == [
+        (
+            "Ordföranden ställer först proposition på återremiss mot avgörande i dag och finner "
+            "att ärendet ska avgöras i dag."
+        ),
+        (
+            "Ordföranden ställer därefter proposition på bifall respektive avslag och finner att "
+            "styrelsen bifaller förslaget."
+        ),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("proposition", "words"),
+    [
+        (
+            finding(REJECTION, PROPOSAL, asked="planen", found="ja har övervikt"),
+            "planen och finner att ja har övervikt, det vill säga att styrelsen avslår förslaget",
+        ),
+        (
+            finding(*POINT_OF_ORDER.sides, asked="streck i debatten", found="streck sätts"),
+            "streck i debatten och finner att streck sätts",
+        ),
+        (PropositionFacts(0, "planen", "den antas"), "planen och finner att den antas"),
+    ],
+    ids=["a question", "a point of order", "stored by release 2"],
+)
+def test_own_words_stand_alone_only_where_they_decide_nothing(proposition, words):
+    facts, _ = matter(proposition)
+
+    assert proposition_sentences(facts, 1) == [f"Ordföranden ställer proposition på {words}."]

@@ -1,0 +1,109 @@
+"""Which side won each question, and which questions are left to put (rule K3)."""
+
+from __future__ import annotations
+
+import pytest
+
+from app.meetings.minutes.domain.facts import PropositionFacts
+from app.meetings.minutes.domain.options import POINT_OF_ORDER, PROPOSAL, REJECTION, TODAY
+from app.meetings.minutes.domain.questions import find_standing, list_answers, list_pending
+from app.meetings.minutes.domain.terms import MotionKind
+from tests.unit.meetings.minutes.matters import ballot, finding, matter, motion, option
+
+TABLING = motion(1, MotionKind.TABLING)
+REFERRAL = motion(2, MotionKind.REFERRAL_BACK)
+LOWER = motion(3, MotionKind.AMENDMENT, "sänka")
+HIGHER = motion(4, MotionKind.AMENDMENT, "höja")
+ADDITION = motion(5, MotionKind.ADDITION, "följa upp")
+AGAINST = motion(6, MotionKind.REJECTION)
+APPROVAL = motion(7, MotionKind.APPROVAL)
+
+
+def pending(*acts):
+    return [question.sides for question in list_pending(*matter(*acts))]
+
+
+def pairs(*questions):
+    return [tuple(map(option, sides)) for sides in questions]
+
+
+def winners(*acts):
+    return [answer.winner for answer in list_answers(*matter(*acts))]
+
+
+def test_rule_k3_whether_to_decide_today_is_put_first_and_additions_last():
+    assert pending(ADDITION, APPROVAL, AGAINST, LOWER, REFERRAL, TABLING) == pairs(
+        (TODAY, TABLING),
+        (TODAY, REFERRAL),
+        (PROPOSAL, LOWER),
+        (PROPOSAL, REJECTION),
+        (ADDITION, REJECTION),
+    )
+
+
+def test_a_motion_against_an_addition_is_no_motion_against_the_proposal():
+    against_addition = motion(8, MotionKind.REJECTION, target_id=ADDITION.id)
+
+    assert pending(ADDITION, against_addition) == pending(ADDITION)
+
+
+def test_motions_to_postpone_the_same_thing_in_the_same_way_are_put_as_one():
+    second = motion(8, MotionKind.TABLING)
+
+    assert pending(TABLING, second) == pending(TABLING)
+    assert pending(TABLING, second, finding(TODAY, second)) == pending()
+
+
+def test_nothing_is_put_about_what_is_postponed_or_rejected():
+    table_part = motion(8, MotionKind.TABLING, keys=(2,))
+    amend_part = motion(9, MotionKind.AMENDMENT, "sänka", keys=(2,))
+
+    assert pending(TABLING, LOWER, finding(TABLING, TODAY)) == []
+    assert pending(AGAINST, ADDITION, finding(REJECTION, PROPOSAL)) == []
+    assert pending(table_part, amend_part, finding(table_part, TODAY)) == pending()
+
+
+def test_an_amendment_is_put_against_what_holds_so_far():
+    assert pending(LOWER, HIGHER, finding(LOWER, PROPOSAL)) == pairs((LOWER, HIGHER))
+    assert pending(LOWER, HIGHER, finding(PROPOSAL, LOWER)) == pairs((PROPOSAL, HIGHER))
+
+
+def test_the_winner_of_two_counter_proposals_meets_the_proposal_only_if_that_was_moved():
+    acts = (LOWER, HIGHER, finding(HIGHER, LOWER))
+
+    assert pending(*acts) == []
+    assert pending(*acts, APPROVAL) == pairs((PROPOSAL, HIGHER))
+    assert pending(*acts, APPROVAL, finding(PROPOSAL, HIGHER)) == []
+
+
+@pytest.mark.parametrize(
+    ("votes", "winner"), [((3, 2), REJECTION), ((2, 3), PROPOSAL), ((2, 2), PROPOSAL)]
+)
+def test_a_decided_ballot_overrides_the_finding_whatever_yes_stands_for(votes, winner):
+    vote = ballot(REJECTION, PROPOSAL, *votes)
+
+    assert winners(finding(PROPOSAL, REJECTION), vote) == [winner]
+    assert winners(vote, finding(PROPOSAL, REJECTION)) == [winner]
+
+
+def test_words_and_points_of_order_answer_nothing():
+    words = PropositionFacts(0, "bifall respektive avslag", "styrelsen avslår förslaget")
+
+    assert winners(AGAINST, words, finding(*POINT_OF_ORDER.sides)) == []
+
+
+@pytest.mark.parametrize(
+    ("acts", "adopted", "rejected"),
+    [
+        ([finding(LOWER, PROPOSAL), finding(HIGHER, LOWER)], (HIGHER,), False),
+        ([finding(LOWER, PROPOSAL), finding(HIGHER, PROPOSAL)], (HIGHER,), False),
+        ([finding(HIGHER, LOWER), finding(PROPOSAL, HIGHER)], (), False),
+        ([finding(LOWER, PROPOSAL), finding(ADDITION, REJECTION)], (LOWER, ADDITION), False),
+        ([finding(ADDITION, REJECTION), finding(REJECTION, PROPOSAL)], (), True),
+        ([finding(REJECTION, PROPOSAL), finding(LOWER, REJECTION)], (LOWER,), False),
+    ],
+)
+def test_the_winner_of_the_last_question_holds(acts, adopted, rejected):
+    standing = find_standing(*matter(LOWER, HIGHER, ADDITION, *acts))
+
+    assert (standing.adopted, standing.rejected) == (adopted, rejected)
