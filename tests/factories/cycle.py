@@ -78,6 +78,12 @@ def drafted(session: Session, world: World, held_on: date = HELD) -> Meeting:
 
 def hold(session: Session, world: World, meeting: Meeting) -> Meeting:
     """Open a meeting that has been summoned, read every decision, close it at 14.00."""
+    begin(session, world, meeting)
+    return close(session, world, meeting)
+
+
+def begin(session: Session, world: World, meeting: Meeting) -> None:
+    """Open a meeting that has been summoned, with a chair, a secretary and an attester."""
     actor, held_on = office(world), meeting.held_on
     open_meeting(session, actor=actor, meeting=meeting)
     rows = {p.person_id: p.id for p in facts(session, meeting).attendees}
@@ -92,8 +98,12 @@ def hold(session: Session, world: World, meeting: Meeting) -> Meeting:
         attestation_on=held_on.replace(day=max(held_on.day, 28)),
         attestation_time=time(13),
     )
+
+
+def close(session: Session, world: World, meeting: Meeting) -> Meeting:
+    """Read every decision and close the meeting at 14.00."""
     read_every_decision(session, world, meeting)
-    close_meeting(session, actor=actor, meeting=meeting, closed_at=time(14))
+    close_meeting(session, actor=office(world), meeting=meeting, closed_at=time(14))
     return meeting
 
 

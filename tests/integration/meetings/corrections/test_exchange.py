@@ -32,7 +32,7 @@ def test_a_paragraph_attested_at_once_survives_the_move(app, db_session, shared_
 
     assert first == second
     document = json.loads(first)
-    assert document["version"] == 2
+    assert document["version"] == 3
     [alone] = document["versions"]
     assert document["paragraphs"][alone["paragraph"] - 1]["heading"] == immediately.HEADING
     assert len(alone["attestations"]) == len(alone["signers"]) > 0
@@ -46,7 +46,7 @@ def test_a_rattelse_survives_the_move(app, db_session, shared_database, world):
     first, second = moved(app, db_session, shared_database)
 
     assert first == second
-    assert json.loads(first)["version"] == 2
+    assert json.loads(first)["version"] == 3
     there = db_session.scalars(select(Correction)).one()
     assert said == (
         there.number, there.was, there.should_be, there.made_by, there.sha256, there.assurance
@@ -54,17 +54,17 @@ def test_a_rattelse_survives_the_move(app, db_session, shared_database, world):
 
 
 def test_who_knows_only_the_first_version_reads_a_meeting_without_them(db_session, world):
-    cycle.attested(db_session, world)
+    cycle.summoned(db_session, world)
 
     document = json.loads(exchange.export_meeting(db_session, cycle.HELD))
 
     assert document["version"] == 1
     assert "corrections" not in document
-    assert "paragraph" not in document["versions"][0]
+    assert "ruling" not in document["agenda"][0]
 
 
 def test_what_cases_and_people_got_later_is_left_out_when_it_says_nothing(db_session, world):
-    meeting, _ = cycle.attested(db_session, world)
+    meeting = cycle.summoned(db_session, world)
     later = {"case_file.counterpart": 2, "person.telephone": 2}
     form = replace(MEETING, later=MEETING.later | later)
 

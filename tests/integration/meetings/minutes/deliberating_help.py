@@ -14,14 +14,16 @@ from app.meetings.minutes.domain.facts import (
     Deliberation,
     DissentFacts,
     MotionFacts,
+    Option,
 )
-from app.meetings.minutes.domain.terms import BallotKind, Choice, Majority, MotionKind
+from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
+from app.meetings.minutes.domain.terms import BallotKind, Choice, Majority, MotionKind, OptionKind
 from app.meetings.minutes.services import deliberating
 from tests.factories.minutes import SeedMeeting
 
 YES, NO, ABSTAINS = Choice
 AT = 62
-MEANS = {"yes_means": "bifall till förslaget", "no_means": "avslag på förslaget"}
+SIDES = {"yes": PROPOSAL, "no": REJECTION}
 
 
 def call(made: SeedMeeting, service: Any, number: int = AT, **values: Any) -> Any:
@@ -54,11 +56,16 @@ def motion(made: SeedMeeting, *movers: str, **values: Any) -> Any:
     return call(made, deliberating.save_motion, motion=fact, version=version)
 
 
+def option_of(row: Any) -> Option:
+    """Return a saved motion as one side of a question."""
+    return Option(OptionKind.MOTION, row.id)
+
+
 def ballot(made: SeedMeeting, choices: dict[str, Choice], **values: Any) -> Any:
     """Save a ballot by the keys of the people."""
     version = values.pop("version", 0)
     votes = tuple((made.attendee(key), choice) for key, choice in choices.items())
-    fact = BallotFacts(values.pop("id", 0), votes=votes, **{**MEANS, **values})
+    fact = BallotFacts(values.pop("id", 0), votes=votes, **{**SIDES, **values})
     return call(made, deliberating.save_ballot, ballot=fact, version=version)
 
 

@@ -35,7 +35,8 @@ def test_only_the_tabled_point_of_a_matter_waits_for_a_meeting(held):
         heading=one.heading,
         clauses=[approved, tabled],
     )
-    held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT, part=[tabled])
+    _, key = held.about("Förlängning").draft.parts
+    held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT, part=[key])
     assert held.about("Förlängning").clauses[0] == approved
     held.attested()
     [matter] = waiting(held.session)

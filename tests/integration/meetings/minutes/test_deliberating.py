@@ -12,7 +12,13 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.errors import DomainError, EditConflict, NotFound, format_error
 from app.kernel.database import audit_log
-from app.meetings.minutes.domain.facts import ActKind, MotionFacts, PropositionFacts, StatementFacts
+from app.meetings.minutes.domain.facts import (
+    ActKind,
+    MotionFacts,
+    PropositionFacts,
+    StatementFacts,
+)
+from app.meetings.minutes.domain.options import POINT_OF_ORDER, TODAY
 from app.meetings.minutes.domain.terms import Capacity, MotionKind, StatementKind
 from app.meetings.minutes.models import Dissent, Paragraph
 from app.meetings.minutes.services import attendance, deliberating, freezing, writing
@@ -23,6 +29,7 @@ from tests.integration.meetings.minutes.deliberating_help import (
     dissent,
     happened,
     motion,
+    option_of,
     seen,
 )
 
@@ -45,7 +52,7 @@ def test_a_motion_is_written_changed_and_told_in_the_log(opened: SeedMeeting) ->
     ]
     latest = audit_log.list_entries(opened.session, paragraph)[0]
     assert latest.details["replaced"] == [
-        ["Yrkande", "Karin Wallmark och Göran Lidgren yrkar att ärendet vilar."]
+        ["Yrkande", "Karin Wallmark och Göran Lidgren yrkar avslag och att ärendet vilar."]
     ]
 
 
@@ -57,7 +64,11 @@ def test_a_motion_needs_somebody_who_serves_and_a_change_needs_its_words(
     with pytest.raises(DomainError, match=r"motion\.mover_not_serving"):
         motion(opened, "helena")
     with pytest.raises(DomainError, match=r"motion\.text_missing"):
-        motion(opened, "karin", kind=MotionKind.AMENDMENT)
+        motion(opened, "karin", kind=MotionKind.AMENDMENT, keys=(1,))
+    with pytest.raises(DomainError, match=r"motion\.parts_gone"):
+        motion(opened, "karin", keys=(99,))
+    with pytest.raises(DomainError, match=r"motion\.target_gone"):
+        motion(opened, "karin", target_id=99999)
     fact = MotionFacts(0, MotionKind.REJECTION, (99999,))
     with pytest.raises(DomainError, match=r"motion\.mover_not_serving"):
         call(opened, deliberating.save_motion, motion=fact)
@@ -76,8 +87,8 @@ def test_two_who_change_the_same_motion_both_see_both_texts(opened: SeedMeeting)
         motion(opened, "goran", id=row.id, text="ärendet vilar ett år", version=version)
     assert conflict.value.fields[0][0] == ""  # read, not written in
     assert conflict.value.fields[0][2:] == (
-        "Göran Lidgren yrkar att ärendet vilar ett år.",
-        "Karin Wallmark yrkar att ärendet vilar ett år.",
+        "Göran Lidgren yrkar avslag och att ärendet vilar ett år.",
+        "Karin Wallmark yrkar avslag och att ärendet vilar ett år.",
     )
     motion(opened, "goran", id=row.id, text="x", version=conflict.value.version)
 
@@ -113,6 +124,14 @@ def test_a_dissent_stands_alone_when_its_motion_is_removed(opened: SeedMeeting) 
     assert happened(opened).dissents[0].motion_id is None
 
 
+def test_a_motion_that_was_put_is_not_removed(opened: SeedMeeting) -> None:
+    row = motion(opened, "karin", kind=MotionKind.TABLING)
+    finding = PropositionFacts(0, winner=TODAY, loser=option_of(row))
+    call(opened, deliberating.save_proposition, proposition=finding)
+    with pytest.raises(DomainError, match=r"motion\.in_question"):
+        call(opened, deliberating.remove_from_paragraph, part=ActKind.MOTION, row_id=row.id)
+
+
 def test_things_are_moved_among_their_kind(opened: SeedMeeting) -> None:
     first, second = motion(opened, "karin"), motion(opened, "goran")
     dissent(opened, "karin")
@@ -132,7 +151,7 @@ def test_rule_k3_a_proposition_is_written_without_what_the_sentence_says_already
     opened: SeedMeeting,
 ) -> None:
     def put(asked: str, found: str, **values: Any) -> Any:
-        fact = PropositionFacts(values.pop("id", 0), asked, found)
+        fact = PropositionFacts(values.pop("id", 0), asked, found, *POINT_OF_ORDER.sides)
         return call(opened, deliberating.save_proposition, proposition=fact, **values)
 
     row = put("bifall respektive avslag.", "att styrelsen bifaller förslaget.")

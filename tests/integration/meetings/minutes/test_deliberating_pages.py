@@ -17,7 +17,7 @@ from tests.factories.minutes import (
 from tests.support.html_client import HtmlClient, Page
 
 ONE = "/sammantraden/2016-11-18/protokoll/skriv/6"
-WHOLE = "Proposition på bifall respektive avslag: styrelsen bifaller förslaget."
+APPROVED = "proposal-rejection"
 STATEMENTS = 24
 
 
@@ -45,13 +45,18 @@ def test_a_motion_is_written_shown_changed_moved_and_removed(
     karin, goran = opened.attendee("karin"), opened.attendee("goran")
     done = send(office, "yrkande", movers=[karin], kind="approval", do="more")
     assert done.location.endswith("/6/yrkande")
-    values = {"movers": [karin, goran], "kind": "amendment", "text": "beloppet halveras"}
+    values = {
+        "movers": [karin, goran],
+        "kind": "amendment",
+        "parts": [1],
+        "text": "beloppet halveras",
+    }
     done = send(office, "yrkande", do="save", **values)
     assert done.location.endswith("/skriv/6#hande")
     page = office.get(ONE)
     assert "Karin Wallmark yrkar bifall till förslaget." in page.words
     assert "Karin Wallmark och Göran Lidgren yrkar att beloppet halveras." in page.words
-    assert "Det finns yrkanden men inte hur ordföranden ställde frågan." in page.words
+    assert "Det står inte att ordföranden ställde proposition på" in page.words
     first, second = (motion.id for motion in happened(opened).motions)
     office.post(f"{ONE}/yrkande/{second}/flytta", data={"do": "up"})
     office.post(f"{ONE}/yrkande/{first}/flytta", data={"do": "up"})
@@ -82,7 +87,7 @@ def test_what_is_wrong_is_told_beside_the_field_and_what_was_typed_stays(
 def test_two_who_write_the_same_motion_see_both_texts(
     office: HtmlClient, new_client: Any, sign_in: Any, opened: SeedMeeting
 ) -> None:
-    values = {"movers": [opened.attendee("karin")], "kind": "amendment"}
+    values = {"movers": [opened.attendee("karin")], "kind": "amendment", "parts": [1]}
     send(office, "yrkande", text="beloppet halveras", **values)
     path = f"{ONE}/yrkande/{happened(opened).motions[0].id}"
     other = new_client()
@@ -101,7 +106,7 @@ def test_two_who_write_the_same_motion_see_both_texts(
 def test_a_motion_that_somebody_removed_while_it_was_changed_is_not_lost(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    values = {"movers": [opened.attendee("karin")], "kind": "amendment"}
+    values = {"movers": [opened.attendee("karin")], "kind": "amendment", "parts": [1]}
     send(office, "yrkande", text="beloppet halveras", **values)
     path = f"{ONE}/yrkande/{happened(opened).motions[0].id}"
     form = office.get(path).form()
@@ -124,7 +129,7 @@ def test_a_ballot_is_called_with_everybody_and_all_yes_works_without_script(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
     form = office.get(f"{ONE}/omrostning").form()
-    assert form["yes_means"] == "bifall till förslaget"
+    assert form["sides"] == APPROVED
     page = office.post(f"{ONE}/omrostning", data=form | {"do": "all_yes", "no_means": "avslag"})
     assert page.value("no_means") == "avslag"
     assert "5 ja, 0 nej, 0 avstår, 0 utan röst" in page.words
@@ -147,9 +152,9 @@ def test_two_who_change_a_ballot_read_the_votes_by_name(
     path = f"{ONE}/omrostning/{happened(opened).ballots[0].id}"
     older = office.get(path).form() | {"do": "save"}
     office.post(path, data=older | votes(opened, ingrid="ja", karin="ja"))
-    assert office.post(path, data=older | {"no_means": "återremiss"}).status_code == 303
+    assert office.post(path, data=older | {"no_means": "återremiss"}).status_code == 409
     ballot = happened(opened).ballots[0]
-    assert (ballot.no_means, len(ballot.votes)) == ("återremiss", 2)
+    assert (ballot.no_means, len(ballot.votes)) == ("", 2)
     page = office.post(path, data=older | votes(opened, ingrid="ja", karin="nej"))
     headings = [one.text for one in page.tree.findall(".//section/h2")]
     assert headings == ["Omröstning"]
@@ -341,7 +346,7 @@ def test_a_member_of_the_board_does_not_write(
 def test_the_minutes_on_screen_say_it_all_in_order(office: HtmlClient, opened: SeedMeeting) -> None:
     karin = opened.attendee("karin")
     send(office, "yrkande", movers=[karin], kind="rejection")
-    send(office, "proposition", usual=WHOLE)
+    send(office, "proposition", finding=APPROVED)
     form = office.get(f"{ONE}/omrostning").form()
     marked = votes(opened, ingrid="ja", osten="ja", anneli="ja", karin="nej", goran="avstår")
     office.post(f"{ONE}/omrostning", data=form | marked | {"do": "save"})

@@ -15,7 +15,7 @@ from tests.support.html_client import HtmlClient, Page, number_in
 
 WRITE = "/sammantraden/2016-11-18/protokoll/skriv"
 JSON = {"Accept": "application/json"}
-STATEMENTS = 18
+STATEMENTS = 19
 
 
 def held(session: Session) -> list[UnsavedText]:
@@ -66,7 +66,7 @@ def test_autosave_answers_with_time_and_version_and_keeps_the_mark_of_the_propos
 ) -> None:
     form = form_of(office.get(f"{WRITE}/6"), 6)
     first = office.post(f"{WRITE}/6", data=form | {"notes": "En anteckning"}, headers=JSON)
-    assert first.json.keys() == {"saved_at", "version"}
+    assert first.json.keys() == {"saved_at", "version", "parts", "hidden"}
     assert (first.json["saved_at"], number_in(first.json)) == ("12.00", number_in(form) + 1)
     assert opened.facts.at(6).from_proposal
     again = office.post(
@@ -74,7 +74,7 @@ def test_autosave_answers_with_time_and_version_and_keeps_the_mark_of_the_propos
         data=form | {"version": first.json["version"], "clauses-0": "avslå"},
         headers=JSON,
     )
-    assert number_in(again.json) == number_in(first.json) + 1
+    assert number_in(first.json) < number_in(again.json) == opened.facts.at(6).version
     assert not opened.facts.at(6).from_proposal
 
 

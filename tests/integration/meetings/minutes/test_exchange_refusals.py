@@ -100,7 +100,7 @@ BAD: list[tuple[Callable[[Document], None], str]] = [
     (lambda d: d.pop("agenda"), "$: väntade agenda, som saknas."),
     (at("mer", to=1), "$: väntade inte mer. Ta bort det som formatet inte har."),
     (at("version", to=99), "fann 99. Filen är skriven av en nyare Klubba. Uppgradera den här"),
-    (at("version", to=0), "$.version: väntade något av 1, 2, fann 0."),
+    (at("version", to=0), "$.version: väntade något av 1, 2, 3, fann 0."),
     (at("cases", to=[]), "$.cases: väntade minst en rad i listan."),
     (at("meeting", "place", to=None), "$.meeting.place: väntade text, fann null."),
     (at("meeting", "body", to=" "), '$.meeting.body: väntade text, fann " ".'),

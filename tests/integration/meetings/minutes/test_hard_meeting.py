@@ -22,6 +22,7 @@ from tests.factories import people
 from tests.integration.meetings.minutes.exchange_help import emptied
 
 FILE = Path(__file__).parents[3] / "data" / "hard_meeting.json"
+RELEASE_2 = FILE.with_name("hard_meeting_release_2.json")
 AFTER = "2017-02-27T13:00"
 SAID = hard.said()
 
@@ -33,14 +34,14 @@ def play(db_session, clock):
 
 
 @pytest.fixture
-def imported(app, db_session, shared_database, clock) -> tuple[Session, MinutesFacts]:
+def imported(app, db_session, shared_database, clock, file) -> tuple[Session, MinutesFacts]:
     """The file of the same meeting, read into an association that has only bodies and members."""
     clock.stop(AFTER)
     people.create_world(db_session)
     session = emptied(app, db_session, shared_database)
     people.create_association(session)
     hard.settle_seats(session)
-    exchange.import_meeting(session, actor=None, content=FILE.read_bytes())
+    exchange.import_meeting(session, actor=None, content=file.read_bytes())
     session.commit()
     return session, queries.minutes_whole(session, agenda_queries.meeting_on(session, hard.HELD).id)
 
@@ -114,6 +115,7 @@ def test_the_file_holds_the_same_meeting(db_session, play):
     assert set(told) >= set(SAID)
 
 
+@pytest.mark.parametrize("file", [FILE], ids=["today"])
 def test_the_file_says_the_same_where_it_is_read(imported):
     found = said(*imported)
 
@@ -121,7 +123,31 @@ def test_the_file_says_the_same_where_it_is_read(imported):
         assert [line for line in lines if line not in found[heading]] == []
 
 
-def test_the_file_comes_out_as_it_went_in(imported):
+@pytest.mark.parametrize("file", [FILE, RELEASE_2], ids=["today", "release 2"])
+def test_the_file_comes_out_as_it_went_in(imported, file):
     session, _ = imported
 
-    assert exchange.export_meeting(session, hard.HELD) == FILE.read_bytes()
+    assert exchange.export_meeting(session, hard.HELD) == file.read_bytes()
+
+
+@pytest.mark.parametrize("file", [RELEASE_2], ids=["release 2"])
+def test_a_file_without_options_prints_its_words_and_asks_what_they_were_about(imported):
+    printed = said(*imported)
+    missing = [line for heading in SAID for line in SAID[heading] if line not in printed[heading]]
+    application = printed["Ansökan om Växthuset"]
+
+    # The winning side of a ballot is quoted, and that rejection was typed by hand.
+    assert [line for line in missing if not line.startswith("Resultat")] == [
+        "avslå förslaget",
+        "motivera avslaget med att insatsen inte bygger på ett gemensamt behov",
+    ]
+    assert len(missing) == 2 + 3
+    assert (
+        "Resultat: 2 ja, 1 nej, 1 avstår. Styrelsen har därmed beslutat i enlighet med det "
+        "vinnande förslaget: avslag på ansökan."
+    ) in application
+    assert (
+        "avslå ansökan med motiveringen att insatsen inte bygger på ett gemensamt behov"
+    ) in application
+    stopping = [each.code for each in freezing.missing(*imported) if each.weight == "error"]
+    assert stopping.count("freeze.question_unknown") == 6

@@ -10,7 +10,7 @@ from sqlalchemy import select
 from app.kernel.core.errors import DomainError
 from app.kernel.database import counters
 from app.meetings.agenda.domain import StandingPart
-from app.meetings.minutes.domain.outcomes import IMMEDIATE_CLAUSE
+from app.meetings.minutes.domain.endings import IMMEDIATE_CLAUSE
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import freezing, outcomes, session, writing

@@ -77,7 +77,7 @@ WRITES = {
         s, actor=None, meeting=m, paragraph_id=o.id, clause="be om en rapport"
     ),
     "remove a clause": lambda s, m, o: services.remove_clause(
-        s, actor=None, meeting=m, paragraph_id=o.id, clause=o.clauses[0]
+        s, actor=None, meeting=m, paragraph_id=o.id, key=o.draft.clauses[0].key
     ),
     "declare again": lambda s, m, o: freezing.declare_immediate(
         s, actor=None, meeting=m, paragraph_id=o.id

@@ -9,12 +9,14 @@ from sqlalchemy import update
 
 from app.association.organisation.models import Seat
 from app.meetings.minutes.domain.facts import BallotFacts, MotionFacts
+from app.meetings.minutes.domain.options import PROPOSAL, REJECTION, TODAY
 from app.meetings.minutes.domain.terms import Choice, MotionKind, Outcome
 from app.meetings.minutes.models import Attendance
-from app.meetings.minutes.services import deliberating, outcomes
+from app.meetings.minutes.services import add_clause, deliberating
 from app.meetings.reader import services as reader
 from tests.factories import people as factory
 from tests.factories.minutes import seed_minutes_opened, seed_minutes_summoned
+from tests.integration.meetings.minutes.deliberating_help import option_of
 
 PAGE = "/sammantraden/2016-11-18/motet/led"
 EDITOR = "/sammantraden/2016-11-18/protokoll/skriv/6"
@@ -69,7 +71,7 @@ def test_the_proposal_falls_and_the_question_stands_in_the_minutes(chair, opened
 
     one = opened.facts.at(6)
     (put,) = one.deliberation.propositions
-    assert (put.asked, put.found) == ("bifall respektive avslag", "styrelsen avslår förslaget")
+    assert (put.winner, put.loser) == (REJECTION, PROPOSAL)
     assert one.clauses == ("avslå förslaget",)
     assert "Beslutat att avslå förslaget" in chair.get(WALL).words
 
@@ -101,21 +103,16 @@ def test_a_member_does_not_lead(new_client, sign_in, opened):
 
 def save(opened, service, **what):
     about = {"actor": opened.actor, "meeting": opened.meeting}
-    service(opened.session, paragraph_id=opened.paragraph(62), **about, **what)
+    return service(opened.session, paragraph_id=opened.paragraph(62), **about, **what)
 
 
-def move(opened, kind, text=""):
-    save(
-        opened,
-        deliberating.save_motion,
-        motion=MotionFacts(0, kind, (opened.attendee("karin"),), text),
-    )
+def move(opened, kind, text="", **values):
+    motion = MotionFacts(0, kind, (opened.attendee("karin"),), text, **values)
+    return option_of(save(opened, deliberating.save_motion, motion=motion))
 
 
-def vote(opened, yes, no, yes_means="bifall till förslaget", no_means="avslag på förslaget"):
-    ballot = BallotFacts(
-        0, secret=True, yes_means=yes_means, no_means=no_means, yes_count=yes, no_count=no
-    )
+def vote(opened, yes_count, no_count, yes=PROPOSAL, no=REJECTION):
+    ballot = BallotFacts(0, secret=True, yes=yes, no=no, yes_count=yes_count, no_count=no_count)
     save(opened, deliberating.save_ballot, ballot=ballot)
 
 
@@ -125,29 +122,27 @@ def test_a_vote_after_the_finding_takes_its_place(chair, opened):
 
     vote(opened, 1, 3)
 
-    assert "Beslutat" not in chair.get(WALL).words
-    assert "§ 62" in chair.get("/sammantraden/2016-11-18/narvaro/avsluta").words
-    assert "Omröstningen gav att styrelsen avslår förslaget" in chair.get(PAGE).words
-    assert "Ångra" not in press(chair, "no").words
+    assert "Beslutat att avslå förslaget" in chair.get(WALL).words
+    assert "Ångra" not in chair.get(PAGE).words
     press(chair, "undo")
     assert "Beslutat att avslå förslaget" in chair.get(WALL).words
 
 
 def test_a_question_that_was_voted_on_is_not_put_again_and_keeps_its_place(chair, opened):
     press(chair, f"go:{opened.paragraph(62)}")
-    move(opened, MotionKind.TABLING)
+    tabling = move(opened, MotionKind.TABLING)
     move(opened, MotionKind.REJECTION)
     move(opened, MotionKind.ADDITION, "följa upp i maj")
-    vote(opened, 3, 1, "avgörande i dag", "bordläggning")
+    vote(opened, 3, 1, TODAY, tabling)
 
     form = chair.get(PAGE).form(PAGE)
     for _ in range(2):  # a double tap
         chair.post(PAGE, data=form | {"do": "yes"})
 
-    assert "Styrelsen bifaller tillägget" in chair.get(PAGE).words
+    assert "Styrelsen bifaller Karin Wallmarks tilläggsyrkande" in chair.get(PAGE).words
     assert "Beslutat" in press(chair, "yes").words
     voted, main, _added = opened.facts.at(6).deliberation.in_turn
-    assert (voted.no_means, main.asked) == ("bordläggning", "bifall respektive avslag")
+    assert (voted.no, main.winner) == (tabling, PROPOSAL)
 
 
 @pytest.mark.parametrize("kind", [None, MotionKind.REJECTION, MotionKind.TABLING])
@@ -164,15 +159,14 @@ def test_a_wrong_tap_is_taken_back(chair, opened, kind):
     assert "§ 62" in press(chair, "next").words.partition("Inte avgjort än")[2]
 
 
-def test_an_amendment_that_won_is_pointed_out_until_the_decision_is_written_anew(chair, opened):
+def test_an_amendment_that_won_stands_in_the_decision_at_once(chair, opened):
     press(chair, f"go:{opened.paragraph(62)}")
-    move(opened, MotionKind.AMENDMENT, "beloppet ändras till 400 000 kr")
+    move(opened, MotionKind.AMENDMENT, "bevilja 400 000 kr", keys=(1,))
 
-    assert "Beslutet ska skrivas om" in press(chair, "no").words
-    assert "ett ändringsyrkande vann" in chair.get(EDITOR).words
-    save(opened, outcomes.write_decision, clauses=["bevilja 400 000 kr"])
-    assert "Så lyder beslutet" in chair.get(PAGE).words
-    assert "Beslutat att bevilja 400 000 kr" in press(chair, "decided").words
+    assert "som det lyder nu att bevilja 400 000 kr" in press(chair, "no").words
+    assert "Beslutat att bevilja 400 000 kr" in press(chair, "yes").words
+    paragraph = opened.facts.at(6)
+    assert paragraph.clauses[1:] == paragraph.proposal[1:]
 
 
 def test_the_chair_comes_back_from_choosing_attesters(chair):
@@ -186,7 +180,7 @@ def test_another_attester_is_written_into_the_paragraph_beside_its_other_clauses
     chair.post(duties, data=chair.get(duties).form() | {"attesters": [opened.attendee("karin")]})
     (one,) = (one for one in opened.facts.paragraphs if one.standing == "attesters")
     at = {"actor": opened.actor, "meeting": opened.meeting, "paragraph_id": one.id}
-    outcomes.add_clause(opened.session, clause="justera digitalt", **at)
+    add_clause(opened.session, clause="justera digitalt", **at)
 
     chair.post(duties, data=chair.get(duties).form() | {"attesters": [opened.attendee("goran")]})
 
@@ -214,15 +208,15 @@ def test_on_the_day_the_chair_is_led_to_open_the_meeting(client, sign_in, db_ses
             assert (PAGE in client.get(page).text) is offered
 
 
-def test_a_matter_that_is_referred_back_is_so_when_the_reason_is_written(chair, opened):
+def test_the_chair_is_asked_why_a_matter_is_referred_back(chair, opened):
     press(chair, f"go:{opened.paragraph(62)}")
     move(opened, MotionKind.REFERRAL_BACK)
     why = chair.post(PAGE, data=chair.get(PAGE).form(PAGE) | {"do": "no"}).location
 
-    assert "Jag har funnit att ärendet ska återremitteras" in chair.get(PAGE).words
-    assert "beslutet är inte det som ordföranden fann" in chair.get(EDITOR).words.lower()
+    assert "varför ärendet återremitteras" in chair.get(EDITOR).words
     chair.post(why, data=chair.get(why).form() | {"reason": "för nya datum"})
     assert "Återremitterat" in chair.get(WALL).words
+    assert opened.facts.at(6).clauses == ("återremittera ärendet för nya datum",)
 
 
 def test_the_vice_chair_leads_when_the_roster_says_so(chair, new_client, sign_in, opened):
@@ -237,14 +231,14 @@ def test_the_vice_chair_leads_when_the_roster_says_so(chair, new_client, sign_in
 
 def test_the_vote_is_about_the_question_that_the_page_names_and_tells_what_it_lacks(chair, opened):
     press(chair, f"go:{opened.paragraph(62)}")
-    move(opened, MotionKind.REFERRAL_BACK)
+    referral = move(opened, MotionKind.REFERRAL_BACK)
     move(opened, MotionKind.REJECTION)
     links = {a.text: a.get("href") for a in press(chair, "yes").tree.iter("a")}
 
-    assert chair.get(links["Votering om förra frågan"]).form()["no_means"] == "återremiss"
-    assert chair.get(links["Votering"]).form()["no_means"] == "avslag på förslaget"
+    assert chair.get(links["Votering om förra frågan"]).form()["sides"] == f"today-{referral.token}"
+    assert chair.get(links["Votering"]).form()["sides"] == "proposal-rejection"
     votes = ((opened.attendee("karin"), Choice.YES),)
-    ballot = BallotFacts(0, yes_means="bifall till förslaget", no_means="avslag", votes=votes)
+    ballot = BallotFacts(0, yes=PROPOSAL, no=REJECTION, votes=votes)
     save(opened, deliberating.save_ballot, ballot=ballot)
     words = chair.get(PAGE).words
     assert "i omröstningen saknas hur" in words
@@ -254,7 +248,8 @@ def test_the_vote_is_about_the_question_that_the_page_names_and_tells_what_it_la
 def test_what_the_secretary_wrote_stays_and_is_shown_when_the_finding_is_taken_back(chair, opened):
     press(chair, f"go:{opened.paragraph(62)}")
     press(chair, "yes")
-    save(opened, outcomes.write_decision, clauses=["bevilja 400 000 kr"])
+    typed = {"clauses-0": "bevilja 400 000 kr", "clauses-1": "", "clauses-2": ""}
+    chair.post(EDITOR, data=chair.get(EDITOR).form(EDITOR) | typed)
 
     assert "som det lyder nu att bevilja 400 000 kr" in press(chair, "undo").words
     assert opened.facts.at(6).clauses == ("bevilja 400 000 kr",)

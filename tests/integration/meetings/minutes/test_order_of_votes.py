@@ -9,8 +9,9 @@ import pytest
 from sqlalchemy import update
 from sqlalchemy.orm import Session
 
+from app.meetings.minutes.domain import options
 from app.meetings.minutes.domain.acts import acts, deliberation_data
-from app.meetings.minutes.domain.facts import ActKind, PropositionFacts
+from app.meetings.minutes.domain.facts import ActKind, Option, PropositionFacts
 from app.meetings.minutes.domain.terms import Choice, MotionKind
 from app.meetings.minutes.models import Ballot
 from app.meetings.minutes.services import deliberating
@@ -18,8 +19,6 @@ from tests.factories.minutes import SeedMeeting, seed_minutes_opened
 from tests.integration.meetings.minutes.deliberating_help import AT, ballot, call, happened, motion
 
 TODAY, WHOLE = "återremiss mot avgörande i dag", "bifall respektive avslag"
-ON_TODAY = {"yes_means": "avgörande i dag", "no_means": "återremiss"}
-ON_WHOLE = {"yes_means": "bifall till förslaget", "no_means": "avslag på förslaget"}
 
 
 @pytest.fixture
@@ -31,17 +30,25 @@ def opened(db_session: Session) -> SeedMeeting:
     return made
 
 
+def sides_of(made: SeedMeeting, asked: str) -> tuple[Option, Option]:
+    """Return the two options of one of the two questions."""
+    if asked == WHOLE:
+        return options.MAIN_QUESTION.sides
+    return options.TODAY, options.option_of(happened(made).motions[0])
+
+
 def put(made: SeedMeeting, asked: str) -> int:
     """Write in a question that the chair put."""
-    fact = PropositionFacts(0, asked, "frågan är avgjord")
+    fact = PropositionFacts(0, "", "", *sides_of(made, asked))
     row = call(made, deliberating.save_proposition, proposition=fact)
     return int(row.id)
 
 
-def voted(made: SeedMeeting, means: dict[str, str]) -> int:
+def voted(made: SeedMeeting, asked: str) -> int:
     """Write in a ballot where everybody says yes."""
     people = ("ingrid", "karin", "goran")
-    row = ballot(made, dict.fromkeys(people, Choice.YES), **means)
+    yes, no = sides_of(made, asked)
+    row = ballot(made, dict.fromkeys(people, Choice.YES), yes=yes, no=no)
     return int(row.id)
 
 
@@ -67,9 +74,9 @@ def printed(made: SeedMeeting) -> tuple[Sequence[str], list[dict[str, Any]]]:
 
 
 def test_rule_k3_each_ballot_stands_after_its_proposition(opened: SeedMeeting) -> None:
-    for asked, means in ((TODAY, ON_TODAY), (WHOLE, ON_WHOLE)):
+    for asked in (TODAY, WHOLE):
         put(opened, asked)
-        voted(opened, means)
+        voted(opened, asked)
     assert order(opened) == ["P1", "O1", "P2", "O2"]
     first, (on_today, on_whole) = printed(opened)
     assert len(first) == 1
@@ -80,24 +87,21 @@ def test_rule_k3_each_ballot_stands_after_its_proposition(opened: SeedMeeting) -
     assert "\n" not in on_whole["resultat"]
 
 
-def test_ballots_written_after_all_propositions_find_theirs_by_their_words(
+def test_ballots_written_after_all_propositions_find_theirs_by_their_options(
     opened: SeedMeeting,
 ) -> None:
     put(opened, TODAY)
     put(opened, WHOLE)
-    voted(opened, ON_WHOLE)
-    voted(opened, ON_TODAY)
+    voted(opened, WHOLE)
+    voted(opened, TODAY)
     assert order(opened) == ["P1", "O1", "P2", "O2"]
-    assert [one.yes_means for one in happened(opened).ballots] == [
-        "avgörande i dag",
-        "bifall till förslaget",
-    ]
+    assert [each.yes for each in happened(opened).ballots] == [options.TODAY, options.PROPOSAL]
 
 
 def test_a_question_settled_without_a_vote_stands_before_the_next(opened: SeedMeeting) -> None:
     put(opened, TODAY)
     put(opened, WHOLE)
-    voted(opened, {"yes_means": "bifall", "no_means": "avslag"})
+    voted(opened, WHOLE)
     assert order(opened) == ["P1", "P2", "O2"]
 
 
@@ -105,9 +109,9 @@ def test_the_order_can_be_changed_and_stays_when_a_question_is_removed(
     opened: SeedMeeting,
 ) -> None:
     first = put(opened, TODAY)
-    voted(opened, ON_TODAY)
+    voted(opened, TODAY)
     put(opened, WHOLE)
-    last = voted(opened, ON_WHOLE)
+    last = voted(opened, WHOLE)
     move = {"part": ActKind.BALLOT, "row_id": last, "step": -1}
     call(opened, deliberating.move_in_paragraph, **move)
     assert order(opened) == ["P1", "O1", "O2", "P2"]
@@ -118,7 +122,7 @@ def test_the_order_can_be_changed_and_stays_when_a_question_is_removed(
 
 
 def test_a_ballot_written_before_its_question_stands_after_it(opened: SeedMeeting) -> None:
-    voted(opened, ON_TODAY)
+    voted(opened, TODAY)
     put(opened, TODAY)
     assert order(opened) == ["P1", "O1"]
 
@@ -127,10 +131,10 @@ def test_minutes_of_before_keep_all_propositions_first_until_one_is_added(
     opened: SeedMeeting,
 ) -> None:
     put(opened, TODAY)
-    voted(opened, ON_TODAY)
+    voted(opened, TODAY)
     put(opened, WHOLE)
     opened.session.execute(update(Ballot).values(put_before=None))
     opened.session.expire_all()
     assert order(opened) == ["P1", "P2", "O1"]
-    put(opened, "tillägget")
+    put(opened, WHOLE)
     assert order(opened) == ["P1", "P2", "O1", "P2"]

@@ -57,7 +57,7 @@ def test_tabling_until_a_coming_meeting_is_chosen_in_a_list(db_session, world, m
     page = send(office, f"{WRITE}/{place}/utfall", outcome="tabled", meeting="2017-02-24")
     assert page.location.endswith(f"/{place}")
     page = office.get(f"{WRITE}/{place}")
-    assert "Ärendet bordläggs till den 24 februari 2017." in page.words
+    assert "Ärendet bordläggs till sammanträdet den 24 februari 2017." in page.words
     assert "bordlägga ärendet till sammanträdet den 24 februari 2017" in page.text
     again = office.get(f"{WRITE}/{place}/utfall")
     assert again.form()["meeting"] == "2017-02-24"
@@ -71,7 +71,7 @@ def test_another_day_goes_before_the_list_and_comes_back_in_the_form(db_session,
     assert office.get(f"{WRITE}/{place}/utfall").form()["until"] == "2017-03-01"
 
 
-def test_following_the_advice_about_a_tabled_point_keeps_what_was_approved(
+def test_a_tabled_point_leaves_the_others_and_comes_back_in_the_form(
     db_session, world, meeting, office
 ):
     one = about(db_session, meeting)
@@ -82,21 +82,22 @@ def test_following_the_advice_about_a_tabled_point_keeps_what_was_approved(
         paragraph_id=one.id,
         version=one.version,
         heading=one.heading,
-        clauses=["godkänna planen", "anta budgeten", "bordlägga frågan om\nlokaler"],
+        clauses=["godkänna planen", "anta budgeten", "hyra lokaler"],
     )
     db_session.commit()
     address = f"{WRITE}/{one.place}/utfall"
-    page = office.get(address)
-    assert page.form()["part"] == "bordlägga frågan om lokaler"
-    send(office, address, outcome="tabled", until="2017-03-01")
+    _, budget, premises = about(db_session, meeting).draft.parts
+    send(office, address, outcome="tabled", until="2017-03-01", part=[premises])
     after = about(db_session, meeting)
-    assert after.clauses == ("godkänna planen", "anta budgeten", "bordlägga frågan om lokaler")
+    assert after.clauses[:2] == ("godkänna planen", "anta budgeten")
     assert (after.outcome, after.tabled_until) == (Outcome.TABLED, date(2017, 3, 1))
+    assert office.get(address).form()["part"] == str(premises)
 
-    send(office, address, part=["anta budgeten", "bordlägga frågan om lokaler"])
-    assert about(db_session, meeting).clauses[:2] == (
+    send(office, address, part=[budget])
+    assert about(db_session, meeting).clauses == (
         "godkänna planen",
         "bordlägga ärendet till den 1 mars 2017 i den del som gäller att anta budgeten",
+        after.draft.parts[premises],
     )
     assert (
         "En del av ärendet bordläggs till den 1 mars 2017."
@@ -252,7 +253,7 @@ def agenda_item(session, item_id):
     return found
 
 
-def test_an_application_is_pointed_to_its_own_page(db_session, world, as_user):
+def test_the_ruling_on_an_application_is_pointed_to_its_paragraph(db_session, world, as_user):
     application = board.ready(db_session, world)
     meeting = board.opened(db_session, world, board.placed(db_session, world, application))
     db_session.commit()
@@ -260,7 +261,7 @@ def test_an_application_is_pointed_to_its_own_page(db_session, world, as_user):
     one = next(p for p in rows if p.case_id == application.case_id)
     day = meeting.held_on.isoformat()
     page = as_user(world.director).get(f"/sammantraden/{day}/protokoll/skriv/{one.place}/utfall")
-    assert "Andra beslut om den anger kansliet på ansökan" in page.words
+    assert "Bifall och avslag anger du i paragrafen" in page.words
 
 
 def test_nothing_of_it_can_be_done_once_the_minutes_are_frozen(db_session, world, meeting, office):

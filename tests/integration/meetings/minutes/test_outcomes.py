@@ -14,14 +14,15 @@ from app.kernel.database import audit_log
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.models import WaitingMatter
-from app.meetings.minutes import queries, services
+from app.meetings.minutes import services
 from app.meetings.minutes.domain.facts import MotionFacts, PropositionFacts
-from app.meetings.minutes.domain.outcomes import IMMEDIATE_CLAUSE
+from app.meetings.minutes.domain.options import TODAY
 from app.meetings.minutes.domain.terms import MotionKind, Outcome
 from app.meetings.minutes.models import Adjournment, Paragraph
-from app.meetings.minutes.services import deliberating, freezing, outcomes, writing
+from app.meetings.minutes.services import deliberating, freezing, outcomes, returning, writing
 from app.meetings.minutes.services.session import adjourn, remove_adjournment
 from tests.factories import board, cycle
+from tests.integration.meetings.minutes.deliberating_help import option_of
 from tests.integration.meetings.minutes.outcome_help import Held
 
 NEXT = date(2017, 2, 24)
@@ -116,9 +117,7 @@ def test_what_was_tabled_waits_for_a_meeting_once_when_the_minutes_are_attested(
     assert (matter.not_before, matter.source) == (NEXT, f"paragraph:{one.id}")
     assert matter.told == f"{one.label}, 18 november 2016"
 
-    version = queries.current_version(held.session, held.meeting.id)
-    minutes = services.attested_version(held.session, version)
-    outcomes.bring_back(held.session, None, minutes)
+    returning.queue_postponed(held.session, held.facts, one)
     assert waiting(held.session) == [matter]
 
 
@@ -178,37 +177,19 @@ def test_a_paragraph_without_a_case_comes_back_too(held):
     assert (matter.heading, matter.case_id) == ("Förstudie om psykisk hälsa", None)
 
 
-def test_the_proposal_is_not_written_over_its_rejection_through_the_register(held):
-    mover = next(one.id for one in held.facts.attendees if one.chairs)
-    held.do(deliberating.save_motion, motion=MotionFacts(0, MotionKind.REJECTION, (mover,)))
-    put = PropositionFacts(0, "bifall respektive avslag", "styrelsen avslår förslaget")
-    held.do(deliberating.save_proposition, proposition=put)
-    one = held.about("Förlängning")
-    about = (held.session, held.actor, one.case_id)
+def test_a_motion_to_table_that_won_keeps_the_outcome_and_takes_the_day(held):
+    mover = next(each.id for each in held.facts.attendees if each.chairs)
+    motion = held.do(deliberating.save_motion, motion=MotionFacts(0, MotionKind.TABLING, (mover,)))
+    finding = PropositionFacts(0, winner=option_of(motion), loser=TODAY)
+    held.do(deliberating.save_proposition, proposition=finding)
 
-    with pytest.raises(DomainError, match=r"minutes\.proposal_fell"):
-        outcomes.write_case_decision(*about, one.proposal, ())
-    assert outcomes.write_case_decision(*about, ("avslå ansökan",), ()) == 1
-    at = {"actor": about[1], "meeting": held.meeting, "paragraph_id": one.id}
-    for clause in ("ange skälen", "informera LSG"):
-        outcomes.add_clause(about[0], clause=clause, **at)
-    outcomes.write_case_decision(*about, ("avslå ansökan",), ("avslå ansökan", "ange skälen"))
-    assert held.facts.by_id(one.id).clauses == ("avslå ansökan", "informera LSG")
+    with pytest.raises(DomainError, match=r"decision\.set_by_motion"):
+        held.do(outcomes.set_outcome, outcome=Outcome.DECIDED)
+    held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT)
 
-
-def test_words_that_come_from_an_application_set_the_outcome_too(held):
-    case_id = held.about("Förlängning").case_id
-
-    def say(*clauses):
-        assert outcomes.write_case_decision(held.session, held.actor, case_id, clauses, ()) == 1
-        return held.about("Förlängning")
-
-    one = say("bordlägga ärendet till sammanträdet den 24 februari 2017")
-    assert (one.outcome, one.tabled_until) == (Outcome.TABLED, NEXT)
-    held.do(freezing.declare_immediate)
-    one = say("bevilja hela beloppet")
-    assert (one.outcome, one.tabled_until) == (Outcome.DECIDED, None)
-    assert one.clauses == ("bevilja hela beloppet", IMMEDIATE_CLAUSE)
+    paragraph = held.about("Förlängning")
+    assert (paragraph.outcome, paragraph.tabled_until) == (Outcome.TABLED, NEXT)
+    assert paragraph.draft.postponements == ()
 
 
 def test_the_database_itself_lets_only_what_is_tabled_wait(held):

@@ -12,14 +12,16 @@ from sqlalchemy import update
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.terms import MendedAt, Problem, Weight
 from app.meetings.minutes.models import Attendance, Minutes
-from app.meetings.minutes.routes import editor
+from app.meetings.minutes.routes import problems
 from app.meetings.minutes.services import freezing, session, writing
 from tests.factories import cycle
 from tests.factories import meetings as make
 from tests.support.kept import kept
 
 DAY = "/sammantraden/2016-11-18"
-DOMAIN = Path(__file__).parents[4] / "app/meetings/minutes/domain"
+ROOT = Path(__file__).parents[4]
+DOMAIN = ROOT / "app/meetings/minutes/domain"
+SERVICES = ("app/meetings/minutes/services/rulings.py", "app/decisions/assignments/services.py")
 FOCUSED = ("input", "select", "textarea", "button", "a")
 
 
@@ -42,7 +44,7 @@ def test_rule_k6_every_place_has_a_page_where_something_takes_focus(
     session.open_meeting(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
     with app.test_request_context():
-        address, _, anchor = editor.place_of(cycle.HELD, problem(place)).partition("#")
+        address, _, anchor = problems.place_of(cycle.HELD, problem(place)).partition("#")
 
     page = as_user(world.director).get(address)
 
@@ -50,9 +52,12 @@ def test_rule_k6_every_place_has_a_page_where_something_takes_focus(
     assert takes_focus(page, anchor)
 
 
-@pytest.mark.parametrize("code", sorted(editor.ANCHORS))
+@pytest.mark.parametrize("code", sorted(problems.ANCHORS))
 def test_rule_k6_every_anchor_of_a_code_is_named_by_a_rule(code):
-    texts = "".join(path.read_text("utf-8") for path in DOMAIN.glob("*.py"))
+    texts = "".join(
+        path.read_text("utf-8")
+        for path in [*DOMAIN.glob("*.py"), *(ROOT / name for name in SERVICES)]
+    )
 
     assert f'"{code}"' in texts or f'"freeze.{code}"' in texts
 
@@ -68,7 +73,7 @@ def test_rule_k6_what_concerns_one_person_leads_to_that_person(app, db_session, 
     for place in (MendedAt.ATTENDANCE, MendedAt.DISTANCE):
         with app.test_request_context():
             found = problem(place, attendee_id=attester)
-            address, _, anchor = editor.place_of(meeting.held_on, found).partition("#")
+            address, _, anchor = problems.place_of(meeting.held_on, found).partition("#")
         page = office.get(address)
         assert anchor == f"person-{attester}"
         assert takes_focus(page, anchor)
@@ -130,7 +135,7 @@ def test_rule_k6_the_editor_and_the_freezing_page_lead_to_every_place(
     meeting = spoiled(db_session, world)
     found = freezing.missing(db_session, queries.minutes_whole(db_session, meeting.id))
     with app.test_request_context():
-        links = {editor.place_of(meeting.held_on, one) for one in found}
+        links = {problems.place_of(meeting.held_on, one) for one in found}
     db_session.commit()
     office = as_user(world.director)
 

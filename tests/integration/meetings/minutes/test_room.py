@@ -183,7 +183,7 @@ def test_autosave_saves_and_never_moves_the_room(office: HtmlClient, opened: See
     at(opened, 62)
     form = form_of(office) | {"notes": "Under tiden"}
     answer = office.post(PAGE, data=form | {"do": f"go:{opened.paragraph(65)}"}, headers=JSON)
-    assert answer.json.keys() == {"saved_at", "version"}
+    assert answer.json.keys() == {"saved_at", "version", "parts", "hidden"}
     assert (answer.json["saved_at"], number_in(answer.json)) == ("09.00", number_in(form) + 1)
     assert opened.facts.at(6).from_proposal
     assert where(opened) == 62

@@ -11,7 +11,13 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import audit_log
-from app.meetings.minutes.domain.facts import ActKind, BallotFacts, CandidateFacts, StatementFacts
+from app.meetings.minutes.domain.facts import (
+    ActKind,
+    BallotFacts,
+    CandidateFacts,
+    StatementFacts,
+)
+from app.meetings.minutes.domain.options import POINT_OF_ORDER
 from app.meetings.minutes.domain.terms import (
     BallotKind,
     ChangeKind,
@@ -29,8 +35,8 @@ from tests.factories.minutes import (
 from tests.integration.meetings.minutes.deliberating_help import (
     ABSTAINS,
     AT,
-    MEANS,
     NO,
+    SIDES,
     YES,
     allow_qualified,
     ballot,
@@ -40,6 +46,13 @@ from tests.integration.meetings.minutes.deliberating_help import (
     happened,
     seen,
 )
+
+ON_ORDER = {
+    "yes": POINT_OF_ORDER.first,
+    "no": POINT_OF_ORDER.second,
+    "yes_means": "streck i debatten",
+    "no_means": "fortsatt debatt",
+}
 
 
 def test_a_ballot_is_removed_with_its_votes_and_stays_in_the_log(opened: SeedMeeting) -> None:
@@ -99,8 +112,8 @@ def test_two_who_count_the_same_ballot_are_both_told(opened: SeedMeeting) -> Non
 @pytest.mark.parametrize(
     ("choices", "values", "code"),
     [
-        ({"ingrid": YES}, {"yes_means": " "}, "meaning_missing"),
-        ({"ingrid": YES}, {"no_means": ""}, "meaning_missing"),
+        ({"ingrid": YES}, ON_ORDER | {"yes_means": " "}, "meaning_missing"),
+        ({"ingrid": YES}, ON_ORDER | {"no_means": ""}, "meaning_missing"),
         ({"helena": YES}, {}, "not_serving"),
         ({"ingrid": ABSTAINS, "karin": YES, "goran": NO}, {}, "chair_abstains"),
         ({}, {"secret": True, "yes_count": 9}, "too_many"),
@@ -131,8 +144,13 @@ def test_rule_k1_what_is_no_ballot_is_refused(
         ballot(opened, choices, **values)
 
 
+def test_a_ballot_in_words_alone_is_refused(opened: SeedMeeting) -> None:
+    with pytest.raises(DomainError, match=r"question\.unknown"):
+        ballot(opened, {"ingrid": YES}, yes=None, no=None, yes_means="bifall", no_means="avslag")
+
+
 def test_rule_k10_votes_from_another_meeting_are_refused(opened: SeedMeeting) -> None:
-    fact = BallotFacts(0, votes=((99999, YES),), **MEANS)
+    fact = BallotFacts(0, votes=((99999, YES),), **SIDES)
     with pytest.raises(DomainError, match=r"ballot\.not_serving"):
         call(opened, deliberating.save_ballot, ballot=fact)
 
@@ -209,7 +227,7 @@ def test_the_frozen_minutes_and_an_extract_say_how_it_was_decided(db_session: Se
     serving = [service.person.id for service in made.facts.table.serving(6)]
     number = made.facts.at(6).number
     everybody = tuple((key, YES) for key in serving)
-    fact = BallotFacts(0, votes=everybody, **MEANS)
+    fact = BallotFacts(0, votes=everybody, **SIDES)
     call(made, deliberating.save_ballot, number, ballot=fact)
     version = freezing.freeze(db_session, actor=made.actor, meeting=made.meeting)
     frozen = version.file_version.data or {}  # what the document and every extract are made from
