@@ -93,6 +93,13 @@ def save(maj: Visitor) -> None:
     maj.told(re.compile(r"är sparad\.$"))
 
 
+def confirm(maj: Visitor) -> None:
+    """Save typed att-satser, and answer that they follow the vote."""
+    save(maj)
+    maj.press("Bekräfta beslutet", "Protokoll")
+    maj.told(re.compile("^Maj Lindell har bekräftat"))
+
+
 def extension(maj: Visitor) -> None:
     """Two are recused, and a third is tried and found not to be."""
     open_paragraph(maj, EXTENSION)
@@ -164,7 +171,7 @@ def budget(maj: Visitor) -> None:
     move(maj, "Ändring", "Ann Edvall", text="beloppet är 100 000 kr", withdrawn=True, more=False)
     put(maj, "bifall respektive avslag", "styrelsen bifaller förslaget")
     maj.link(re.compile("^Omröstning$"), "Skriv in en omröstning")
-    vote(maj, "bifall till förslaget", "avslag på förslaget", no=("Ann", "Mats", "Rut"))
+    vote(maj, "att bifalla förslaget", "att avslå förslaget", no=("Ann", "Mats", "Rut"))
     maj.told("Röstetalet är lika, 3 mot 3. Ordföranden avgör.")
     maj.page.get_by_role("group", name="Ordförandens utslagsröst").get_by_label("Ja").check()
     maj.press("Spara omröstningen", "Mötesläge")
@@ -196,13 +203,21 @@ def take_up(maj: Visitor, heading: str) -> None:
 
 
 def move(
-    maj: Visitor, kind: str, *movers: str, text: str = "", withdrawn: bool = False, more: bool
+    maj: Visitor,
+    kind: str,
+    *movers: str,
+    text: str = "",
+    reason: str = "",
+    withdrawn: bool = False,
+    more: bool,
 ) -> None:
     """Write in a motion, and perhaps stay for the next."""
     for name in movers:
         maj.choose(name)
-    maj.choose(kind)
+    maj.page.get_by_role("radio", name=kind, exact=True).check()
     maj.fill("Yrkar att", text)
+    if reason:
+        maj.fill("Återremiss till vem eller varför", reason)
     if withdrawn:
         maj.choose("Yrkandet är återtaget")
     if more:
@@ -212,23 +227,27 @@ def move(
 
 
 def put(maj: Visitor, asked: str, found: str) -> None:
-    """Write in how the chair put the question, in the words of the meeting."""
+    """Write in how the chair put the question."""
     maj.link(re.compile("^(Ny p|P)roposition$"), "Skriv in en proposition")
-    usual = f"Proposition på {asked}: {found}."
-    if maj.page.get_by_label(usual, exact=True).count():
-        maj.choose(usual)
-    else:
-        maj.fill("Ordföranden ställer proposition på", asked)
-        maj.fill("Ordföranden finner att", found)
+    maj.choose(f"Proposition på {asked}: {found}.")
     maj.press(re.compile("^Spara propositionen$"), AT_PARAGRAPH)
 
 
 def vote(
-    maj: Visitor, yes: str, no_means: str, *, no: Iterable[str], abstains: Iterable[str] = ()
+    maj: Visitor,
+    yes: str,
+    no_means: str,
+    *,
+    no: Iterable[str],
+    abstains: Iterable[str] = (),
+    labels: tuple[str, str] | None = None,
 ) -> None:
     """Write in an open ballot: everybody yes, then those who are not."""
-    maj.fill("Ja-röst innebär", yes)
-    maj.fill("Nej-röst innebär", no_means)
+    maj.choose(f"Ja: {yes}. Nej: {no_means}.")
+    if labels:
+        maj.page.get_by_text("Med egna ord", exact=True).click()
+        maj.fill("Ja-röst innebär", labels[0])
+        maj.fill("Nej-röst innebär", labels[1])
     everybody = maj.page.get_by_role("button", name="Alla ja")
     if maj.scripted:
         everybody.click()
@@ -247,8 +266,7 @@ def application(maj: Visitor) -> None:
     open_paragraph(maj, APPLICATION)
     unfold(maj)
     maj.link("Nytt yrkande", "Skriv in ett yrkande")
-    reason = "ärendet återremitteras för att budgeten ska förtydligas"
-    move(maj, "Återremiss", "Ann Edvall", text=reason, more=True)
+    move(maj, "Återremiss", "Ann Edvall", reason="budgeten ska förtydligas", more=True)
     move(maj, "Avslag", "Kent Arvidsson", more=False)
     maj.link("Deltar inte i beslutet", "Deltar inte i beslutet")
     maj.choose("Mia Brolin")
@@ -256,13 +274,15 @@ def application(maj: Visitor) -> None:
     put(maj, "återremiss mot avgörande i dag", "ärendet ska avgöras i dag")
     maj.link("Ny omröstning", "Skriv in en omröstning")
     maj.told("Deltar inte i beslutet: Mia Brolin.")
-    vote(maj, "att ärendet avgörs i dag", "att ärendet återremitteras", no=("Ann",))
-    put(maj, "bifall respektive avslag", "styrelsen avslår ansökan")
+    vote(maj, "att avgöra ärendet i dag", "att återremittera ärendet", no=("Ann",))
+    put(maj, "bifall respektive avslag", "styrelsen avslår förslaget")
     maj.link("Ny omröstning", "Skriv in en omröstning")
-    vote(maj, "avslag på ansökan", "bifall till ansökan", no=("Mats",), abstains=("Ann",))
-    clause = "avslå ansökan med motiveringen att insatsen inte bygger på ett gemensamt behov"
+    labels = ("avslag på ansökan", "bifall till ansökan")
+    sides = ("att avslå förslaget", "att bifalla förslaget")
+    vote(maj, *sides, no=("Mats",), abstains=("Ann",), labels=labels)
+    clause = "motivera avslaget med att insatsen inte bygger på ett gemensamt behov"
     acts.clauses(maj, [clause])
-    save(maj)
+    confirm(maj)
     maj.link("Nytt yttrande eller anteckning", "Skriv in ett yttrande")
     maj.select("Av", "Ann Edvall")
     maj.fill("Text", "Jag hade velat se en fördjupad beredning innan styrelsen tog ställning.")
@@ -289,7 +309,7 @@ def election(maj: Visitor) -> None:
     maj.select("Lotten föll på", "Mia Brolin")
     maj.press("Spara omröstningen", "Protokoll")
     acts.clauses(maj, ["välja Mia Brolin till representant i länsnätverket för 2017"])
-    save(maj)
+    confirm(maj)
 
 
 def opinion(maj: Visitor) -> None:

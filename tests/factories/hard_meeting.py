@@ -22,6 +22,7 @@ from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.services import agenda, summoning
 from app.meetings.minutes import queries
+from app.meetings.minutes.domain import decision
 from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.facts import (
     BallotFacts,
@@ -232,7 +233,8 @@ def extension(play: Play) -> None:
 
 def decide(play: Play, paragraph_id: int, clauses: tuple[str, ...]) -> None:
     """Type the att-satser of a §, and confirm them if that is asked for."""
-    here = next(one for one in play.facts.paragraphs if one.id == paragraph_id)
+    facts = play.facts
+    here = facts.by_id(paragraph_id)
     play.do(
         writing.save_paragraph,
         paragraph_id=paragraph_id,
@@ -240,6 +242,7 @@ def decide(play: Play, paragraph_id: int, clauses: tuple[str, ...]) -> None:
         heading=here.heading,
         background=here.background,
         clauses=clauses,
+        keys=[clause.key for clause in decision.decide(facts, here).typed],
         notes=here.notes,
         dispatch_to=here.dispatch_to,
         confirmed=True,
