@@ -9,6 +9,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.register.models import Case
+from app.decisions.matters.models import DecisionFinding
 from app.decisions.public_minutes.models import PublishedVersion
 from app.funding.applications.models import Application
 from app.site.public.domain import place_of
@@ -32,9 +33,22 @@ def _numbers(session: Session) -> Iterator[Values]:
         yield {"number": number}
 
 
+def _rulings(session: Session) -> Iterator[Values]:
+    decided = select(Application).where(Application.decision_record_id.is_not(None))
+    for application in session.scalars(decided.order_by(Application.id.desc()).limit(1)):
+        yield {"case_id": application.case_id, "record_id": application.decision_record_id}
+
+
+def _findings(session: Session) -> list[Values]:
+    """Without a finding, the address leads to the list."""
+    return [{"key": session.scalar(select(DecisionFinding.key).limit(1)) or "0" * 16}]
+
+
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
     "decisions.show": _decisions,
     # Only somebody who has got a letter has a key; test_following goes all the way.
     "decisions.answer": lambda _session: [{"key": "a" * 43}],
     "registry.numbered": _numbers,
+    "matters.ruling": _rulings,
+    "findings.review": _findings,
 }

@@ -22,6 +22,10 @@ SENTENCES = {
     "matter.signed_with_ruling": (
         "Paragrafen justerades med sitt beslut. Det ändras genom en rättelse eller ett nytt beslut."
     ),
+    "matter.no_note": "Skriv vad du har kontrollerat, och vad som har gjorts.",
+    "matter.findings_changed": (
+        "Anmärkningarna har ändrats eller avslutats sedan du öppnade sidan. Läs det som gäller nu."
+    ),
     "matter.same_ruling": "Det beslutet gäller redan med stöd av paragrafen.",
     "matter.same_person": "Beslutet ska bekräftas av någon annan än den som har angett det.",
     "matter.changed": (
@@ -37,6 +41,21 @@ class Origin(StrEnum):
     STATED = "stated"  # read from the signed text by two people
 
 
+class FindingKind(StrEnum):
+    """Why the audit lists a decision. The values are part of ``klubba audit decisions --json``."""
+
+    VIOLATION = "violation"
+    OTHER_WORDING = "other_wording"
+    OTHER_OUTCOME = "other_outcome"
+    DELIBERATION = "deliberation"
+    GROUND = "ground"
+    CORRECTION = "correction"
+    OTHER_BODY = "other_body"
+    LATER_PARAGRAPH = "later_paragraph"
+    ASSIGNMENT = "assignment"
+
+
+REVIEW_FINDINGS = permission("matters.review", is_office)
 READ_RULING = permission("matters.read", is_office, is_board, is_auditor)
 STATE_RULING = permission("matters.state", is_office)
 CONFIRM_RULING = permission("matters.confirm", is_office, is_board)

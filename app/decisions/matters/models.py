@@ -1,4 +1,4 @@
-"""The rulings of signed §§."""
+"""The rulings of signed §§, and what the audit of decisions has found."""
 
 from datetime import datetime
 from typing import Any
@@ -6,7 +6,7 @@ from typing import Any
 from sqlalchemy import JSON, CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from app.decisions.matters.domain import Origin
+from app.decisions.matters.domain import FindingKind, Origin
 from app.kernel.database.append_only import freeze_once_set
 from app.kernel.database.db import Base, enum_check
 
@@ -50,3 +50,31 @@ class SignedRuling(Base):
 freeze_once_set(
     SignedRuling, "applied_at", "case_id", "record_id", "origin", "stated_by_id", "confirmed_by_id"
 )
+
+
+class DecisionFinding(Base):
+    """A finding as the last check saw it. An open one goes when its cause does; a closed one stays.
+
+    It has no foreign keys: a § that is unlocked may be removed before the next check.
+    """
+
+    __tablename__ = "decision_finding"
+    __table_args__ = (
+        enum_check("kind", FindingKind),
+        CheckConstraint("(closed_at IS NULL) = (note = '')", name="closed_with_note"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    key: Mapped[str] = mapped_column(unique=True)
+    kind: Mapped[FindingKind]
+    invariant: Mapped[str]
+    sentence: Mapped[str]
+    case_id: Mapped[int | None]
+    paragraph_id: Mapped[int | None]
+    case_number: Mapped[str]
+    title: Mapped[str]
+    reference: Mapped[str]  # "§ 5 den 5 januari 2027"; empty when no § is to blame
+    found_at: Mapped[datetime]
+    closed_at: Mapped[datetime | None]
+    closed_by: Mapped[str] = mapped_column(default="")
+    note: Mapped[str] = mapped_column(default="")

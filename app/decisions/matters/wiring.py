@@ -3,17 +3,36 @@
 from flask import Flask
 
 from app.association.register import services as register
-from app.decisions.matters import domain, routes
-from app.decisions.matters.services import lifecycle
+from app.decisions.matters import cli, domain, routes
+from app.decisions.matters.routes import findings
+from app.decisions.matters.services import audit, lifecycle
+from app.kernel.cli import audit_commands
 from app.kernel.core import errors, hooks
+from app.kernel.http import menu
+from app.kernel.jobs import worker
+from app.kernel.ops.upgrade import upgraded
 from app.meetings.corrections.services import ruling_corrected
 
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
+    app.register_blueprint(findings.pages)
+    audit_commands.add_command(cli.audit_decisions)
     register.decision_recorded.subscribe(lifecycle.on_decision_recorded)
     register.treatment_changed.subscribe(lifecycle.follow_treatments)
     register.matter_called.subscribe(lifecycle.call_up)
     ruling_corrected.subscribe(lifecycle.on_corrected)
     hooks.tasks.subscribe(routes.list_tasks)
+    hooks.tasks.subscribe(findings.list_tasks)
+    upgraded.subscribe(audit.run_check)
+    worker.long_jobs.subscribe(audit.run_check_if_due)
+    menu.add_item(
+        app,
+        "Diarium",
+        "Kontroll av beslut",
+        "findings.index",
+        order=70,
+        permission=domain.REVIEW_FINDINGS,
+        covers=("findings.",),
+    )

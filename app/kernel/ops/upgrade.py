@@ -5,6 +5,7 @@ an empty database, and their source is left as it is.
 """
 
 import filecmp
+import logging
 import os
 import shutil
 import sqlite3
@@ -19,6 +20,7 @@ from sqlalchemy.exc import DatabaseError
 
 from app.config import COMMAND
 from app.kernel.core import clock
+from app.kernel.core.hooks import Hook
 from app.kernel.database import db, outages, storage
 from app.kernel.ops import backup_database, schema
 
@@ -27,6 +29,11 @@ _POSTGRESQL_ADVICE = (
     f"versionen krävs en säkerhetskopia som togs med den versionen ({COMMAND} backup). "
     "Se docs/production.md."
 )
+
+log = logging.getLogger(__name__)
+
+upgraded: Hook[[], None] = Hook()
+"""Called outside any transaction when existing data has reached the newest schema."""
 
 
 def upgrade_database(engine: Engine, revision: str, report: Callable[[str], None]) -> None:
@@ -54,8 +61,18 @@ def upgrade_database(engine: Engine, revision: str, report: Callable[[str], None
     after = _read_revision(engine)
     if before:
         report(f"Databasen har uppgraderats från schema {before} till {after}.")
+        if after == schema.head_revision():
+            _run_follow_ups()
     else:
         report(f"Databasen har skapats med schema {after}.")
+
+
+def _run_follow_ups() -> None:
+    for subscriber in upgraded:
+        try:
+            subscriber()
+        except Exception:  # the upgrade is committed, and the servers must still start
+            log.exception("En kontroll efter uppgraderingen gick inte att göra.")
 
 
 def _read_revision(engine: Engine) -> str:

@@ -11,7 +11,7 @@ from app.association.register.domain.rulings import MatterRuling
 from app.decisions.matters import queries
 from app.decisions.matters.domain import CONFIRM_RULING, READ_RULING, STATE_RULING
 from app.decisions.matters.forms import StateRulingForm
-from app.decisions.matters.services import lifecycle, stating
+from app.decisions.matters.services import audit, lifecycle, stating
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
@@ -146,6 +146,7 @@ def confirm(case_id: int, record_id: int) -> ViewResponse:
     except DomainError as error:
         flash(format_error(error), "error")
     else:
+        audit.recheck_case(case_id)
         flash("Beslutet är bekräftat och gäller nu.", "success")
     return redirect_to("matters.ruling", **where)
 

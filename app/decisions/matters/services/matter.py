@@ -2,6 +2,7 @@
 
 from abc import ABC, abstractmethod
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from datetime import date
 
 from sqlalchemy.orm import Session
@@ -18,6 +19,16 @@ from app.association.register.domain.rulings import (
 )
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+
+
+@dataclass(frozen=True, slots=True)
+class Effect:
+    """A ruling that has taken effect, and the record of the § that it rests on."""
+
+    record_id: int
+    ruling: MatterRuling
+    ground: str = ""  # the log's sentence, if one person let it differ from the §
+    kept_clauses: tuple[str, ...] = ()  # the matter's own copy of the §, for lack of the minutes
 
 
 class Matter(ABC):
@@ -126,6 +137,20 @@ class Matter(ABC):
 
     @abstractmethod
     def find_awaiting(self) -> DecisionRecorded | None: ...
+
+    @abstractmethod
+    def list_effects(self) -> list[Effect]:
+        """List the rulings that something still rests on, the latest first."""
+
+    @property
+    @abstractmethod
+    def path(self) -> str:
+        """The address of its own page."""
+
+    @property
+    def remedy(self) -> str:
+        """Tell the office what it takes, beyond a new ruling, to put a wrong decision right."""
+        return ""
 
     def list_violations(self) -> list[tuple[str, str]]:
         """List the invariants of its own amounts that are broken, each with a sentence."""

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.register.domain import AgendaMatter, DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling, MatterStage, Terms, Verdict
-from app.decisions.matters.services import Matter, cite, list_deciding
+from app.decisions.matters.services import Effect, Matter, cite, list_deciding
 from app.finance.budget import queries
 from app.finance.budget.domain.plan import BudgetState
 from app.finance.budget.models import Budget, BudgetYear
@@ -99,6 +99,28 @@ class BudgetMatter(Matter):
     def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:
         is_adopted = self.row.state is BudgetState.ADOPTED and self.row.adopted_by_id == record_id
         return self.build_ruling(Verdict.ADOPT, {}) if is_adopted else None
+
+    def list_effects(self) -> list[Effect]:
+        """Earlier versions count too: money was granted within their frames."""
+        return [
+            Effect(
+                row.adopted_by_id,
+                MatterRuling(Verdict.ADOPT, clauses=(queries.plan_of(self.session, row).clause,)),
+            )
+            for row in queries.versions(self.session, self.year.year)
+            if row.adopted_by_id is not None
+        ]
+
+    @property
+    def path(self) -> str:
+        return f"/budget/{self.year.year}"
+
+    @property
+    def remedy(self) -> str:
+        return (
+            "Beslutade styrelsen andra belopp? Gör då först en ny version av budgeten med de "
+            "beloppen, och ange sedan att paragrafen fastställer den."
+        )
 
     def lock(self) -> None:
         self.year = locked(self.session, self.year.year)

@@ -14,7 +14,7 @@ from app.association.register.domain.rulings import (
     Terms,
     Verdict,
 )
-from app.decisions.matters.services import Matter
+from app.decisions.matters.services import Effect, Matter
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationEvent, ApplicationState
@@ -210,6 +210,20 @@ class ApplicationMatter(Matter):
             tuple(kept.clauses),
             text_only=True,
         )
+
+    def list_effects(self) -> list[Effect]:
+        effect = queries.effect(self.session, self.application.id)
+        if effect is None:
+            return []
+        row, paragraph = effect
+        if row.kind not in OUTCOMES and self.stage is MatterStage.ENDED:
+            return []
+        ruling, ground = self._word(queries.ruling_of(row)), queries.find_ground(self.session, row)
+        return [Effect(paragraph.record_id, ruling, ground, tuple(paragraph.clauses))]
+
+    @property
+    def path(self) -> str:
+        return f"/ansokningar/{self.application.id}"
 
     def list_violations(self) -> list[tuple[str, str]]:
         return list_money_violations(self.session, self.application)

@@ -20,10 +20,12 @@ from app.funding.rulings import domain, models
 from app.funding.rulings.domain import GRANTING, Ruling, Stage, granted_after
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.kernel.database import db
+from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.models import Paragraph
 
 _ROUND_ENDS = (DecisionKind.REFER_BACK, DecisionKind.TABLE)
+_STATED_WITHOUT_GROUND = "angav vad styrelsen beslutade"
 
 
 IN_EFFECT = ApplicationDecision.record_id.is_not(None) | ApplicationDecision.moved_in
@@ -138,6 +140,30 @@ def get_cause_since_signing(session: Session, application_id: int) -> str:
     current = latest_in_effect(session, application_id)
     is_agreed = find_agreed_decision(session, application_id) is current
     return "" if current is None or is_agreed else current.cause
+
+
+def find_ground(session: Session, decision: ApplicationDecision) -> str:
+    """Return the log's sentence about a decision that release 2 let differ from its §.
+
+    The ground was stored nowhere else: it was appended to a sentence that is otherwise fixed.
+    """
+    entry = session.scalar(
+        select(AuditEntry)
+        .filter_by(subject_type=Application.__tablename__, subject_id=decision.application_id)
+        .filter_by(action="application.decision_stated")
+        .order_by(AuditEntry.id.desc())
+        .limit(1)
+    )
+    if entry is None or entry.sentence == _STATED_WITHOUT_GROUND:
+        return ""
+    is_this_one = entry.details.get("clauses") == list(
+        domain.clauses(
+            ruling_of(decision),
+            matter_of(decision.application),
+            lines_of(session, decision.application_id),
+        )
+    )
+    return f"{entry.actor_name} {entry.sentence}" if is_this_one else ""
 
 
 def find_replaced_letter(

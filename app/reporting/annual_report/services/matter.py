@@ -6,7 +6,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling, MatterStage, Terms, Verdict
-from app.decisions.matters.services import Matter, cite
+from app.decisions.matters.services import Effect, Matter, cite
 from app.kernel.core.actor import Actor
 from app.reporting.annual_report import queries
 from app.reporting.annual_report.domain import DocumentState
@@ -48,6 +48,23 @@ class DocumentMatter(Matter):
     def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:
         is_adopted = self.document.adopted_on and self.document.record_id == record_id
         return self.build_ruling(Verdict.ADOPT, {}) if is_adopted else None
+
+    def list_effects(self) -> list[Effect]:
+        document = self.document
+        if document.replaced_on or not (document.adopted_on and document.record_id):
+            return []
+        return [Effect(document.record_id, self.build_ruling(Verdict.ADOPT, {}))]
+
+    @property
+    def path(self) -> str:
+        return self.document.path
+
+    @property
+    def remedy(self) -> str:
+        return (
+            "Ett fastställt dokument får inget nytt beslut här. Är det fel, påbörja en rättad "
+            "version på dokumentets sida. Styrelsen fastställer sedan den."
+        )
 
     def lock(self) -> None:
         self.document = queries.document(self.session, self.document.id, locked=True)

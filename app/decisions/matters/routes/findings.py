@@ -1,0 +1,120 @@
+"""The office's pages and tasks for what the audit of decisions has found."""
+
+from collections.abc import Iterable
+from datetime import date
+
+from flask import Blueprint, render_template, url_for
+from sqlalchemy.orm import Session
+
+from app.association.register.domain import DecisionRecorded
+from app.decisions.assignments import queries as assignments
+from app.decisions.matters.domain import REVIEW_FINDINGS
+from app.decisions.matters.forms import CloseFindingsForm
+from app.decisions.matters.models import DecisionFinding
+from app.decisions.matters.queries import findings as queries
+from app.decisions.matters.queries import list_signed
+from app.decisions.matters.services import audit, stating
+from app.decisions.matters.services.matter import Matter, find_matter
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, NotFound, format_error
+from app.kernel.core.hooks import Task
+from app.kernel.database import db
+from app.kernel.http.authz import requires
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.minutes.domain.facts import WRITING_STATES
+from app.meetings.minutes.domain.terms import anchor
+
+pages = Blueprint("findings", __name__, url_prefix="/sammantraden/beslut/kontroll")
+
+
+def _group(rows: Iterable[DecisionFinding]) -> list[list[DecisionFinding]]:
+    groups: dict[object, list[DecisionFinding]] = {}
+    for row in rows:
+        groups.setdefault((row.case_id, row.paragraph_id, row.closed_at), []).append(row)
+    return list(groups.values())
+
+
+@pages.get("")
+@requires(REVIEW_FINDINGS)
+def index() -> ViewResponse:
+    session = db.session()
+    return render_template(
+        "decisions/matters/findings.html",
+        open_groups=_group(queries.list_open(session)),
+        closed_groups=_group(queries.list_closed(session)),
+    )
+
+
+@pages.post("")
+@requires(REVIEW_FINDINGS)
+def check() -> ViewResponse:
+    db.session().rollback()  # on SQLite it holds the write lock
+    audit.run_check()
+    return flash_and_redirect("Besluten är kontrollerade.", "findings.index")
+
+
+@pages.route("/<key>", methods=GET_POST)
+@requires(REVIEW_FINDINGS)
+def review(key: str) -> ViewResponse:
+    """Show the findings about one § beside what is in effect, and close them with a note."""
+    session = db.session()
+    try:
+        rows = queries.list_related(session, key)
+    except NotFound:
+        return flash_and_redirect("Anmärkningen finns inte längre.", "findings.index")
+    first, open_rows = rows[0], [row for row in rows if not row.closed_at]
+    form = CloseFindingsForm()
+    if form.run_on_submit(audit.close_findings, key=key, shown=form.shown.data or ""):
+        return flash_and_redirect("Kontrollen av beslutet är avslutad.", "findings.index")
+    form.shown.data = " ".join(row.key for row in open_rows)
+    matter = find_matter(session, first.case_id)
+    candidates = list_signed(session, matter.case_id) if matter else []
+    signed = next((each for each in candidates if each.paragraph_id == first.paragraph_id), None)
+    effects = matter.list_effects() if matter else []
+    own = [each for each in effects if signed and each.record_id == signed.record_id]
+    paragraph = queries.find_paragraph(session, first)
+    return form.render(
+        "decisions/matters/finding.html",
+        finding=first,
+        open_rows=open_rows,
+        closed_groups=_group(row for row in rows if row.closed_at),
+        matter=matter,
+        signed=signed,
+        paragraph=paragraph,
+        paragraph_url=paragraph
+        and _build_url(session, paragraph.meeting_id, paragraph.number, signed),
+        effect=next(iter(own or effects), None),
+        obstacle=_find_obstacle(matter, signed) if matter and signed else "",
+        assignments=assignments.given_at(session, paragraph.id) if paragraph else [],
+    )
+
+
+def _build_url(
+    session: Session, meeting_id: int, number: int | None, signed: DecisionRecorded | None
+) -> str:
+    meeting = agenda_queries.meeting(session, meeting_id)
+    if meeting.state in WRITING_STATES and number:
+        return url_for("minutes.immediate", day=meeting.day, number=number)
+    place = anchor(signed.paragraph_label) if signed else None
+    return url_for("minutes.read", day=meeting.day, _anchor=place)
+
+
+def _find_obstacle(matter: Matter, signed: DecisionRecorded) -> str:
+    try:
+        stating.check_open(matter, signed)
+    except DomainError as error:
+        return format_error(error)
+    return ""
+
+
+def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
+    """List one task for each § with open findings."""
+    rows = queries.list_open(session) if actor.may(REVIEW_FINDINGS) else ()
+    return [
+        Task(
+            ", ".join(filter(None, (f"Kontrollera beslutet: {first.title}", first.reference))),
+            url_for("findings.review", key=first.key),
+        )
+        for first, *_ in _group(rows)
+    ]

@@ -1,0 +1,166 @@
+"""The audit of decisions: one list for the command, the nightly check and the office's tasks."""
+
+import hashlib
+from collections.abc import Collection
+from dataclasses import dataclass, replace
+from datetime import date
+
+from flask import current_app
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.association.register import queries as register_queries
+from app.decisions.matters.domain import FindingKind
+from app.decisions.matters.models import DecisionFinding
+from app.decisions.matters.queries import findings as queries
+from app.decisions.matters.services import lifecycle
+from app.decisions.matters.services.invariants import list_violations
+from app.decisions.matters.services.legacy import Doubt, list_doubts
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import db
+from app.kernel.database.audit_chain import NIGHTLY_CHECK_HOUR
+from app.kernel.text.swedish import format_day
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.domain.terms import label
+
+_LAST_CHECK = "decisions_checked"
+
+
+@dataclass(frozen=True, slots=True)
+class Finding:
+    """``key`` is the same in every check, for as long as the cause is."""
+
+    key: str
+    kind: FindingKind
+    invariant: str
+    sentence: str
+    case_id: int | None
+    paragraph_id: int | None
+    case_number: str = ""
+    title: str = ""
+    paragraph: str = ""
+    meeting_on: date | None = None
+    body: str = ""
+
+    @property
+    def reference(self) -> str:
+        return f"{self.paragraph} den {format_day(self.meeting_on)}" if self.meeting_on else ""
+
+
+def list_findings(session: Session) -> list[Finding]:
+    """Check every decision, and list what the office has not closed. Read-only."""
+    violations = [
+        Doubt(FindingKind.VIOLATION, each.invariant, each.sentence, each.case_id, each.paragraph_id)
+        for each in list_violations(session)
+    ]
+    blamed = {(each.invariant, each.paragraph_id) for each in violations}
+    doubts = [
+        each
+        for each in list_doubts(session)
+        if each.kind is not FindingKind.OTHER_BODY or ("I3", each.paragraph_id) not in blamed
+    ]
+    closed = queries.list_closed_keys(session)
+    by_key = {_compute_key(each): each for each in (*violations, *doubts)}
+    findings = [_describe(session, key, each) for key, each in by_key.items() if key not in closed]
+    return sorted(findings, key=lambda f: (f.case_id or 0, f.paragraph_id or 0, f.invariant))
+
+
+def _compute_key(doubt: Doubt) -> str:
+    """A violation's sentence holds its amounts, so other amounts are a new finding."""
+    source = doubt.sentence if doubt.kind is FindingKind.VIOLATION else doubt.source
+    identity = f"{doubt.kind}:{doubt.invariant}:{doubt.case_id}:{doubt.paragraph_id}:{source}"
+    return hashlib.sha256(identity.encode()).hexdigest()[:16]
+
+
+def _describe(session: Session, key: str, doubt: Doubt) -> Finding:
+    sentence, case_id = " ".join(doubt.sentence.split()), doubt.case_id
+    finding = Finding(key, doubt.kind, doubt.invariant, sentence, case_id, doubt.paragraph_id)
+    if doubt.paragraph_id is not None:
+        paragraph = minutes.paragraph(session, doubt.paragraph_id)
+        meeting = agenda_queries.meeting(session, paragraph.meeting_id)
+        year = meeting.held_on.year
+        pattern = organisation.charter(session).pattern_of(meeting.body_id, year)
+        finding = replace(
+            finding,
+            case_number=meeting.case.number if meeting.case else "",
+            title=paragraph.heading,
+            paragraph=label(pattern, paragraph.number or 0, year),
+            meeting_on=meeting.held_on,
+            body=meeting.body.name,
+        )
+    if case_id is not None:
+        case = register_queries.case(session, case_id)
+        finding = replace(finding, case_number=case.number, title=case.heading)
+    return finding
+
+
+def store_findings(session: Session, findings: Collection[Finding]) -> None:
+    """Let these be the open findings; one that was closed meanwhile stays closed."""
+    stored = {row.key: row for row in queries.list_open(session, locked=True)}
+    closed = queries.list_closed_keys(session)
+    for finding in findings:
+        if finding.key in closed:
+            continue
+        row = stored.pop(finding.key, None) or DecisionFinding(
+            key=finding.key,
+            kind=finding.kind,
+            invariant=finding.invariant,
+            case_id=finding.case_id,
+            paragraph_id=finding.paragraph_id,
+            found_at=clock.now(),
+        )
+        row.case_number, row.title = finding.case_number, finding.title
+        row.reference, row.sentence = finding.reference, finding.sentence
+        session.add(row)
+    for settled in stored.values():
+        session.delete(settled)
+
+
+def run_check() -> None:
+    """Check and store. The slow part holds no write lock."""
+    with db.new_session(read_only=True) as session:
+        findings = list_findings(session)
+    with db.new_transaction() as session:
+        store_findings(session, findings)
+
+
+def recheck_case(case_id: int) -> None:
+    """Check at once if a case that has just got a ruling has open findings."""
+    with db.new_session(read_only=True) as session:
+        is_listed = any(row.case_id == case_id for row in queries.list_open(session))
+    if is_listed:
+        run_check()
+
+
+def run_check_if_due() -> None:
+    """Check when the worker starts, each night, and when a listed case gets a ruling."""
+    now = clock.local_now()
+    night = now.toordinal() - (now.hour < NIGHTLY_CHECK_HOUR)
+    with db.new_session(read_only=True) as session:
+        mark = (night, queries.count_rulings_in_listed_cases(session))
+    if current_app.extensions.get(_LAST_CHECK) != mark:
+        current_app.extensions[_LAST_CHECK] = mark  # first, or a failure is retried every round
+        run_check()
+
+
+def close_findings(session: Session, *, actor: Actor, key: str, shown: str, note: str) -> None:
+    """Close the open findings about one §. ``shown`` are the keys of those that were read.
+
+    Raises:
+        DomainError: ``matter.no_note`` on ``note``; ``matter.findings_changed``.
+    """
+    if not note.strip():
+        raise DomainError("matter.no_note", field="note")
+    rows = [row for row in queries.list_related(session, key, locked=True) if not row.closed_at]
+    if not rows or {row.key for row in rows} != set(shown.split()):
+        raise DomainError("matter.findings_changed")
+    for row in rows:
+        row.closed_at, row.closed_by, row.note = clock.now(), actor.name, note.strip()
+    first = rows[0]
+    subject = register_queries.case(session, first.case_id) if first.case_id else first
+    sentence = f"avslutade kontrollen av {first.reference or 'beslutet'}: {first.note}"
+    sentences = [row.sentence for row in rows]
+    lifecycle.note(session, actor, subject, "findings_closed", sentence, findings=sentences)

@@ -1,0 +1,186 @@
+"""What a person must read once among the decisions of releases 1 and 2. Read-only.
+
+Those releases stored a § as text and guessed what it meant. Nothing here guesses: a § passes only
+if it is exactly what the ruling in effect generates, and nothing else happened at it.
+"""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.rulings import MatterRuling
+from app.decisions.assignments import queries as assignments
+from app.decisions.matters import queries
+from app.decisions.matters.domain import FindingKind
+from app.decisions.matters.queries.findings import (
+    list_altered_assignments,
+    list_reported_at_meetings,
+)
+from app.decisions.matters.services.matter import Effect, Matter, find_matter
+from app.kernel.text.swedish import format_day
+from app.meetings.corrections import queries as corrections
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.domain import endings
+from app.meetings.minutes.domain.endings import Ending
+from app.meetings.minutes.domain.terms import Outcome, label
+
+_TAKING_NOTE = frozenset({endings.NOTED_CLAUSE, endings.FILED_CLAUSE})
+_SETTING_ASIDE = endings.RETURNS | {Outcome.WITHDRAWN}
+
+
+@dataclass(frozen=True, slots=True)
+class Doubt:
+    """A reason to read a §. ``source`` tells it from others of its kind at the same §."""
+
+    kind: FindingKind
+    invariant: str
+    sentence: str
+    case_id: int | None
+    paragraph_id: int | None
+    source: int | str = 0
+
+
+def list_doubts(session: Session) -> list[Doubt]:
+    doubts: list[Doubt] = []
+    for case_id in queries.list_case_ids(session):
+        if matter := find_matter(session, case_id):
+            doubts += _check_matter(matter)
+    return [*doubts, *_check_assignments(session), *_check_reports(session)]
+
+
+def _check_assignments(session: Session) -> Iterator[Doubt]:
+    for entry, paragraph_id in list_altered_assignments(session):
+        sentence = f"Ett uppdrag ändrades vid justeringen: {entry.actor_name} {entry.sentence}."
+        where = (minutes.paragraph(session, paragraph_id).case_id, paragraph_id)
+        yield Doubt(FindingKind.ASSIGNMENT, "I7", sentence, *where, entry.id)
+    given = {
+        r.paragraph_id: r.case_id for r in assignments.commissions(session) if not r.clause_key
+    }
+    for paragraph_id, rows in corrections.of_paragraphs(session, given).items():
+        for row in rows:
+            sentence = f"Rättelse {row.number} ändrar paragrafen, men inte dess uppdrag."
+            where = (given[paragraph_id], paragraph_id)
+            yield Doubt(FindingKind.CORRECTION, "I7", sentence, *where, row.id)
+
+
+def _check_reports(session: Session) -> Iterator[Doubt]:
+    """An assignment counted as reported by a § that did more than take note.
+
+    Only the report that the program wrote names that §.
+    """
+    charter = organisation.charter(session)
+    for assignment, paragraph, meeting in list_reported_at_meetings(session):
+        day = meeting.held_on
+        name = label(charter.pattern_of(meeting.body_id, day.year), paragraph.number or 0, day.year)
+        is_cited = assignment.report == f"Redovisat på sammanträdet den {format_day(day)}, {name}."
+        if is_cited and not set(_without_immediate(paragraph.texts)) <= _TAKING_NOTE:
+            sentence = (
+                f"Uppdraget att {assignment.what} räknas som redovisat genom paragrafen. "
+                "Kontrollera att den avslutar uppdraget."
+            )
+            where = (paragraph.case_id, paragraph.id)
+            yield Doubt(FindingKind.ASSIGNMENT, "I7", sentence, *where, f"report {assignment.id}")
+
+
+def _check_matter(matter: Matter) -> Iterator[Doubt]:
+    signed = queries.list_signed(matter.session, matter.case_id)
+    by_record = {each.record_id: each for each in signed}
+    ruled = {
+        row.record_id: MatterRuling.from_json(row.content)
+        for row in queries.list_applied(matter.session, matter.case_id)
+    }
+    effects = matter.list_effects()
+    for effect in effects:
+        ruling, paragraph = ruled.get(effect.record_id), by_record.get(effect.record_id)
+        if ruling and ruling.verdict is effect.ruling.verdict:
+            continue
+        if paragraph and paragraph.text_only:
+            yield from _check_paragraph(matter, effect, paragraph)
+        elif paragraph is None and effect.kept_clauses:
+            yield from _check_wording(effect, effect.kept_clauses, matter.case_id, None)
+    unruled = [each for each in signed if each.text_only and each.record_id not in ruled]
+    awaiting = matter.find_awaiting()
+    if awaiting and awaiting.record_id in by_record:
+        yield from _check_awaiting(matter, by_record[awaiting.record_id], unruled)
+    if effects and not effects[0].ruling.verdict.postpones and effects[0].record_id in by_record:
+        later = signed[signed.index(by_record[effects[0].record_id]) + 1 :]
+        for each in later:
+            if each in unruled and not (awaiting and awaiting.record_id == each.record_id):
+                yield from _check_later(matter, each)
+
+
+def _check_paragraph(matter: Matter, effect: Effect, signed: DecisionRecorded) -> Iterator[Doubt]:
+    session, paragraph_id = matter.session, signed.paragraph_id or 0
+    where = (matter.case_id, paragraph_id)
+    yield from _check_wording(effect, signed.clauses, *where)
+    if minutes.has_deliberation(session, paragraph_id):
+        sentence = (
+            "Paragrafen har yrkanden eller en omröstning. Kontrollera att det som vann är det "
+            "beslut som gäller."
+        )
+        yield Doubt(FindingKind.DELIBERATION, "I4", sentence, *where)
+    is_set_aside = minutes.paragraph(session, paragraph_id).outcome in _SETTING_ASIDE
+    if is_set_aside and not effect.ruling.verdict.postpones:
+        sentence = "Enligt paragrafens utfall avgjordes inte hela ärendet, men ett beslut gäller."
+        yield Doubt(FindingKind.OTHER_OUTCOME, "I4", sentence, *where)
+    for row in corrections.of_paragraphs(session, [paragraph_id]).get(paragraph_id, ()):
+        sentence = f"Rättelse {row.number} ändrar paragrafen, men inte det beslut som gäller."
+        yield Doubt(FindingKind.CORRECTION, "I1", sentence, *where, row.id)
+    if not matter.is_decided_by(signed.body_id):
+        sentence = f"Beslutet vilar på en paragraf från {signed.body_name}, som bara bereder."
+        yield Doubt(FindingKind.OTHER_BODY, "I3", sentence, *where)
+
+
+def _check_wording(
+    effect: Effect, clauses: Sequence[str], case_id: int, paragraph_id: int | None
+) -> Iterator[Doubt]:
+    where = (case_id, paragraph_id, effect.record_id)
+    if _without_immediate(clauses) not in _list_wordings(effect.ruling):
+        sentence = "Paragrafens att-satser är inte exakt de som hör till det beslut som gäller."
+        yield Doubt(FindingKind.OTHER_WORDING, "I1", sentence, *where)
+    if effect.ground:
+        sentence = f"Beslutet fördes in av en enda person, med en motivering: {effect.ground}"
+        yield Doubt(FindingKind.GROUND, "I1", sentence, *where)
+
+
+def _list_wordings(ruling: MatterRuling) -> list[tuple[str, ...]]:
+    """A postponement could also be worded by the §'s outcome."""
+    if not ruling.verdict.postpones:
+        return [ruling.clauses]
+    ending = Ending.from_ruling(ruling)
+    variants = (ending, replace(ending, at_meeting=False))
+    return [ruling.clauses, *((endings.outcome_clause(each),) for each in variants)]
+
+
+def _without_immediate(clauses: Sequence[str]) -> tuple[str, ...]:
+    return tuple(text for text in clauses if text != endings.IMMEDIATE_CLAUSE)
+
+
+def _check_awaiting(
+    matter: Matter, awaiting: DecisionRecorded, unruled: Sequence[DecisionRecorded]
+) -> Iterator[Doubt]:
+    """Another body's § used to stand in the way of the deciding body's."""
+    for other in [each for each in unruled if not matter.is_decided_by(each.body_id)][-1:]:
+        sentence = (
+            f"Paragrafen är justerad men har inte fått verkan. Ärendet har också varit uppe i "
+            f"{other.body_name}, som bara bereder."
+        )
+        yield Doubt(FindingKind.OTHER_BODY, "I3", sentence, matter.case_id, awaiting.paragraph_id)
+
+
+def _check_later(matter: Matter, signed: DecisionRecorded) -> Iterator[Doubt]:
+    session, paragraph_id = matter.session, signed.paragraph_id or 0
+    only_takes_note = (
+        set(_without_immediate(signed.clauses)) <= _TAKING_NOTE
+        and not minutes.has_deliberation(session, paragraph_id)
+        and not corrections.of_paragraphs(session, [paragraph_id])
+    )
+    if matter.is_decided_by(signed.body_id) and not only_takes_note:
+        sentence = (
+            "Paragrafen kom efter att ärendet var avgjort och har inte fått verkan. Kontrollera om "
+            "den ändrar beslutet."
+        )
+        yield Doubt(FindingKind.LATER_PARAGRAPH, "I3", sentence, matter.case_id, paragraph_id)
