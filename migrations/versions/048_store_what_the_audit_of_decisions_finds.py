@@ -1,6 +1,6 @@
 """store what the audit of decisions finds.
 
-Revision: 047, after 046
+Revision: 048, after 047
 """
 
 from __future__ import annotations
@@ -8,10 +8,21 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = '047'
-down_revision = '046'
+revision = '048'
+down_revision = '047'
 branch_labels = None
 depends_on = None
+
+
+TRIGGERS = {
+    "sqlite": [
+        """CREATE TRIGGER budget_adopted_by_id_kept BEFORE UPDATE OF adopted_by_id, state, reference, decided_on ON budget WHEN OLD.adopted_by_id IS NOT NULL AND (NEW.adopted_by_id IS NOT NULL OR NEW.state <> 'draft') AND (NEW.adopted_by_id IS NULL OR NEW.adopted_by_id <> OLD.adopted_by_id OR NEW.reference <> OLD.reference OR NEW.decided_on <> OLD.decided_on) BEGIN SELECT RAISE(ABORT, 'refused: budget_adopted_by_id_kept'); END""",
+        """CREATE TRIGGER budget_adopted_by_id_stays BEFORE DELETE ON budget WHEN OLD.adopted_by_id IS NOT NULL BEGIN SELECT RAISE(ABORT, 'refused: budget_adopted_by_id_stays'); END""",
+    ],
+    "postgresql": [
+        """CREATE TRIGGER budget_adopted_by_id_kept BEFORE UPDATE OF adopted_by_id, state, reference, decided_on ON budget FOR EACH ROW WHEN (OLD.adopted_by_id IS NOT NULL AND (NEW.adopted_by_id IS NOT NULL OR NEW.state <> 'draft') AND (NEW.adopted_by_id IS NULL OR NEW.adopted_by_id <> OLD.adopted_by_id OR NEW.reference <> OLD.reference OR NEW.decided_on <> OLD.decided_on)) EXECUTE FUNCTION klubba_refuse()""",
+    ],
+}
 
 
 def upgrade() -> None:

@@ -15,7 +15,7 @@ from app.documents.files.models import FileVersion
 from app.finance.budget.domain.consulting import Answer, Stance
 from app.finance.budget.domain.plan import STATE_TAGS, BudgetItem, BudgetState
 from app.finance.budget.domain.sharing import ENTRY_WORDS, Basis, EntryKind
-from app.kernel.database.append_only import append_only, freeze_once_set
+from app.kernel.database.append_only import DRIVERS, append_only, reject_when
 from app.kernel.database.db import Base, enum_check
 
 _OPEN = text("state <> 'adopted'")
@@ -264,4 +264,18 @@ class MemberView(Base):
 
 
 append_only(ContributionEntry, mutable=("struck_on",))
-freeze_once_set(Budget, "adopted_by_id", "state", "reference", "decided_on")
+# An adoption by a § is never edited. A new ruling may revoke it whole (ADR 52).
+reject_when(
+    Budget,
+    "adopted_by_id_kept",
+    "UPDATE OF adopted_by_id, state, reference, decided_on",
+    dict.fromkeys(
+        DRIVERS,
+        "OLD.adopted_by_id IS NOT NULL AND (NEW.adopted_by_id IS NOT NULL OR NEW.state <> 'draft') "
+        "AND (NEW.adopted_by_id IS NULL OR NEW.adopted_by_id <> OLD.adopted_by_id "
+        "OR NEW.reference <> OLD.reference OR NEW.decided_on <> OLD.decided_on)",
+    ),
+)
+reject_when(
+    Budget, "adopted_by_id_stays", "DELETE", dict.fromkeys(DRIVERS, "OLD.adopted_by_id IS NOT NULL")
+)
