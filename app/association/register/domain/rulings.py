@@ -1,6 +1,6 @@
 """A ruling as data, and what a meeting may ask of the matter that it rules on (ADR 52). Pure."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum, StrEnum, auto
 from typing import Any, Protocol, Self
@@ -125,6 +125,12 @@ class RuledMatter(Protocol):
 
     def approve_numbers(self, actor: Actor, ruling: MatterRuling, reason: str) -> None:
         """Record why something in the terms only looks like a personnummer."""
+
+    def find_worded_ruling(self, clauses: Sequence[str]) -> MatterRuling | None:
+        """Return the stated or proposed ruling whose exact att-satser a text begins with.
+
+        It is for agenda items and §§ that releases 1 and 2 stored as text alone.
+        """
 
     def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:
         """Return the ruling in effect, if it rests on the § with this record."""

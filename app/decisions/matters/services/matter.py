@@ -131,6 +131,14 @@ class Matter(ABC):
     def list_printed_rulings(self) -> list[MatterRuling]:
         """List the rulings whose att-satser a § without a ruling of its own may hold exactly."""
 
+    def list_worded_rulings(self) -> list[MatterRuling]:
+        """List the rulings that an open item or § of an earlier release may have been given."""
+        return self.list_printed_rulings()
+
+    def find_worded_ruling(self, clauses: Sequence[str]) -> MatterRuling | None:
+        rulings = [] if self.stage is MatterStage.DECIDED else self.list_worded_rulings()
+        return next((r for r in rulings if tuple(clauses[: len(r.clauses)]) == r.clauses), None)
+
     @abstractmethod
     def await_ruling(self, signed: DecisionRecorded | None) -> None:
         """Keep an attested § whose ruling two people have to state; None forgets it."""

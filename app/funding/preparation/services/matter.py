@@ -190,6 +190,11 @@ class ApplicationMatter(Matter):
         stated = queries.decision(self.session, self.application.id)
         return [self._word(queries.ruling_of(stated))] if stated else []
 
+    def list_worded_rulings(self) -> list[MatterRuling]:
+        proposal = queries.proposal(self.session, self.application.id)
+        proposed = [self._word(queries.ruling_of(proposal))] if proposal else []
+        return [*self.list_printed_rulings(), *proposed]
+
     def await_ruling(self, signed: DecisionRecorded | None) -> None:
         """A § of the round waits for as long as it has had no ruling."""
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
-from app.association.register.domain.rulings import MatterRuling
+from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError, NotFound
@@ -27,6 +27,7 @@ from app.meetings.minutes.queries import frozen, writing
 from app.meetings.minutes.services.access import note, note_roster, open_paragraph, writable
 from app.meetings.minutes.services.attendance import OUTSIDE, begin_from_replies
 from app.meetings.minutes.services.decisions import list_typed, rewrite_typed
+from app.meetings.minutes.services.rulings import find_matter
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import AgendaItem, Meeting
@@ -166,6 +167,7 @@ def _paragraphs(session: Session, meeting: Meeting) -> list[Paragraph]:
         sent["id"]: sent["att"] for sent in (summons.data.get("arenden", ()) if summons else ())
     }
     for item in writing.agenda(session, meeting.id):
+        _link_proposal(session, meeting, item)
         if made and _belongs_above(item):
             above = made[-1]
             text = f"# {item.heading}\n{item.background}".strip()
@@ -174,6 +176,15 @@ def _paragraphs(session: Session, meeting: Meeting) -> list[Paragraph]:
         else:
             made.append(_paragraph(item, len(made) + 1, summoned.get(item.id)))
     return made
+
+
+def _link_proposal(session: Session, meeting: Meeting, item: AgendaItem) -> None:
+    """Give an item from an earlier release the proposed ruling that it holds word for word."""
+    if item.ruling or item.kind is not ItemKind.DECISION or not item.clauses:
+        return
+    matter = find_matter(session, meeting.body_id, item.case_id)
+    if matter and matter.stage is MatterStage.ON_AGENDA:
+        item.ruling = ruling_to_json(matter.find_worded_ruling([c.text for c in item.clauses]))
 
 
 def _belongs_above(item: AgendaItem) -> bool:
