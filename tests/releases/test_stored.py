@@ -23,6 +23,8 @@ from werkzeug.test import TestResponse
 
 from app.association.accounts.models import User
 from app.association.organisation.models import Body, MemberOrganisation
+from app.association.register.models import Record
+from app.decisions.matters.queries import list_signed
 from app.funding.casework import exchange as of_applications
 from app.funding.payments.queries import payments, payments_missing
 from app.funding.reports.queries import every_schedule
@@ -120,6 +122,21 @@ def assert_payments_and_reports_are_kept(session: Session, unpacked: Path) -> No
     assert payments_missing(session) == []  # and nobody is asked to enter them again
 
 
+def assert_paragraphs_have_their_records(session: Session) -> None:
+    """Migration 046 links by file and order; the record's own words must name the same §."""
+    records = session.scalars(select(Record).where(Record.content.startswith("Beslut §"))).all()
+    signed = [
+        each
+        for case_id in {record.case_id for record in records}
+        for each in list_signed(session, case_id)
+    ]
+    assert len(signed) > 10
+    assert {record.id: record.content for record in records} == {
+        each.record_id: f"Beslut {each.paragraph_label}, {each.body_name} {each.meeting_on:%F}"
+        for each in signed
+    }
+
+
 def test_a_backup_opens_whole(restored: tuple[Flask, backup.Manifest], unpacked: Path):
     app, manifest = restored
     with app.app_context(), db.engine().connect() as connection:
@@ -133,6 +150,9 @@ def test_a_backup_opens_whole(restored: tuple[Flask, backup.Manifest], unpacked:
             assert_payments_and_reports_are_kept(session, unpacked)
         else:
             assert_release_1_is_not_misread(session)
+        assert_paragraphs_have_their_records(session)
+    audited = run(app, "audit", "decisions")
+    assert (audited.exit_code, audited.output) == (0, "")
 
     if app.extensions["engine"].dialect.name == "sqlite":  # pages are the same on both
         answers = opened(app)

@@ -52,6 +52,14 @@ def throttle(work: Callable[[Session], None], seconds: float = 60) -> Callable[[
     return throttled
 
 
+def run_if_changed(work: Callable[[], None], mark: object) -> None:
+    """Run ``work`` unless this process last ran it with the same ``mark``, even if that failed."""
+    marks = current_app.extensions.setdefault("worked_for", {})
+    if work not in marks or marks[work] != mark:
+        marks[work] = mark
+        work()
+
+
 def run_round(settings: Settings, mailer: Mailer) -> None:
     """Run everything that is due once, sequentially in this thread."""
     for work in (partial(_deliver_due_mail, settings, mailer), _run_periodic_tasks, *long_jobs):

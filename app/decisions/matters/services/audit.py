@@ -5,7 +5,6 @@ from collections.abc import Collection
 from dataclasses import dataclass, replace
 from datetime import date
 
-from flask import current_app
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
@@ -21,12 +20,11 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.kernel.database.audit_chain import NIGHTLY_CHECK_HOUR
+from app.kernel.jobs import worker
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import label
-
-_LAST_CHECK = "decisions_checked"
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,7 +83,7 @@ def _describe(session: Session, key: str, doubt: Doubt) -> Finding:
         pattern = organisation.charter(session).pattern_of(meeting.body_id, year)
         finding = replace(
             finding,
-            case_number=meeting.case.number if meeting.case else "",
+            case_number=meeting.case.number,
             title=paragraph.heading,
             paragraph=label(pattern, paragraph.number or 0, year),
             meeting_on=meeting.held_on,
@@ -141,9 +139,7 @@ def run_check_if_due() -> None:
     night = now.toordinal() - (now.hour < NIGHTLY_CHECK_HOUR)
     with db.new_session(read_only=True) as session:
         mark = (night, queries.count_rulings_in_listed_cases(session))
-    if current_app.extensions.get(_LAST_CHECK) != mark:
-        current_app.extensions[_LAST_CHECK] = mark  # first, or a failure is retried every round
-        run_check()
+    worker.run_if_changed(run_check, mark)
 
 
 def close_findings(session: Session, *, actor: Actor, key: str, shown: str, note: str) -> None:

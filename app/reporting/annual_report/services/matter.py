@@ -61,8 +61,13 @@ class DocumentMatter(Matter):
 
     @property
     def remedy(self) -> str:
+        if self.document.discharges:
+            return (
+                "Årsredovisningen kan inte ersättas när en medlem har prövat ansvarsfriheten. Är "
+                "den fel, ta upp det med styrelsen och revisorerna, och anteckna det här."
+            )
         return (
-            "Ett fastställt dokument får inget nytt beslut här. Är det fel, påbörja en rättad "
+            "Ett fastställt dokument får inget nytt beslut här. Är det fel, gör en rättad "
             "version på dokumentets sida. Styrelsen fastställer sedan den."
         )
 
