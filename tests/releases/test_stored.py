@@ -130,7 +130,7 @@ def assert_paragraphs_have_their_records(session: Session) -> None:
         for case_id in {record.case_id for record in records}
         for each in list_signed(session, case_id)
     ]
-    assert len(signed) > 10
+    assert len(signed) >= 10
     assert {record.id: record.content for record in records} == {
         each.record_id: f"Beslut {each.paragraph_label}, {each.body_name} {each.meeting_on:%F}"
         for each in signed

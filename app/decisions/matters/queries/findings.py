@@ -1,8 +1,9 @@
 """The stored findings of the audit of decisions, and the facts that it reads from the log."""
 
 from collections.abc import Sequence
+from typing import NamedTuple
 
-from sqlalchemy import and_, func, or_, select
+from sqlalchemy import and_, exists, func, or_, select
 from sqlalchemy.orm import Session
 
 from app.decisions.assignments.models import Commission
@@ -13,6 +14,19 @@ from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.models import Paragraph
 
 IS_OPEN = DecisionFinding.closed_at.is_(None)
+
+
+class Pending(NamedTuple):
+    has_findings: bool
+    has_unconfirmed: bool
+
+
+def find_pending(session: Session) -> Pending:
+    """Tell in one statement whether there are any tasks; on most days there are none."""
+    statement = select(exists().where(IS_OPEN), exists().where(SignedRuling.applied_at.is_(None)))
+    return db.memoize(
+        session, "pending rulings", lambda: Pending(*session.execute(statement).one())
+    )
 
 
 def list_open(session: Session, *, locked: bool = False) -> Sequence[DecisionFinding]:

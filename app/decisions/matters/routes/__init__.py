@@ -11,6 +11,7 @@ from app.association.register.domain.rulings import MatterRuling
 from app.decisions.matters import queries
 from app.decisions.matters.domain import CONFIRM_RULING, READ_RULING, STATE_RULING
 from app.decisions.matters.forms import StateRulingForm
+from app.decisions.matters.queries.findings import find_pending
 from app.decisions.matters.services import audit, lifecycle, stating
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.actor import Actor
@@ -153,7 +154,8 @@ def confirm(case_id: int, record_id: int) -> ViewResponse:
 
 def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """List the stated rulings that this person could confirm."""
-    waiting = queries.list_unconfirmed(session) if actor.may(CONFIRM_RULING) else ()
+    is_wanted = actor.may(CONFIRM_RULING) and find_pending(session).has_unconfirmed
+    waiting = queries.list_unconfirmed(session) if is_wanted else ()
     return [
         Task(
             f"Bekräfta beslutet om {matter.title}, som {row.stated_by} har angett",

@@ -49,8 +49,8 @@ def index() -> ViewResponse:
 @pages.post("")
 @requires(REVIEW_FINDINGS)
 def check() -> ViewResponse:
-    db.session().rollback()  # on SQLite it holds the write lock
-    audit.run_check()
+    with db.transaction() as session:
+        audit.store_findings(session, audit.list_findings(session))
     return flash_and_redirect("Besluten är kontrollerade.", "findings.index")
 
 
@@ -110,7 +110,8 @@ def _find_obstacle(matter: Matter, signed: DecisionRecorded) -> str:
 
 def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """List one task for each § with open findings."""
-    rows = queries.list_open(session) if actor.may(REVIEW_FINDINGS) else ()
+    is_wanted = actor.may(REVIEW_FINDINGS) and queries.find_pending(session).has_findings
+    rows = queries.list_open(session) if is_wanted else ()
     return [
         Task(
             ", ".join(filter(None, (f"Kontrollera beslutet: {first.title}", first.reference))),
