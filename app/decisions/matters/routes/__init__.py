@@ -11,7 +11,8 @@ from app.association.register.domain.rulings import MatterRuling
 from app.decisions.matters import queries
 from app.decisions.matters.domain import CONFIRM_RULING, READ_RULING, STATE_RULING
 from app.decisions.matters.forms import StateRulingForm
-from app.decisions.matters.services import lifecycle, stating
+from app.decisions.matters.queries.findings import find_pending
+from app.decisions.matters.services import audit, lifecycle, stating
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
@@ -146,13 +147,15 @@ def confirm(case_id: int, record_id: int) -> ViewResponse:
     except DomainError as error:
         flash(format_error(error), "error")
     else:
+        audit.recheck_case(case_id)
         flash("Beslutet är bekräftat och gäller nu.", "success")
     return redirect_to("matters.ruling", **where)
 
 
 def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """List the stated rulings that this person could confirm."""
-    waiting = queries.list_unconfirmed(session) if actor.may(CONFIRM_RULING) else ()
+    is_wanted = actor.may(CONFIRM_RULING) and find_pending(session).has_unconfirmed
+    waiting = queries.list_unconfirmed(session) if is_wanted else ()
     return [
         Task(
             f"Bekräfta beslutet om {matter.title}, som {row.stated_by} har angett",
