@@ -34,7 +34,7 @@ from app.funding.applications.models import (
     Submission,
 )
 from app.funding.rulings.domain import Stage
-from app.funding.rulings.models import ApplicationDecision, GrantLine
+from app.funding.rulings.models import ApplicationDecision, GrantLine, RecordedDecision
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 
@@ -191,14 +191,24 @@ def _decide(
     }[outcome]
     assert application.case_id is not None
     today = clock.today()
-    record = register.record_decision(
+    record = register.register_decision(
         session,
         actor=actor,
         case_id=application.case_id,
         meeting_on=today,
         body_name="Styrelsen",
         paragraph_label="§ 62",
-        clauses=("bevilja ansökan",),
+    )
+    session.add(
+        RecordedDecision(
+            case_id=application.case_id,
+            record_id=record.id,
+            meeting_on=today,
+            body_name="Styrelsen",
+            paragraph_label="§ 62",
+            clauses=["bevilja ansökan"],
+            recorded_at=clock.now(),
+        )
     )
     session.flush()
     application.state = state

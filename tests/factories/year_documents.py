@@ -2,22 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from datetime import date
+from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
+from app.association.register.domain.rulings import Verdict
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.finance.books import queries as book_queries
 from app.finance.books import services as books
 from app.finance.books.domain import AccountChart
 from app.kernel.core import clock
-from app.reporting.annual_report import domain, queries, services
+from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.domain import PaperKind, outline
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.services import adopting, signing, writing
-from tests.factories import meetings
+from tests.factories import decisions, meetings
 from tests.factories.cycle import office
 from tests.factories.people import World
 from tests.support.kept import kept
@@ -87,16 +87,12 @@ def place(session: Session, world: World, found: YearDocument) -> None:
     adopting.place(session, actor=office(world), document_id=found.id, meeting_id=meeting.id)
 
 
-def decide(session: Session, found: YearDocument, clauses: Sequence[str] = (), **other) -> None:
-    """Let an attested § of today come back to the case; without clauses it says as proposed."""
-    came = {"meeting_on": clock.today(), "body_name": "Styrelsen", "paragraph_label": "§ 7"}
-    register.record_decision(
-        session,
-        actor=None,
-        case_id=found.case_id,
-        clauses=clauses or domain.proposal(found.kind, found.year),
-        **came | other,
-    )
+def decide(
+    session: Session, document: YearDocument, verdict: Verdict = Verdict.ADOPT, **paragraph: Any
+) -> None:
+    """Let an attested § of today rule on the file that is frozen now."""
+    ruling = decisions.build_ruling(session, document.case_id, verdict)
+    decisions.record_paragraph(session, document.case_id, ruling=ruling, **paragraph)
 
 
 @kept
