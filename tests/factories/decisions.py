@@ -36,11 +36,12 @@ def record_paragraph(
     clauses: Sequence[str] = (),
     *,
     ruling: MatterRuling | None = None,
+    text_only: bool = True,
     label: str = "§ 7",
     day: date | None = None,
     body: Body | None = None,
 ) -> DecisionRecorded:
-    """Announce an attested §. Without a ruling it is one that an earlier release locked."""
+    """Announce an attested §. Without a ruling it is by default one of an earlier release."""
     body, day = body or organisation.board(session), day or clock.today()
     record = register.register_decision(
         session,
@@ -59,7 +60,7 @@ def record_paragraph(
         paragraph_label=label,
         clauses=(*(ruling.clauses if ruling else ()), *clauses),
         ruling=ruling,
-        text_only=ruling is None,
+        text_only=text_only and ruling is None,
     )
     register.decision_recorded(session, None, signed)
     return signed

@@ -371,20 +371,14 @@ def test_rule_o4_the_years_log_holds_what_was_done_in_order(db_session, actor, c
     assert log(2016) == []
 
 
-def test_a_decision_comes_back_to_its_case_and_those_who_wait_are_told(
-    db_session, actor, case, monkeypatch
-):
-    seen = []
-    monkeypatch.setattr(services.decision_recorded, "_subscribers", [lambda *a: seen.append(a)])
-
-    made = services.record_decision(
+def test_a_decision_is_registered_in_its_case(db_session, actor, case):
+    record = services.register_decision(
         db_session,
         actor=actor,
         case_id=case.id,
         meeting_on=date(2016, 11, 18),
         body_name="Styrelsen",
         paragraph_label="§ 62",
-        clauses=["förlänga insatsen"],
         file_version_id=stored(db_session, actor),
     )
 
@@ -392,20 +386,17 @@ def test_a_decision_comes_back_to_its_case_and_those_who_wait_are_told(
     assert (row.direction, row.dated) == (RecordDirection.INTERNAL, date(2016, 11, 18))
     assert row.content == "Beslut § 62, Styrelsen 2016-11-18"
     assert [file.filename for file in row.files] == ["a.pdf"]
-    [(session, who, decision)] = seen
-    assert (session, who) == (db_session, actor)
-    assert (decision.record_id, decision.clauses) == (made.id, ("förlänga insatsen",))
+    assert row.id == record.id
 
 
 def test_a_decision_without_a_file_is_recorded_too(db_session, actor, case):
-    services.record_decision(
+    services.register_decision(
         db_session,
         actor=None,
         case_id=case.id,
         meeting_on=date(2016, 11, 18),
         body_name="Styrelsen",
         paragraph_label="§ 68",
-        clauses=[],
     )
 
     [row] = queries.records(db_session, case.id)

@@ -23,7 +23,7 @@ from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.services import waiting
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import outcomes, writing
+from app.meetings.minutes.services import freezing, outcomes, writing
 from tests.factories import cycle
 
 DUE = date(2017, 1, 31)
@@ -119,8 +119,8 @@ def test_a_commission_that_lacks_something_is_refused(given, values, code, field
     assert (refused.value.code, refused.value.field) == (code, field)
 
 
-def test_a_matter_that_is_tabled_gives_no_commission(given):
-    given.give()
+def test_a_commission_beside_a_tabling_is_signed_and_stands(given):
+    commission = given.give()
     outcomes.set_outcome(
         given.session,
         actor=given.actor,
@@ -129,17 +129,24 @@ def test_a_matter_that_is_tabled_gives_no_commission(given):
         outcome=Outcome.TABLED,
     )
     given.attest()
-    assert queries.commissions(given.session) == []
+    assert given.paragraph.clauses == ("bordlägga ärendet till nästa sammanträde", CLAUSE)
+    assert given.row(commission).stands
 
 
-def test_the_day_follows_an_att_sats_that_was_corrected_before_the_attestation(given):
-    made = given.give()
-    paragraph = given.session.get(Paragraph, made.paragraph_id)
-    paragraph.clauses[-1].text = CLAUSE.replace("31 januari", "1 maj")
+def test_a_commission_of_an_earlier_release_stops_the_lock_if_its_clause_was_reworded(given):
+    commission = given.give()
+    paragraph = given.session.get(Paragraph, commission.paragraph_id)
+    paragraph.draft = commission.clause_key = None
+    paragraph.clauses[-1].text = reworded = CLAUSE.replace("31 januari", "1 maj")
+    problems = freezing.missing(given.session, cycle.facts(given.session, given.meeting))
+    assert [problem.code for problem in problems] == ["freeze.assignment_not_said"]
 
+    services.take_back(given.session, actor=given.actor, commission_id=commission.id)
+    commission = given.give(due_on=date(2017, 5, 1))
     given.attest()
 
-    assert (given.row(made).what, given.row(made).due_on) == ("ta fram en plan", date(2017, 5, 1))
+    assert given.paragraph.clauses[1:] == (reworded,)
+    assert given.row(commission).due_on == date(2017, 5, 1)
 
 
 def test_it_is_taken_back_with_its_clause_while_the_minutes_are_written(given):

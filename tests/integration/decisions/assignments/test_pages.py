@@ -48,19 +48,20 @@ def only(session):
     return row
 
 
-def test_an_outcome_that_takes_its_clause_away_says_so_and_keeps_the_words(
+def test_a_withdrawn_paragraph_is_not_locked_while_it_gives_a_commission(
     db_session, world, meeting, as_user
 ):
     browser, here = as_user(world.director), f"{DAY}/{place_of(db_session, meeting)}"
     give(browser, place_of(db_session, meeting))
-    assert "följs därför inte upp" not in browser.get(here).words
 
     asked = browser.get(f"{here}/utfall").form()
     browser.post(f"{here}/utfall", data=asked | {"outcome": "withdrawn"})
 
-    page = browser.get(here)
-    assert "följs därför inte upp" in page.words
-    assert "Att-sats uppdra till kansliet att ta fram en plan" in page.words
+    problems = freezing.missing(db_session, cycle.facts(db_session, meeting))
+    assert [problem.code for problem in problems] == ["freeze.withdrawn_decides"]
+    browser.post(f"/uppdrag/{only(db_session).id}/ta-bort")
+    attest(db_session, world, meeting)
+    assert queries.commissions(db_session) == []
 
 
 def test_a_commission_is_given_at_a_paragraph_and_shown_there(db_session, world, meeting, as_user):

@@ -18,6 +18,7 @@ from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.services import waiting as waiting_services
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import DecisionClause, Paragraph
+from app.meetings.minutes.services.outcomes import set_outcome
 from tests.factories import board
 from tests.factories import meetings as make
 
@@ -159,7 +160,9 @@ def test_what_the_meeting_did_not_treat_waits_again(db_session, world, director,
         if one.agenda_item_id == item.id
     )
     if outcome:
-        paragraph.outcome = outcome
+        set_outcome(
+            db_session, actor=director, meeting=meeting, paragraph_id=paragraph.id, outcome=outcome
+        )
     else:
         paragraph.agenda_item_id = None
 
@@ -184,7 +187,9 @@ def test_a_committees_minutes_are_notified_once_or_wait_again(db_session, world,
     item = waiting_services.take_up(db_session, actor=director, meeting=meeting, waiting_id=told.id)
     board.opened(db_session, world, meeting)
     (paragraph,) = db_session.query(Paragraph).filter_by(agenda_item_id=item.id)
-    paragraph.outcome = outcome
+    set_outcome(
+        db_session, actor=director, meeting=meeting, paragraph_id=paragraph.id, outcome=outcome
+    )
 
     board.attested(db_session, world, meeting)
 

@@ -41,7 +41,6 @@ def rejected(db_session, world, clock):
                 version=one.version,
                 heading=one.heading,
                 background=one.background,
-                clauses=one.clauses,
                 notes=one.notes,
                 dispatch_to=f"Sökanden\n{application.organisation}\nLSG",
                 confirmed=True,

@@ -5,14 +5,14 @@ from datetime import date
 import pytest
 
 from app.association.register import services as register
-from app.association.register.domain import DecisionRecorded
 from app.finance.budget import queries
 from app.finance.budget.domain.plan import BudgetItem
 from app.finance.budget.services import adopting
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
-from tests.factories import board
+from tests.factories import board, decisions, earlier_release
 from tests.factories.meetings import create_meeting
+from tests.integration.decisions.matters.sitting import Sitting, hold
 
 WRITE = "/budget/2018/1/andra"
 
@@ -25,16 +25,16 @@ def proposed(desk):
     return meeting
 
 
-def decide(desk, *clauses, case_id=None, day=date(2017, 2, 15)):
-    return register.record_decision(
-        desk.session,
-        actor=None,
-        case_id=case_id or queries.budget_year(desk.session, 2018).case_id,
-        meeting_on=day,
-        body_name="Styrelsen",
-        paragraph_label="§ 9",
-        clauses=clauses,
-    )
+def get_case_id(desk):
+    return queries.budget_year(desk.session, 2018).case_id
+
+
+def decide(desk, meeting, **ruling):
+    """Hold the meeting, enter the ruling in the budget's § and attest it."""
+    hold(desk.session, desk.world, meeting)
+    sitting = Sitting(desk.session, desk.world, desk.client, meeting, get_case_id(desk))
+    sitting.save(**ruling)
+    sitting.attest()
 
 
 def test_rule_frame_is_read_from_the_budget_that_an_attested_paragraph_adopts(desk, clock, sign_in):
@@ -62,40 +62,41 @@ def test_rule_frame_is_read_from_the_budget_that_an_attested_paragraph_adopts(de
 
 
 def test_a_proposal_that_the_board_turns_down_is_a_draft_again(desk):
-    proposed(desk)
-    decide(desk, "avslå förslaget")
+    decide(desk, proposed(desk), ruling_verdict="reject")
 
-    assert "står på dagordningen" not in desk.press("faststall-inte").words
-    assert desk.plan().state == "draft"
-    decide(desk, "avslå förslaget igen")
-    assert "andra ord" not in desk.press("faststall-inte").words
+    assert (desk.plan().state, desk.frames()) == ("draft", {})
+    assert "står på dagordningen" not in desk.client.get("/budget/2018").words
 
 
 def test_a_tabled_proposal_says_so_until_it_is_proposed_again(desk):
-    meeting = proposed(desk)
-    decide(desk, "bordlägga ärendet", day=date(2017, 2, 24))
+    decide(desk, proposed(desk), ruling_verdict="table")
+    assert desk.plan().state == "proposed"
     told = desk.client.get("/budget/2018").words
-    assert "§ 9, 2017-02-24, att bordlägga ärendet. Förslaget står inte längre" in told
-    again = desk.fill("/budget/2018/1/styrelsen", meeting=meeting.id).words
+    assert "§ 5, 2017-02-24, att bordlägga ärendet" in told
+    assert "Förslaget står inte längre" in told
+    later = create_meeting(desk.session, desk.world, held_on=date(2017, 3, 24))
+    again = desk.fill("/budget/2018/1/styrelsen", meeting=later.id).words
     assert ("står på dagordningen för" in again, "beslutade i" in again) == (True, False)
 
 
-def test_a_paragraph_in_other_words_waits_for_the_office_and_a_tabled_one_for_the_board(desk):
-    proposed(desk)
-    decide(desk, "bordlägga ärendet till nästa sammanträde")
-    assert "andra ord" not in desk.client.get("/budget/2018").words
-    assert "har ändrats" in desk.press("faststall").words
-    decide(desk, "fastställa budgeten med 4 miljoner till insatser")
+def test_a_paragraph_that_was_signed_as_text_waits_for_two_people(desk):
+    meeting = board.opened(desk.session, desk.world, proposed(desk))
+    case_id, clauses = get_case_id(desk), ["fastställa budgeten med 4 miljoner till insatser"]
+    earlier_release.attest_as_text(desk.session, desk.world, meeting, case_id, clauses)
     assert not desk.plan().adopted
-    assert "Ange om § 9 fastställer budgeten för 2018" in desk.client.get("/oversikt").words
+    assert "Ange om § 5 fastställer budgeten för 2018" in desk.client.get("/oversikt").words
+    assert desk.press("faststall").request.path in desk.client.get("/budget/2018").text
 
     desk.press("las-upp")
     assert "har ändrats" in desk.press("las-upp").words
     desk.fill(WRITE, {"individual-0": "4 miljoner"})
-    desk.press("faststall")
+    adoption = decisions.build_ruling(desk.session, case_id)
+    decisions.state_and_confirm(desk.session, desk.world, case_id, adoption)
+    desk.session.commit()
 
-    assert (desk.plan().reference, desk.frames()) == ("§ 9", {2018: 4_000_000})
-    decide(desk, "lägga ärendet till handlingarna")
+    assert (desk.plan().reference, desk.frames()) == ("§ 5", {2018: 4_000_000})
+    decisions.record_paragraph(desk.session, case_id, ["lägga ärendet till handlingarna"])
+    assert desk.plan().adopted
     case = desk.client.get("/budget/2018").tree.find(".//main//dl//a").get("href")
     assert "Budget 2018, version 1" in desk.client.get(case, follow_redirects=True).words
 
@@ -189,8 +190,7 @@ def test_the_paragraph_that_adopts_the_verksamhetsplan_adopts_the_version_that_i
 
     adopting.freeze(session, year=2018, **who)
     case = register.open_case(session, heading="Verksamhetsplan", **who)
-    record = decide(desk, "anta planen", case_id=case.id)
-    came = DecisionRecorded(case.id, record.id, record.dated, "Styrelsen", "§ 9", ())
+    came = decisions.record_paragraph(session, case.id, ["anta planen"], label="§ 9")
     for _ in range(2):
         adopting.adopt_by(session, actor=None, budget_id=held, decision=came)
     adopting.unlock(session, budget_id=held, **who)

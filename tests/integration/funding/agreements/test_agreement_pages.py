@@ -13,8 +13,7 @@ from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.services import terms_of, usual_terms
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.initiatives.models import Initiative
-from app.meetings.minutes.services import writing
-from tests.factories import board, cycle
+from tests.factories import board, decisions, earlier_release
 from tests.factories.meetings import PDF
 from tests.factories.people import create_person, create_world
 
@@ -238,29 +237,13 @@ def test_the_boards_conditions_stand_in_the_agreement_however_they_were_written(
     office, db_session, world, application
 ):
     meeting = board.opened(db_session, world, board.placed(db_session, world, application))
-    (paragraph,) = [
-        one
-        for one in cycle.facts(db_session, meeting).paragraphs
-        if one.case_id == application.case_id
+    clauses = [
+        "bevilja 600 000 kr under förutsättning att kommunen bidrar med lokal",
+        "som villkor ange att rapport lämnas varje kvartal",
     ]
-    writing.save_paragraph(
-        db_session,
-        actor=cycle.office(world),
-        meeting=meeting,
-        paragraph_id=paragraph.id,
-        version=paragraph.version,
-        heading=paragraph.heading,
-        background=paragraph.background,
-        clauses=[
-            "bevilja 600 000 kr under förutsättning att kommunen bidrar med lokal",
-            "som villkor ange att rapport lämnas varje kvartal",
-        ],
-        notes="",
-        confirmed=True,
-    )
-    board.attested(db_session, world, meeting)
-    conditions = ["En utvärdering görs."]
-    board.state(db_session, world, application, ground="Samma villkor.", conditions=conditions)
+    earlier_release.attest_as_text(db_session, world, meeting, application.case_id, clauses)
+    grant = board.ruling(db_session, application, conditions=["En utvärdering görs."])
+    decisions.state_and_confirm(db_session, world, application.case_id, grant)
 
     page = office.get(_agreed(office, application)).text
 

@@ -10,7 +10,7 @@ from app.funding.casework.routes.tasks import board_tasks, handling_tasks
 from app.funding.rulings.services import letters
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
-from tests.factories import board, cycle
+from tests.factories import board, cycle, decisions, earlier_release
 from tests.factories.applications import create_application
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_world
@@ -51,10 +51,11 @@ def test_each_step_after_the_board_waits_in_turn(app, db_session, world):
     application = board.ready(db_session, world)
     assert _texts(app, db_session, actor) == []
     meeting = board.opened(db_session, world, board.placed(db_session, world, application))
-    board.attested(db_session, world, meeting)
+    earlier_release.attest_as_text(db_session, world, meeting, application.case_id, ["bevilja"])
     (text,) = _texts(app, db_session, actor)
     assert text.startswith("Ange vad § ")
-    board.state(db_session, world, application)
+    grant = board.ruling(db_session, application)
+    decisions.state_and_confirm(db_session, world, application.case_id, grant)
     assert _texts(app, db_session, actor) == [
         "Skicka beslutsmeddelandet om Vägen vidare",
         "Skriv överenskommelsen om Vägen vidare",

@@ -11,6 +11,7 @@ import pytest
 from docx import Document
 from sqlalchemy import select, text
 
+from app.decisions.matters.services import lifecycle
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreement_services
 from app.funding.agreements.domain import SignedBy
@@ -33,7 +34,6 @@ from app.funding.initiatives import queries, services
 from app.funding.initiatives.models import Initiative
 from app.funding.payments import queries as payments
 from app.funding.payments.models import LineChange
-from app.funding.preparation.services import agenda
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.queries import open_data as open_data_queries
 from app.funding.rulings.services import letters
@@ -75,7 +75,7 @@ def decided(session, world, made, kind=DecisionKind.GRANT, **values):
     """Take an application through a meeting in nine days, and return the meeting."""
     meeting = create_meeting(session, world, held_on=time.today() + timedelta(days=9))
     board.propose(session, world, made)
-    agenda.call_up(session, cycle.office(world), made.case_id, meeting.id)
+    lifecycle.call_up(session, cycle.office(world), made.case_id, meeting.id)
     board.opened(session, world, meeting)
     board.state(session, world, made, kind, **values)
     board.attested(session, world, meeting)

@@ -6,13 +6,13 @@ from datetime import date
 
 import pytest
 
+from app.decisions.matters.services import lifecycle
 from app.funding.agreements import services
 from app.funding.applying.services import drafts
 from app.funding.payments import queries
 from app.funding.payments.domain import Asked
 from app.funding.payments.domain.account import Key
 from app.funding.payments.services import adjusting, requesting
-from app.funding.preparation.services import agenda
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.queries import frame as frame_queries
 from app.kernel.core.errors import DomainError
@@ -211,5 +211,5 @@ def test_rule_frame_a_preview_counts_money_that_is_back_already_once(story):
     facts = frame_queries.frame_facts(session, application=change, ruling=ruling)
     assert (facts.decided[2020], facts.here) == (140_000 * KR, {2020: -140_000 * KR})
     meeting = create_meeting(session, story.world, held_on=date(2019, 2, 20))
-    agenda.call_up(session, story.actor, change.case_id, meeting.id)
+    lifecycle.call_up(session, story.actor, change.case_id, meeting.id)
     assert frame_queries.frame_facts(session).on_agenda == {2020: -140_000 * KR}

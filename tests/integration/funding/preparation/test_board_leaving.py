@@ -14,7 +14,8 @@ from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.queries.agenda import removed
 from app.meetings.agenda.services import agenda, planning, restoring, summoning
-from app.meetings.minutes.services import writing
+from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.services import outcomes, writing
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_world
@@ -73,15 +74,12 @@ def _attest_without_decision(session, world, application, meeting):
     board.opened(session, world, meeting)
     facts = cycle.facts(session, meeting)
     row = next(one for one in facts.paragraphs if one.case_id == application.case_id)
-    writing.save_paragraph(
+    outcomes.set_outcome(
         session,
         actor=cycle.office(world),
         meeting=meeting,
         paragraph_id=row.id,
-        version=row.version,
-        heading=row.heading,
-        kind="information",
-        confirmed=True,
+        outcome=Outcome.NOTED,
     )
     board.attested(session, world, meeting)
 
@@ -91,7 +89,6 @@ def _attest_without_decision(session, world, application, meeting):
     [
         _take_off,
         _remove_item,
-        _point_elsewhere,
         _cancel,
         _remove_paragraph,
         _attest_without_decision,
@@ -105,6 +102,13 @@ def test_a_case_that_leaves_the_agenda_is_ready_for_the_board_again(
     assert application.state is ApplicationState.READY_FOR_BOARD
     assert queries.proposal(db_session, application.id).meeting_on is None
     assert application.outcome is None
+
+
+def test_an_item_with_a_proposed_ruling_keeps_its_case(db_session, world, application):
+    meeting = board.placed(db_session, world, application)
+    with pytest.raises(DomainError, match=r"agenda\.has_ruling"):
+        _point_elsewhere(db_session, world, application, meeting)
+    assert application.state is ApplicationState.ON_AGENDA
 
 
 @pytest.mark.parametrize("leave", [_remove_item, _remove_paragraph])

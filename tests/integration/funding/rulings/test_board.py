@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date, timedelta
 
 import pytest
@@ -9,20 +10,21 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError, IntegrityError
 
 from app.association.register import services as register
-from app.association.register.domain import DecisionRecorded, RecordDirection
+from app.association.register.domain import RecordDirection
+from app.decisions.matters import queries as matter_queries
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.preparation.services import agenda as agenda_services
 from app.funding.rulings import queries
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.models import RecordedDecision
-from app.funding.rulings.services import decisions, proposals
+from app.funding.rulings.services import proposals
 from app.kernel.core.errors import DomainError, EditConflict
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.services import planning
-from app.meetings.minutes.services import freezing, session, writing
-from tests.factories import board, cycle
+from app.meetings.minutes.services import freezing, session
+from tests.factories import board, cycle, decisions, earlier_release
 from tests.factories.applications import full_answers
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_world
@@ -88,7 +90,7 @@ def test_the_day_that_it_comes_up_follows_the_meeting(db_session, world, applica
     )
     assert queries.proposal(db_session, application.id).meeting_on == later
     other = register.open_case(db_session, actor=None, heading="Lokaler")
-    register.matter_moved(db_session, other.id, later)  # no application's
+    register.treatment_changed(db_session, None, other.id)  # no application's
 
 
 def test_without_a_proposal_nothing_comes_on_the_agenda(db_session, world, application):
@@ -112,13 +114,11 @@ def test_a_meeting_that_has_begun_takes_no_more_cases(db_session, world, applica
         board.placed(db_session, world, application, meeting)
 
 
-def test_what_is_not_on_an_agenda_cannot_be_taken_off_or_decided(db_session, world, application):
+def test_what_is_not_on_an_agenda_cannot_be_taken_off(db_session, world, application):
     with pytest.raises(DomainError, match=r"board\.not_on_agenda"):
         agenda_services.take_off_agenda(
             db_session, actor=cycle.office(world), application_id=application.id
         )
-    with pytest.raises(DomainError, match=r"board\.not_on_agenda"):
-        board.state(db_session, world, application)
 
 
 def test_a_proposal_of_more_than_is_now_applied_for_comes_on_no_agenda(
@@ -145,10 +145,7 @@ def test_a_draft_gets_no_proposal(db_session, world):
 
 def test_the_stated_decision_is_worded_in_the_open_paragraph(db_session, world, application):
     meeting = board.opened(db_session, world, board.placed(db_session, world, application))
-    stated = board.state(
-        db_session, world, application, DecisionKind.GRANT_IN_PART, amounts=board.HALF
-    )
-    assert (stated.worded, stated.applied) == (1, False)
+    board.state(db_session, world, application, DecisionKind.GRANT_IN_PART, amounts=board.HALF)
     (clause,) = board.clauses_of(db_session, meeting, application.case_id)
     assert "till en del, med högst 300\xa0000\xa0kr" in clause
     assert application.state is ApplicationState.ON_AGENDA
@@ -217,62 +214,38 @@ def test_rule_dec_what_came_back_from_the_minutes_is_never_changed(db_session, w
         db_session.execute(text("UPDATE recorded_decision SET paragraph_label = '§ 1'"))
 
 
-def test_a_paragraph_without_a_stated_decision_waits_for_the_office(db_session, world, application):
+def test_a_paragraph_that_nobody_changed_grants_what_was_proposed(db_session, world, application):
     meeting = board.opened(db_session, world, board.placed(db_session, world, application))
     board.attested(db_session, world, meeting)
-    assert application.state is ApplicationState.ON_AGENDA
-    waiting = queries.waiting_paragraph(db_session, application)
-    assert waiting.clauses == [GRANTED]
-    with pytest.raises(DomainError, match=r"board\.other_words"):
-        board.state(db_session, world, application, DecisionKind.REJECT, reasons="Medel saknas.")
-    with pytest.raises(DomainError, match=r"board\.other_words"):
-        board.state(db_session, world, application, DecisionKind.GRANT_IN_PART, amounts=board.HALF)
-    stated = board.state(db_session, world, application)
-    assert stated.applied
-    assert application.state is ApplicationState.DECIDED
-    assert application.decision_record_id == waiting.record_id
-    assert queries.waiting_paragraph(db_session, application) is None
+    assert application.granted_ore == 60_000_000
+    assert queries.effect(db_session, application.id)[1].clauses == [GRANTED]
 
 
-def test_a_paragraph_worded_otherwise_than_stated_waits_for_the_office(
+def test_rule_dec_a_paragraph_that_was_signed_as_text_waits_for_two_people(
     db_session, world, application
 ):
-    """Rule DEC: the § decides, not the form."""
     meeting = board.opened(db_session, world, board.placed(db_session, world, application))
-    board.state(db_session, world, application)
-    row = next(
-        one
-        for one in cycle.facts(db_session, meeting).paragraphs
-        if one.case_id == application.case_id
-    )
-    writing.save_paragraph(
-        db_session,
-        actor=cycle.office(world),
-        meeting=meeting,
-        paragraph_id=row.id,
-        version=row.version,
-        heading=row.heading,
-        clauses=["avslå ansökan med motiveringen att medel saknas"],
-        confirmed=True,
-    )
-    board.attested(db_session, world, meeting)
+    clauses = ["avslå ansökan med motiveringen att medel saknas"]
+    earlier_release.attest_as_text(db_session, world, meeting, application.case_id, clauses)
     assert application.state is ApplicationState.ON_AGENDA
-    ground, reasons = "Samma avslag i andra ord.", "Medel saknas."
-    stated = board.state(
-        db_session, world, application, DecisionKind.REJECT, ground, reasons=reasons
-    )
-    assert stated.applied
+    waiting = queries.waiting_paragraph(db_session, application)
+    assert waiting.clauses == clauses
+
+    rejection = board.ruling(db_session, application, DecisionKind.REJECT, reasons="Medel saknas.")
+    decisions.state_and_confirm(db_session, world, application.case_id, rejection)
+
     assert application.outcome is ApplicationOutcome.REJECTED
+    assert application.decision_record_id == waiting.record_id
+    assert queries.waiting_paragraph(db_session, application) is None
 
 
 def test_the_same_paragraph_twice_changes_nothing(db_session, world, application):
     board.decided(db_session, world, application=application)
     row = db_session.scalars(select(RecordedDecision)).one()
     version = application.version_id
-    came = DecisionRecorded(
-        row.case_id, row.record_id, row.meeting_on, row.body_name, row.paragraph_label, ("avslå",)
-    )
-    decisions.record(db_session, None, came)
+    (signed,) = matter_queries.list_signed(db_session, application.case_id)
+    rejection = board.ruling(db_session, application, DecisionKind.REJECT, reasons="Medel saknas.")
+    register.decision_recorded(db_session, None, replace(signed, ruling=rejection))
     db_session.flush()
     assert db_session.scalars(select(RecordedDecision)).one() is row
     assert application.version_id == version
@@ -281,16 +254,8 @@ def test_the_same_paragraph_twice_changes_nothing(db_session, world, application
 def test_a_paragraph_about_a_case_without_application_is_left_alone(db_session, world):
     case = register.open_case(db_session, actor=None, heading="Något annat")
     db_session.flush()
-    register.record_decision(
-        db_session,
-        actor=None,
-        case_id=case.id,
-        meeting_on=date(2017, 2, 15),
-        body_name="Styrelsen",
-        paragraph_label="§ 1",
-        clauses=("anteckna informationen",),
-    )
-    register.matter_lost(db_session, None, case.id)
+    decisions.record_paragraph(db_session, case.id, ["anteckna informationen"])
+    register.treatment_changed(db_session, None, case.id)
     assert db_session.scalars(select(RecordedDecision)).all() == []
 
 
@@ -298,15 +263,8 @@ def test_a_paragraph_that_only_informs_about_a_prepared_case_decides_nothing(
     db_session, world, application
 ):
     """Rule DEC: the § of an earlier meeting is kept but belongs to no round."""
-    register.record_decision(
-        db_session,
-        actor=None,
-        case_id=application.case_id,
-        meeting_on=date(2017, 2, 15),
-        body_name="Styrelsen",
-        paragraph_label="§ 1",
-        clauses=("anteckna informationen",),
-    )
+    clauses = ["anteckna informationen"]
+    decisions.record_paragraph(db_session, application.case_id, clauses, text_only=False)
     assert application.state is ApplicationState.READY_FOR_BOARD
     assert db_session.scalars(select(RecordedDecision)).one().round is None
     board.placed(db_session, world, application)

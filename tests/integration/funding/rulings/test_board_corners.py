@@ -24,7 +24,7 @@ from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.services import frame, letters, proposals
 from app.kernel.core.errors import DomainError, EditConflict, NotFound
 from app.meetings.agenda.queries import agenda
-from tests.factories import board, cycle
+from tests.factories import board, cycle, decisions
 from tests.factories.applications import full_answers
 from tests.factories.meetings import PDF, create_meeting
 from tests.factories.people import create_world
@@ -56,25 +56,17 @@ def test_on_an_agenda_without_a_proposal_it_is_not_written_anew(db_session, worl
         agenda_services.put_on_agenda(
             db_session, actor=actor, application_id=application.id, meeting_id=meeting.id
         )
-    register.matter_lost(db_session, actor, application.case_id)
+    register.treatment_changed(db_session, actor, application.case_id)
     assert application.state is ApplicationState.READY_FOR_BOARD
 
 
 def test_tabled_without_a_proposal_the_next_round_has_none(db_session, world, actor):
     application = board.ready(db_session, world, state=ApplicationState.ON_AGENDA)
-    register.record_decision(
-        db_session,
-        actor=actor,
-        case_id=application.case_id,
-        meeting_on=date(2017, 2, 15),
-        body_name="Styrelsen",
-        paragraph_label="§ 1",
-        clauses=("bordlägga ärendet till nästa sammanträde",),
-    )
-    register.matter_lost(db_session, actor, application.case_id)
+    decisions.record_paragraph(db_session, application.case_id, ["bordlägga ärendet"])
+    register.treatment_changed(db_session, actor, application.case_id)
     assert application.state is ApplicationState.ON_AGENDA  # its § waits to be stated
-    stated = board.state(db_session, world, application, DecisionKind.TABLE)
-    assert stated.applied
+    tabling = board.ruling(db_session, application, DecisionKind.TABLE)
+    decisions.state_and_confirm(db_session, world, application.case_id, tabling)
     assert application.state is ApplicationState.READY_FOR_BOARD
     assert queries.proposal(db_session, application.id) is None
 

@@ -7,7 +7,7 @@ from sqlalchemy import select
 
 from app.association.accounts.models import Person
 from app.association.register.models import Record
-from app.funding.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
+from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.rulings import queries
 from app.kernel.text.parsing import parse_ore
 from app.meetings.agenda import queries as agenda_queries
@@ -196,75 +196,34 @@ def test_item_and_minutes_show_the_application_and_who_may_be_recused(
         for one in cycle.facts(db_session, meeting).paragraphs
         if one.case_id == application.case_id
     )
-    editor = office.get(f"/sammantraden/{meeting.held_on}/protokoll/skriv/{place}").text
-    assert "Ange vad styrelsen beslutade" in editor
-
-
-def test_the_decision_page_is_filled_from_the_proposal_and_shows_what_differs(
-    office, db_session, world, application
-):
-    meeting = board.opened(db_session, world, board.placed(db_session, world, application))
-    address = f"/ansokningar/{application.id}/beslut"
-    assert "Beslutet är som förslaget." in office.get(address).text
-    values = {f"ore_{year}_0": "75000" for year in range(2017, 2021)}
-    shown = office.post(address, data=_form(kind="grant_in_part", do="preview", **values)).text
-    assert "Det här skiljer sig från förslaget" in shown
-    assert "Medfinansiering 2017" in shown
-    office.post(address, data=_form(kind="grant_in_part", **values))
-    (clause,) = board.clauses_of(db_session, meeting, application.case_id)
-    assert "till en del" in clause
-    page = office.get(address).text
-    assert "Det här skiljer sig från förslaget" in page
-
-
-def test_a_paragraph_that_waits_is_shown_and_applied_at_once(
-    office, db_session, world, application
-):
-    meeting = board.opened(db_session, world, board.placed(db_session, world, application))
-    board.attested(db_session, world, meeting)
-    address = f"/ansokningar/{application.id}/beslut"
-    assert "är justerad men beslutet är inte angivet" in office.get(address).text
-    page = office.post(address, data=_form(), follow_redirects=True).text
-    assert "Beslutet gäller nu" in page
-    db_session.refresh(application)
-    assert application.outcome is ApplicationOutcome.GRANTED
-    assert "Samordningsförbundet beslutar" in office.get(address).text
-
-
-def test_other_words_than_the_attested_paragraph_need_a_ground_that_is_logged(
-    office, db_session, world, application
-):
-    meeting = board.opened(db_session, world, board.placed(db_session, world, application))
-    board.attested(db_session, world, meeting)
-    board.propose(db_session, world, application, DecisionKind.REJECT, reasons="Medel saknas.")
-    page = f"/ansokningar/{application.id}"
-    assert "kind" not in office.get(f"{page}/beslut").form()
-    other = _form(conditions="Insatsen redovisar varje år.")
-    asked = office.post(f"{page}/beslut", data=other)
-    assert asked.status_code == 422
-    assert "Varför är det samma beslut" in asked.words
-    assert "som villkor ange att insatsen redovisar" in asked.words
-    office.post(f"{page}/beslut", data=other | {"ground": "Villkoret står i bilagan."})
-    assert "Villkoret står i bilagan." in office.get(page).words
-    db_session.refresh(application)
-    assert application.outcome is ApplicationOutcome.GRANTED
+    address = f"/sammantraden/{meeting.held_on}/protokoll/skriv/{place}"
+    editor = office.get(address)
+    assert "Vägen vidare, Medlefors folkhögskola" in editor.words
+    form = editor.form(address)
+    assert (form["ruling_verdict"], parse_ore(form["ruling_ore_2017_0"])) == ("adopt", 150_000_00)
 
 
 def test_the_lock_page_names_a_paragraph_until_its_decision_is_stated(
     office, db_session, world, application
 ):
-    meeting = board.opened(db_session, world, board.placed(db_session, world, application))
-    lock, decision = f"/sammantraden/{meeting.held_on}/las", f"/ansokningar/{application.id}/beslut"
-    page = office.get(lock)
-    assert "beslutet om ansökan Vägen vidare är inte angivet" in page.words
-    assert decision in page.text
-    office.post(decision, data=_form())
-    assert "är inte angivet" not in office.get(lock).words
+    meeting = board.placed(db_session, world, application)
+    item = agenda_queries.item_about(db_session, meeting_id=meeting.id, case_id=application.case_id)
+    item.ruling = None  # as releases 1 and 2 placed it
+    board.opened(db_session, world, meeting)
+    lock = f"/sammantraden/{meeting.held_on}/las"
+    field = office.get(f"/ansokningar/{application.id}/beslut").location
+    assert office.get(lock).tree.find(f".//a[@href='{field}']") is not None
+
+    editor = field.partition("#")[0]
+    office.post(editor, data=office.get(editor).form(editor) | {"ruling_verdict": "adopt"})
+
+    assert editor not in office.get(lock).text
+    assert len(board.clauses_of(db_session, meeting, application.case_id)) == 1
 
 
 def test_before_the_board_there_is_nothing_to_decide(office, application):
-    page = office.get(f"/ansokningar/{application.id}/beslut").text
-    assert "Styrelsen har inte beslutat" in page
+    workspace = f"/ansokningar/{application.id}"
+    assert office.get(f"{workspace}/beslut").location == f"{workspace}#styrelsen"
 
 
 @pytest.mark.parametrize(

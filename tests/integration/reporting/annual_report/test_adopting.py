@@ -7,6 +7,8 @@ from datetime import date
 import pytest
 
 from app.association.register import services as register
+from app.association.register.domain.rulings import Verdict
+from app.decisions.matters.services import lifecycle
 from app.finance.books.domain.lines import STATE
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
@@ -14,16 +16,18 @@ from app.finance.budget.domain.plan import BudgetItem
 from app.kernel.core import clock as kernel_clock
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.queries.agenda import papers_of
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services import agenda, planning
 from app.meetings.calendar import queries as calendar
 from app.meetings.calendar.domain import DutyKind
 from app.reporting.annual_report import queries
 from app.reporting.annual_report.domain import DocumentState, PaperKind
 from app.reporting.annual_report.services import adopting, sending
-from tests.factories import cycle
+from tests.factories import board, cycle, decisions, earlier_release
 from tests.factories import meetings as make_meetings
 from tests.factories import year_documents as make
+from tests.integration.decisions.matters.sitting import Sitting, hold
 from tests.integration.reporting.annual_report.conftest import REPORT
 
 
@@ -58,29 +62,37 @@ def test_rule_dec_the_attested_minutes_adopt_it(office, db_session, world, direc
     asked = [one for one in outbox() if one.heading == "Skriv under: Årsredovisning 2016"]
     assert len(asked) == 5
     assert f"{REPORT}/skriv-under" in asked[0].body
-    make.decide(db_session, found, ["återremittera ärendet"])
+    make.decide(db_session, found, Verdict.REFER_BACK)
     assert found.state is DocumentState.ADOPTED
-    assert not adopting.returns_itself(db_session, found.case_id)
+    assert adopting.waiting(db_session) == ()
+
+
+def decide_at_meeting(session, world, office, document, **ruling):
+    (meeting,) = agenda_queries.meetings_about(session, document.case_id)
+    sitting = Sitting(session, world, office, hold(session, world, meeting), document.case_id)
+    sitting.save(**ruling)
+    sitting.attest()
 
 
 def test_a_referral_back_reopens_it(office, browser_of, db_session, world, proposal):
-    make.decide(db_session, proposal, ["återremittera ärendet för att rätta not 2"])
+    referral = {"ruling_verdict": "refer_back", "ruling_reason": "för att rätta not 2"}
+    decide_at_meeting(db_session, world, office, proposal, **referral)
     assert (proposal.state, proposal.meeting_on) == (DocumentState.DRAFTING, None)
-    assert adopting.returns_itself(db_session, proposal.case_id)
-    why = "Styrelsen beslutade i § 7 den 15 februari 2017 att återremittera ärendet för att rätta"
+    assert db_session.query(WaitingMatter).all() == []  # it comes back with its newest file
+    why = "Styrelsen beslutade i § 5 den 15 februari 2017 att återremittera ärendet för att rätta"
     assert why in office.get(proposal.path).words
     assert why in browser_of(world.chair).get(proposal.path).words
     assert "Årsredovisning 2016: gör klart och lås igen" in office.get("/oversikt").words
 
 
-def test_a_tabled_one_waits_for_the_next_meeting(db_session, world, director, proposal):
-    make.decide(db_session, proposal, ["bordlägga ärendet till nästa sammanträde"])
+def test_a_tabled_one_waits_for_the_next_meeting(office, db_session, world, director, proposal):
+    decide_at_meeting(db_session, world, office, proposal, ruling_verdict="table")
     assert [one.heading for one in adopting.waiting(db_session)] == ["Årsredovisning 2016"]
     later = make_meetings.create_meeting(db_session, world)
-    assert adopting.call_up(db_session, director, proposal.case_id, later.id)
-    assert not adopting.call_up(db_session, director, proposal.case_id, later.id)
-    make.decide(db_session, proposal)  # of the earlier day
-    make.decide(db_session, proposal, meeting_on=later.held_on, body_name="LSG")
+    assert lifecycle.call_up(db_session, director, proposal.case_id, later.id)
+    assert not lifecycle.call_up(db_session, director, proposal.case_id, later.id)
+    decisions.record_paragraph(db_session, proposal.case_id, ["fastställa"])  # of the earlier day
+    make.decide(db_session, proposal, day=later.held_on, body=world.group)
     assert (proposal.state, proposal.meeting_on) == (DocumentState.PROPOSED, later.held_on)
 
 
@@ -91,41 +103,54 @@ def test_it_follows_its_item_and_the_item_its_file(db_session, director, proposa
     adopting.freeze(db_session, **at)
     adopting.place(db_session, **at, meeting_id=meeting.id)
     assert (proposal.frozen.number, annexes(db_session, proposal)) == (2, [proposal.frozen_id])
-    register.matter_moved(db_session, proposal.case_id, date(2017, 3, 1))
+    planning.edit_meeting(
+        db_session,
+        actor=director,
+        meeting=meeting,
+        version=meeting.version_id,
+        held_on=date(2017, 3, 1),
+        starts_at=meeting.starts_at,
+        ends_at=meeting.ends_at,
+        place=meeting.place,
+    )
     assert proposal.meeting_on == date(2017, 3, 1)
     item = agenda_queries.item_about(db_session, meeting_id=meeting.id, case_id=proposal.case_id)
     agenda.remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
-    register.matter_moved(db_session, proposal.case_id, date(2017, 3, 2))
+    register.treatment_changed(db_session, director, proposal.case_id)
     assert proposal.meeting_on is None
     assert refusal(adopting.place, proposal, meeting_id=999) == "no_meeting"
-    assert refusal(adopting.state_decision, proposal, adopts=True) == "no_paragraph"
 
 
-@pytest.mark.parametrize(("said", "state"), [("yes", "Fastställd"), ("no", "Utkast")])
-def test_rule_dec_a_paragraph_in_other_words_is_read_by_the_office(
-    office, db_session, proposal, said, state
+@pytest.mark.parametrize(
+    ("verdict", "state"),
+    [(Verdict.ADOPT, DocumentState.ADOPTED), (Verdict.REJECT, DocumentState.DRAFTING)],
+)
+def test_rule_dec_a_paragraph_that_was_signed_as_text_is_read_by_two_people(
+    office, db_session, world, proposal, verdict, state
 ):
-    make.decide(db_session, proposal, ["fastställa årsredovisningen med ändring av not 2"])
+    (meeting,) = agenda_queries.meetings_about(db_session, proposal.case_id)
+    board.opened(db_session, world, meeting)
+    clauses = ["fastställa årsredovisningen med ändring av not 2"]
+    earlier_release.attest_as_text(db_session, world, meeting, proposal.case_id, clauses)
     assert "Ange vad styrelsen beslutade" in office.get(REPORT).words
-    assert "med ändring av not 2" in office.get(f"{REPORT}/beslut").words
-    form = office.get(f"{REPORT}/beslut").form() | {"adopts": said}
-    earlier = form | {"version": proposal.frozen_id + 1}
-    assert (
-        "Inget är gjort"
-        in office.post(f"{REPORT}/beslut", data=earlier, follow_redirects=True).words
-    )
-    office.post(f"{REPORT}/beslut", data=form)
-    assert f"Årsredovisning 2016 {state}" in office.get(REPORT).words
+    assert clauses[0] in office.get(f"{REPORT}/beslut", follow_redirects=True).words
+    assert proposal.state is DocumentState.PROPOSED
+
+    ruling = decisions.build_ruling(db_session, proposal.case_id, verdict)
+    decisions.state_and_confirm(db_session, world, proposal.case_id, ruling)
+
+    assert proposal.state is state
 
 
 def test_rule_dec_a_version_that_the_board_never_had_is_not_adopted_by_itself(
-    db_session, director, proposal, clock
+    db_session, world, director, proposal, clock
 ):
-    held_on = kernel_clock.today()
+    held_on, ruling = kernel_clock.today(), decisions.build_ruling(db_session, proposal.case_id)
     clock.move(days=1)
     adopting.reopen(db_session, actor=director, document_id=proposal.id)
+    make.write(db_session, world, proposal, "events", "En faktura saknades.")
     adopting.freeze(db_session, actor=director, document_id=proposal.id)
-    make.decide(db_session, proposal, meeting_on=held_on)
+    decisions.record_paragraph(db_session, proposal.case_id, ruling=ruling, day=held_on)
     assert (proposal.state, proposal.paragraph_label) == (DocumentState.PROPOSED, "§ 7")
 
 

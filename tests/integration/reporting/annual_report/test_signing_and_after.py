@@ -209,10 +209,9 @@ def test_books_that_change_are_told_of_and_a_corrected_version_takes_the_whole_w
 
     adopting.freeze(db_session, actor=make.office(world), document_id=new.id)
     (matter,) = adopting.waiting(db_session)
-    assert (why in matter.background, "ersätta" in matter.clauses[-1]) == (True, True)
-    make.decide(db_session, old, paragraph_label="§ 8")
-    make.decide(db_session, new, paragraph_label="§ 9")
-    adopting.state_decision(db_session, actor=make.office(world), document_id=new.id, adopts=True)
+    assert (why in matter.background, "ersätta" in matter.ruling.clauses[-1]) == (True, True)
+    make.decide(db_session, old, label="§ 8")
+    make.decide(db_session, new, label="§ 9")
     make.on_paper(db_session, world, new, slice(None))
     assert new.final.data["lage"].endswith(
         "Ersätter den version som fastställdes i § 7 den 15 februari 2017"

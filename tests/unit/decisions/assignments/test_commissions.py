@@ -15,9 +15,7 @@ from app.decisions.assignments.domain import (
     SEE_COMMISSIONS,
     CommissionRow,
     CommissionState,
-    as_worded,
     commission_clause,
-    decided_as,
     task_words,
 )
 from app.documents.kinds import UPPDRAGSLISTA
@@ -166,30 +164,6 @@ def test_the_list_holds_what_is_left_and_what_was_reported_but_not_what_waits():
     assert UPPDRAGSLISTA.properties(empty, clock.now()).identifier == "2017-06-12"
 
 
-@pytest.mark.parametrize(
-    ("clauses", "gone"),
-    [
-        (("uppdra till kansliet att ta fram en plan", "uppdra till kansliet att boka lokal"), []),
-        (("bordlägga ärendet",), ["ta fram en plan", "boka lokal"]),
-        (("uppdra till kansliet att boka lokal",), ["ta fram en plan"]),
-        (("ge kansliet i uppdrag att planera", "uppdra till kansliet att boka lokal"), []),
-    ],
-)
-def test_a_decision_gives_the_commissions_that_it_speaks_of(clauses, gone):
-    rows = [row(what="ta fram en plan"), row(id=2, what="boka lokal")]
-    found = zip(rows, decided_as(rows, clauses), strict=True)
-    assert [one.what for one, clause in found if clause is None] == gone
-
-
-@pytest.mark.parametrize(
-    ("clause", "what", "due"),
-    [
-        ("uppdra åt LSG att boka lokal senast den 1 maj 2017.", "boka lokal", date(2017, 5, 1)),
-        ("uppdra till LSG att boka och återrapportera senast 1/5 2017", "boka", date(2017, 5, 1)),
-        ("uppdra till LSG att boka, senast före sommaren", "boka", None),
-        ("uppdra till LSG att boka", "boka", None),
-        ("LSG får i uppdrag att boka", "planera", date(2017, 3, 1)),
-    ],
-)
-def test_a_commission_reads_as_its_attested_clause(clause, what, due):
-    assert as_worded(row(what="planera", due_on=date(2017, 3, 1)), clause) == (what, due)
+def test_the_clause_is_generated_from_the_commission():
+    commission = row(to_words="LSG", what="boka lokal", due_on=date(2017, 5, 1))
+    assert commission.clause == commission_clause("LSG", "boka lokal", date(2017, 5, 1))

@@ -21,7 +21,6 @@ from app.funding.rulings.domain import (
     in_full,
     inside,
     motivated,
-    same_words,
     tidied,
 )
 from app.kernel.core.errors import DomainError
@@ -263,19 +262,6 @@ def test_parts_of_sentences():
 )
 def test_what_is_asked_for_is_said_above_the_proposal(matter, ore, said):
     assert said in asked(matter, ore)
-
-
-@pytest.mark.parametrize(
-    ("attested", "same"),
-    [
-        (["Bevilja  A.", "förklara paragrafen omedelbart justerad"], True),
-        (["bevilja B"], False),
-        ([], False),
-    ],
-)
-def test_rule_dec_a_paragraph_says_the_same_whatever_the_spacing(attested, same):
-    """Rule DEC."""
-    assert same_words(attested, ["bevilja A"]) is same
 
 
 def test_costs_that_nobody_else_pays_are_lines_of_their_own():

@@ -23,7 +23,6 @@ from app.funding.figures.domain.prose import ProseField
 from app.reporting.annual_report import domain
 from app.reporting.annual_report.domain import (
     DocumentState,
-    Meaning,
     PaperKind,
     Signatory,
     journey,
@@ -37,30 +36,6 @@ FIELDS = {
     "intakter": ProseField("intakter", "Intäkter", None),
 }
 TABLE = Table("t", "Resultat", ("", "2024"), (Row("r", "Rad", (Cell("1", 100, Unit.ORE),)),))
-
-
-@pytest.mark.parametrize(
-    ("clauses", "meant"),
-    [
-        (domain.proposal(PaperKind.ANNUAL, 2024), Meaning.ADOPTS),
-        (["Godkänna  årsredovisning 2024."], Meaning.ADOPTS),
-        (["fastställa årsredovisningen", "justera paragrafen omedelbart"], Meaning.ADOPTS),
-        (["fastställa årsredovisningen för 2023"], Meaning.UNCLEAR),
-        (["fastställa årsredovisningen för 2024 med ändring av not 2"], Meaning.UNCLEAR),
-        (["lägga årsredovisningen till handlingarna"], Meaning.UNCLEAR),
-        (["fastställa årsredovisningen", "återremittera bilagan"], Meaning.UNCLEAR),
-        (["inte fastställa årsredovisningen för 2024"], Meaning.RETURNS),
-        (["avslå förslaget"], Meaning.RETURNS),
-        (["bordlägga ärendet"], Meaning.TABLES),
-    ],
-)
-def test_rule_dec_only_plain_words_adopt_a_document(clauses, meant):
-    assert domain.meaning(PaperKind.ANNUAL, 2024, clauses) is meant
-
-
-@pytest.mark.parametrize("kind", PaperKind)
-def test_what_is_proposed_adopts(kind):
-    assert domain.meaning(kind, 2024, domain.proposal(kind, 2024)) is Meaning.ADOPTS
 
 
 def test_rule_f22_those_who_decided_and_still_sit_are_awaited():

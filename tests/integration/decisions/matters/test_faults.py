@@ -1,0 +1,266 @@
+"""What takes effect for an application is what its § says, whatever happens there (ADR 52)."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date
+
+import pytest
+
+from app.decisions.assignments import queries as assignments
+from app.funding.agreements import services as agreements
+from app.funding.agreements.domain import SignedBy
+from app.funding.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
+from app.funding.initiatives.models import Initiative
+from app.funding.payments import queries as payments
+from app.funding.payments.domain import Asked
+from app.funding.payments.services import requesting
+from app.funding.rulings import queries
+from app.kernel.core.errors import DomainError
+from app.meetings.minutes import exchange
+from app.meetings.minutes.domain.decision import decide
+from app.meetings.minutes.domain.terms import Outcome
+from tests.factories import board, cycle
+from tests.factories.meetings import PDF, send_summons
+from tests.integration.decisions.matters.sitting import (
+    KR,
+    PROPOSAL,
+    REJECTION,
+    TODAY,
+    Sitting,
+    grant,
+)
+from tests.integration.meetings.minutes.exchange_help import emptied
+from tests.support.html_client import form_values
+
+LOWERED = "beloppet ändras till 200 000 kr"
+TO_SIGN = "uppdra till förbundschefen att teckna överenskommelsen"
+
+
+def sum_ruling(ruling):
+    return sum(ore for name, ore in ruling.terms.items() if name.startswith("ore_")) // KR
+
+
+def sign_agreement(session, world, application):
+    """Return the initiative of a grant whose agreement is signed."""
+    where = {"actor": cycle.office(world), "application_id": application.id}
+    draft = agreements.begin_agreement(session, **where)
+    terms = replace(agreements.terms_of(draft), our_signatory="Maj Lindell")
+    agreements.save_agreement(session, version=draft.version_id, terms=terms, **where)
+    agreements.offer_agreement(session, **where)
+    signature = {"signed_on": date(2017, 3, 10), "signed_by": SignedBy.ON_PAPER}
+    agreements.sign_agreement(session, filename="avtal.pdf", content=PDF, **signature, **where)
+    return session.query(Initiative).one()
+
+
+def test_an_added_clause_stops_the_lock_until_its_amount_is_in_the_ruling(
+    db_session, world, application, sitting, clock
+):
+    sitting.save(LOWERED)
+    sitting.assert_lock_refuses("unconfirmed", "bekrafta")
+
+    sitting.save("", **grant(50_000))
+    sitting.attest()
+
+    assert application.granted_ore == 200_000 * KR
+    clock.stop("2017-03-10T12:00")
+    initiative = sign_agreement(db_session, world, application)
+    assert initiative.granted_ore == 200_000 * KR
+    line = payments.account(db_session, initiative).lines[0]
+    giro = payments.payee(db_session, initiative).giros[0].split()
+    asked = Asked({line.key: 280_000 * KR}, "Löner", *giro, "Gunvor Hedlund")
+    actor = cycle.office(world)
+    with pytest.raises(DomainError, match="over_line"):
+        requesting.save(db_session, actor=actor, found=initiative, version=0, asked=asked)
+
+
+def test_an_amendment_in_words_that_wins_stops_the_lock_until_it_has_amounts(application, sitting):
+    amendment = sitting.move("amendment", LOWERED, parts=0)
+    sitting.vote(PROPOSAL, amendment, "jjnnn")
+    sitting.assert_lock_refuses("motion_without_ruling")
+    motion = f"yrkande/{amendment.removeprefix('motion')}"
+    assert f'href="{sitting.editor}/{motion}"' in sitting.office.get(f"{sitting.home}/las").text
+
+    sitting.submit(motion, **grant(50_000))
+    sitting.attest()
+
+    assert application.granted_ore == 200_000 * KR
+
+
+def test_a_rejection_that_wins_grants_nothing(application, sitting):
+    sitting.move("rejection")
+    sitting.vote(REJECTION, PROPOSAL, "jjjnn")
+    sitting.assert_lock_refuses("ruling_missing", "ruling_verdict")
+    sitting.save(**grant(150_000))
+    sitting.assert_lock_refuses("ruling_missing")
+
+    sitting.save(ruling_verdict="reject", ruling_reasons="Ramen är förbrukad.")
+    sitting.attest()
+
+    assert (application.outcome, application.granted_ore) == (ApplicationOutcome.REJECTED, 0)
+
+
+def test_a_referral_that_wins_grants_nothing(application, sitting):
+    referral = sitting.move("referral_back", reason="till LSG för en ny kalkyl")
+    sitting.vote(TODAY, referral, "jjnnn")
+
+    sitting.attest()
+
+    assert sitting.paragraph.outcome is Outcome.REFERRED_BACK
+    assert (application.state, application.outcome) == (ApplicationState.REGISTERED, None)
+
+
+def test_an_amendment_that_loses_is_not_granted(application, sitting):
+    sitting.save(**grant(50_000))
+    sitting.vote(PROPOSAL, sitting.amend(50_000), "jjjjn")
+    sitting.assert_lock_refuses("ballot_against", "ruling_verdict")
+
+    sitting.save(do="restore")
+    sitting.attest()
+
+    assert application.granted_ore == 600_000 * KR
+
+
+def test_changed_amounts_and_own_clauses_are_both_signed(db_session, application, sitting):
+    sitting.save(TO_SIGN, **grant(125_000))
+    sitting.assert_lock_refuses("unconfirmed", "bekrafta")
+
+    sitting.save(do="confirm")
+    sitting.attest()
+
+    assert application.granted_ore == 500_000 * KR
+    assert sitting.paragraph.clauses == (*sitting.paragraph.ruling.clauses, TO_SIGN)
+    assert tuple(queries.effect(db_session, application.id)[1].clauses) == sitting.paragraph.clauses
+
+
+def test_the_signers_see_the_confirmation_which_lapses_when_the_decision_changes(
+    world, sitting, as_user
+):
+    sitting.save(TO_SIGN)
+    stale_digest = sitting.read_form()["digest"]
+    sitting.save(do="confirm")
+    sitting.save(LOWERED)
+    sitting.save(do="confirm", digest=stale_digest)
+    sitting.assert_lock_refuses("unconfirmed")
+
+    sitting.save(do="confirm")
+    sitting.lock()
+
+    answer = sitting.paragraph.draft.confirmation
+    assert answer.name == world.director.person.name
+    page = as_user(world.chair).get(f"{sitting.home}/justering")
+    assert f"{answer.name} har bekräftat: {answer.statement}." in page.words
+
+
+def test_as_proposed_is_one_press(db_session, world, office):
+    application = board.ready(db_session, world)
+    meeting = board.opened(db_session, world, board.placed(db_session, world, application))
+    sitting = Sitting(db_session, world, office, meeting, application.case_id)
+    assert office.get(sitting.editor).tree.find(".//button[@value='as_proposed']") is not None
+
+    answer = sitting.save(do="as_proposed")
+
+    assert answer.location.endswith(f"/skriv/{sitting.place + 1}")
+    assert sitting.list_problems() == []
+    assert (sitting.paragraph.outcome, sum_ruling(sitting.paragraph.ruling)) == (
+        Outcome.DECIDED,
+        600_000,
+    )
+
+
+def test_as_proposed_grants_what_the_summons_said(db_session, world, office):
+    application = board.ready(db_session, world)
+    board.propose(db_session, world, application, DecisionKind.GRANT_IN_PART, amounts=board.HALF)
+    meeting = board.placed(db_session, world, application)
+    send_summons(db_session, world, meeting)
+    board.propose(db_session, world, application)
+    cycle.hold(db_session, world, meeting)
+    sitting = Sitting(db_session, world, office, meeting, application.case_id)
+
+    sitting.save(do="restore")
+    sitting.save(do="as_proposed")
+    sitting.attest()
+
+    assert application.granted_ore == 300_000 * KR
+
+
+def test_a_changed_amount_keeps_the_assignment_and_the_other_clauses(db_session, sitting):
+    sitting.submit("uppdrag", to_words="kansliet", what="upphandla en utvärdering")
+    sitting.save("notera att kommunen står för lokalen")
+    others = sitting.paragraph.clauses[1:]
+
+    sitting.save(**grant(100_000))
+    sitting.save(do="confirm")
+    sitting.attest()
+
+    assert (len(others), sitting.paragraph.clauses[1:]) == (2, others)
+    assert sum_ruling(sitting.paragraph.ruling) == 400_000
+    (assignment,) = assignments.commissions(db_session)
+    assert (assignment.stands, assignment.clause) == (True, others[-1])
+
+
+def test_the_clause_of_an_assignment_cannot_be_reworded_or_guessed(db_session, sitting):
+    sitting.submit("uppdrag", to_words="kansliet", what="upphandla en utvärdering")
+    (assignment,) = assignments.commissions(db_session)
+    assert assignment.clause not in sitting.read_form().values()
+    reworded = "uppdra till ordföranden att inte upphandla en utvärdering"
+
+    sitting.save(reworded, **{"clauses-0-key": assignment.clause_key})
+    assert sitting.paragraph.clauses[1:] == (reworded, assignment.clause)
+    sitting.office.post(f"/uppdrag/{assignment.id}/ta-bort")
+    sitting.save(do="confirm")
+    sitting.attest()
+
+    assert sitting.paragraph.clauses[1:] == (reworded,)
+    assert assignments.commissions(db_session) == []
+
+
+@pytest.mark.parametrize(("choice", "kronor"), [(0, [150_000, 50_000]), (1, [50_000, 150_000])])
+def test_two_who_lower_different_amounts_never_get_both_cuts(
+    world, sitting, as_user, choice, kronor
+):
+    colleague = as_user(world.administrator)
+    stale = colleague.get(sitting.editor).form(sitting.editor)
+    sitting.save(ruling_ore_2017_0="50 000")
+
+    conflict = colleague.post(sitting.editor, data=stale | {"ruling_ore_2018_0": "50 000"})
+
+    assert conflict.status_code == 409
+    assert sum_ruling(sitting.paragraph.ruling) == 500_000
+    chosen = form_values(conflict.tree.findall(".//main//form")[choice])
+    colleague.post(sitting.editor, data=chosen)
+    terms = sitting.paragraph.ruling.terms
+    assert [terms["ore_2017_0"] // KR, terms["ore_2018_0"] // KR] == kronor
+
+
+def test_the_old_decision_page_leads_to_the_paragraph_and_saves_nothing(application, sitting):
+    address, before = f"/ansokningar/{application.id}/beslut", sitting.paragraph
+    old_form = {"kind": "reject", "reasons": "Medel saknas.", "version": "0", "do": "save"}
+
+    answers = sitting.office.get(address), sitting.office.post(address, data=old_form)
+
+    assert [answer.location for answer in answers] == [f"{sitting.editor}#ruling_verdict"] * 2
+    assert sitting.paragraph == before
+    sitting.attest()
+    assert sitting.office.get(address).location.startswith(f"{sitting.home}/protokoll#")
+
+
+def test_ruling_motion_and_ballot_survive_export_and_import(
+    app, db_session, shared_database, sitting
+):
+    sitting.vote(sitting.amend(50_000), PROPOSAL, "jjjnn")
+    before, day = sitting.paragraph, sitting.meeting.held_on
+    content = exchange.export_meeting(db_session, day)
+
+    session = emptied(app, db_session, shared_database)
+    meeting = exchange.import_meeting(session, actor=None, content=content)
+
+    facts = cycle.facts(session, meeting)
+    after = facts.at(sitting.place)
+    (motion,), (ballot,) = after.deliberation.motions, after.deliberation.ballots
+    assert (after.draft, after.clauses) == (before.draft, before.clauses)
+    assert after.proposed_ruling == before.proposed_ruling
+    assert ballot.yes.motion_id == motion.id
+    assert decide(facts, after).ruling == after.ruling == motion.ruling == before.ruling
+    assert sum_ruling(after.ruling) == 200_000
+    assert exchange.export_meeting(session, day) == content

@@ -1,0 +1,144 @@
+"""A budget, an årsredovisning and an assignment's report follow the § as an application does."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from app.decisions.assignments import queries as assignments
+from app.decisions.assignments import services as assigning
+from app.finance.budget import queries as budgets
+from app.finance.budget import services as drafting
+from app.finance.budget.domain.plan import BudgetItem, BudgetState
+from app.finance.budget.services import adopting as budget_adopting
+from app.funding.rulings.queries import frame as frames
+from app.meetings.agenda.models import WaitingMatter
+from app.meetings.agenda.services import waiting
+from app.reporting.annual_report.domain import DocumentState
+from app.reporting.annual_report.services import adopting as document_adopting
+from tests.factories import cycle, immediately, year_documents
+from tests.factories.meetings import create_meeting
+from tests.integration.decisions.matters.sitting import KR, Sitting, hold
+from tests.support.kept import kept
+
+BUDGET = "/budget/2018/1"
+REFERRAL = {"ruling_verdict": "refer_back", "ruling_reason": "till kansliet för att rätta not 2"}
+
+
+@kept
+def hold_on_budget(session, world):
+    """Return a budget with a frame of 5 000 000 kr, and the meeting where it is proposed."""
+    actor, meeting = cycle.office(world), create_meeting(session, world)
+    budget = drafting.begin(session, actor=actor, year=2018)
+    where = {"actor": actor, "row": budget, "version": None}
+    drafting.write(session, amounts={BudgetItem("individual"): (5_000_000 * KR, 0, 0)}, **where)
+    budget_adopting.propose(session, meeting_id=meeting.id, **where)
+    return budget, hold(session, world, meeting)
+
+
+@pytest.fixture
+def on_budget(db_session, world, as_user):
+    budget, meeting = hold_on_budget(db_session, world)
+    case_id = budgets.budget_year(db_session, 2018).case_id
+    return budget, Sitting(db_session, world, as_user(world.director), meeting, case_id)
+
+
+def test_a_clause_that_lowers_the_frame_stops_the_lock_until_the_budget_is_changed(
+    db_session, on_budget
+):
+    budget, sitting = on_budget
+    office = sitting.office
+    sitting.save("ramen för insatser dock ska vara 4 000 000 kr")
+    sitting.assert_lock_refuses("unconfirmed", "bekrafta")
+
+    version = budgets.budget_year(db_session, 2018).version_id
+    office.post(BUDGET, data={"do": "las-upp", "version": version})
+    form = office.get(f"{BUDGET}/andra").form() | {"individual-0": "4 000 000"}
+    office.post(f"{BUDGET}/andra", data=form)
+    sitting.assert_lock_refuses("ruling_outdated", "ruling_verdict")
+    sitting.save("")
+    sitting.attest()
+
+    assert (budget.state, budget.reference) == (BudgetState.ADOPTED, sitting.paragraph.label)
+    assert frames.frame_of(db_session, 2018).ore == 4_000_000 * KR
+
+
+def test_a_budget_is_referred_back_by_its_ruling_and_not_by_words(db_session, on_budget):
+    budget, sitting = on_budget
+    sitting.save("återremittera ärendet")
+    sitting.assert_lock_refuses("unconfirmed")
+
+    sitting.save("", **REFERRAL)
+    sitting.attest()
+
+    assert (budget.state, frames.frame_of(db_session, 2018)) == (BudgetState.DRAFT, None)
+
+
+def test_the_old_buttons_of_a_budget_lead_to_the_paragraph(on_budget):
+    budget, sitting = on_budget
+
+    answers = [
+        sitting.office.post(BUDGET, data={"do": do}) for do in ("faststall", "faststall-inte")
+    ]
+
+    assert [answer.location for answer in answers] == [f"{sitting.editor}#ruling_verdict"] * 2
+    assert budget.state is BudgetState.PROPOSED
+
+
+@kept
+def hold_on_report(session, world):
+    report, meeting = year_documents.frozen(session, world), create_meeting(session, world)
+    where = {"document_id": report.id, "meeting_id": meeting.id}
+    document_adopting.place(session, actor=cycle.office(world), **where)
+    return report, hold(session, world, meeting)
+
+
+def test_an_annual_report_is_referred_back_by_its_ruling_and_not_by_words(
+    db_session, world, as_user
+):
+    report, meeting = hold_on_report(db_session, world)
+    sitting = Sitting(db_session, world, as_user(world.director), meeting, report.case_id)
+    old_page = f"{report.path}/beslut"
+    answers = sitting.office.get(old_page), sitting.office.post(old_page, data={"adopts": "yes"})
+    assert [answer.location for answer in answers] == [f"{sitting.editor}#ruling_verdict"] * 2
+    sitting.save("återremittera ärendet")
+    sitting.assert_lock_refuses("unconfirmed", "bekrafta")
+
+    sitting.save("", **REFERRAL)
+    sitting.attest()
+
+    assert (report.state, report.adopted_on) == (DocumentState.DRAFTING, None)
+
+
+@kept
+def hold_on_assignment(session, world):
+    """Return an assignment that is due, and the meeting where it is to be reported."""
+    actor, first = cycle.office(world), cycle.drafted(session, world)
+    assignment = assigning.give(
+        session,
+        actor=actor,
+        meeting=first,
+        paragraph_id=immediately.the_paragraph(session, first).id,
+        what="ta fram en plan",
+        to_words="kansliet",
+        due_on=date(2017, 2, 20),
+    )
+    cycle.freeze_and_sign(session, world, first)
+    assigning.bring_up_due(session)
+    meeting = create_meeting(session, world)
+    waiting.take_up(
+        session, actor=actor, meeting=meeting, waiting_id=session.query(WaitingMatter).one().id
+    )
+    return assignment, hold(session, world, meeting)
+
+
+def test_more_time_for_an_assignment_is_not_its_report(db_session, world, as_user):
+    assignment, meeting = hold_on_assignment(db_session, world)
+    case_id = assignments.commission(db_session, assignment.id).case_id
+    sitting = Sitting(db_session, world, as_user(world.director), meeting, case_id)
+
+    sitting.save("lägga till en månad för uppdraget")
+    sitting.attest()
+
+    assert assignment.reported_on is None
