@@ -347,3 +347,8 @@ def publication_version(session: Session, document: YearDocument) -> int:
     """Return a version that changes with the final file and each time it is unpublished."""
     withdrawals = audit_log.count_entries(session, document, "year_document.unpublished")
     return editing.content_version((document.final_id, withdrawals))
+
+
+def select_budget_cases() -> Select[*tuple[int | None]]:
+    """Select the cases whose verksamhetsplan holds a budget to adopt (rule F19)."""
+    return select(YearDocument.case_id).where(YearDocument.budget_id.is_not(None))

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, timedelta
 from typing import Any, NamedTuple
 
+from app.decisions.notice_board.domain import AppealPeriod
 from app.decisions.public_minutes.domain import MASK, anchor, plain
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationOutcome
@@ -34,6 +35,7 @@ class Award(NamedTuple):
     applied_ore: int
     summary: str = ""  # of what was granted, in the applicant's words
     change: str = ""  # what it changes in an earlier grant: "Avslut i förtid"
+    reasons: str = ""  # for a rejection
 
     @property
     def headline(self) -> str:
@@ -65,6 +67,7 @@ def awards_in(paragraph: Mapping[str, Any], awards: Iterable[Award]) -> list[Awa
     return [
         one._replace(
             summary=one.summary if _flat(one.summary) in text else "",
+            reasons=one.reasons if _flat(one.reasons).casefold() in text.casefold() else "",
             applied_ore=one.applied_ore if tells(one.applied_ore) else 0,
         )
         for one in awards
@@ -76,7 +79,6 @@ def _flat(text: str) -> str:
     return " ".join(text.split())
 
 
-_REASON = "med motiveringen att "
 _NOTE = 170  # letters: two lines on a wide page
 
 
@@ -89,8 +91,8 @@ def note_of(decided: Sequence[str], awards: Sequence[Award]) -> str:
     """Return what stands under the title: who applied, and for what or why not; else the matter."""
     if len(awards) != 1 or not awards[0].headline:
         return _shortened("; ".join(decided))
-    reason = next((one.partition(_REASON)[2] for one in decided if _REASON in one), "")
-    rest = _shortened(f"Skälet är att {reason}" if reason else awards[0].summary)
+    reasons = awards[0].reasons
+    rest = _shortened(f"Motivering: {reasons}" if reasons else awards[0].summary)
     return " ".join(filter(None, [f"{awards[0].organisation}.", rest]))
 
 
@@ -111,13 +113,18 @@ class Appeal(NamedTuple):
     kind: str = ""
 
 
-def appeal(last_day: date | None, today: date, *, posted: bool, written: str) -> Appeal:
+def appeal(period: AppealPeriod | None, today: date, *, written: str) -> Appeal:
     """Return what is told of the time to appeal (rule K20); ``written`` is the day in words.
 
     Nothing is known of minutes that were announced before they came here.
     """
+    if period is None:
+        return Appeal()
+    last_day = period.last_day
+    if last_day is None and period.restarts:
+        return Appeal("Tiden att överklaga börjar om", "warning")
     if last_day is None:
-        return Appeal("Tiden att överklaga börjar om", "warning") if posted else Appeal()
+        return Appeal("Kan överklagas, sista dag är inte bestämd", "current")
     if last_day < today:
         return Appeal("Tiden att överklaga är slut")
     if last_day == today:

@@ -27,7 +27,7 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.hooks import PanelLink, Task
 from app.kernel.core.settings import settings as kernel_settings
 from app.kernel.database import audit_log, db
-from app.kernel.http.authz import PUBLIC, current_actor, require_actor, requires
+from app.kernel.http.authz import PUBLIC, current_actor, require_actor, requires, url_if_allowed
 from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.kernel.ops import startup
@@ -72,8 +72,11 @@ def _missing(
         "term": f"{url_for('association.settings')}#term_starts",
     }
     seated = [seat for seat in seats if seat.body_id == board.id]
+    today = clock.today()
+    members = queries.list_member_boards(session, today)
     lines = [
-        (found.text, places[found.place]) for found in _shortcomings(session, seated, clock.today())
+        (found.text, places[found.place])
+        for found in _shortcomings(session, members, seated, today)
     ]
     if not queries.charter(session).data_protection_officer:
         settings = f"{url_for('association.settings')}#data_protection_officer"
@@ -83,14 +86,39 @@ def _missing(
         lines.append(("Förvaltningsrätten som beslut överklagas till saknas.", court))
     if not has_boards:
         lines.append(("Ingen anslagstavla är inlagd.", "#anslagstavlor"))
+    lines += _board_gaps(members)
     return [PanelLink(text, href, kind="warning") for text, href in lines]
 
 
+def _board_gaps(members: Sequence[queries.MemberBoard]) -> list[tuple[str, str]]:
+    """List the members that lack a notice board or a registrar's address, with where to add it."""
+    gaps = []
+    for row in members:
+        if row.lacks_board:
+            text = f"Anslagstavla saknas för {row.member_name}."
+            href = url_if_allowed("association.member_board", member_id=row.member_id)
+        elif row.needs_board and not row.registrar_email:
+            text = f"Registratorns e-postadress saknas för {row.member_name}."
+            href = url_if_allowed("association.edit_notice_board", board_id=row.board_id)
+        else:
+            continue
+        gaps.append((text, href or "#anslagstavlor"))
+    return gaps
+
+
 def _shortcomings(
-    session: Session, seats: Sequence[queries.SeatRow], day: date
+    session: Session,
+    members: Sequence[queries.MemberBoard],
+    seats: Sequence[queries.SeatRow],
+    day: date,
 ) -> list[Shortcoming]:
-    members = {m.id: (m.name, m.party_type) for m in queries.members(session, day)}
-    return shortcomings(members, seats, queries.charter(session), day)
+    return shortcomings(
+        {member.member_id: (member.member_name, member.party_type) for member in members},
+        seats,
+        queries.charter(session),
+        day,
+        outside_region={member.member_id for member in members if member.outside_region},
+    )
 
 
 @pages.route("/forbundet/andra", methods=GET_POST)
@@ -340,7 +368,7 @@ def set_up_first() -> ViewResponse | None:
 
 
 def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return what the office has to see to among members and seats (rules F1, F9, F11, F13)."""
+    """Return what the office has to see to among members, boards and seats (rules F1, F7, F9)."""
     if not actor.may(domain.MANAGE_ASSOCIATION):
         return []
     board = queries.board(session)
@@ -355,10 +383,19 @@ def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]
         for day, names in ending_soon(seats, today).items()
     ]
     sitting = [seat for seat in seats if seat.valid_from <= today <= (seat.valid_to or date.max)]
-    if lacking := _shortcomings(session, sitting, today):
+    members = queries.list_member_boards(session, today)
+    if lacking := _shortcomings(session, members, sitting, today):
         words = pluralize(len(lacking), "En sak saknas", "saker saknas")
         text = f"{words} bland medlemmar och platser i styrelsen"
         ending.append(Task(text=text, href=url_for("association.index")))
+    if gaps := _board_gaps(members):
+        ending.append(
+            Task(
+                text="Ange medlemmarnas anslagstavlor och registratorer",
+                href=gaps[0][1] if len(gaps) == 1 else url_for("association.index"),
+                rule="justeringen anslås hos varje kommun och region",
+            )
+        )
     return ending
 
 

@@ -1,11 +1,11 @@
 """Questions about budgets, contributions and samråd; the table of the year is in ``outlook``."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from typing import Any, TypeVar
 
-from sqlalchemy import Integer, case, cast, extract, func, null, select, union, union_all
+from sqlalchemy import Integer, Select, case, cast, extract, func, null, select, union, union_all
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.accounts.domain import hash_token
@@ -90,6 +90,11 @@ def list_proposed_cases(session: Session) -> list[int]:
         select(BudgetYear.case_id).where(BudgetYear.year.in_(proposed)).order_by(BudgetYear.year)
     )
     return [case_id for case_id in session.scalars(cases) if case_id]
+
+
+def select_budget_cases() -> Select[*tuple[int | None]]:
+    """Select the cases that are about a year's budget (rule F19)."""
+    return select(BudgetYear.case_id)
 
 
 def versions(session: Session, year: int) -> Sequence[Budget]:
@@ -210,7 +215,11 @@ def _waiting(*, today: date) -> db.Statement:
 def members(session: Session, year: int) -> list[Member]:
     """Return those who were members when a year began."""
     found = organisation.members(session, date(year, 1, 1))
-    return [Member(one.id, one.name, one.party_type) for one in found]
+    return [_member(member) for member in found]
+
+
+def _member(row: MemberOrganisation) -> Member:
+    return Member(row.id, row.name, row.party_type, row.outside_region)
 
 
 def contribution_year(session: Session, year: int) -> ContributionYear | None:
@@ -231,12 +240,13 @@ def contribution(found: ContributionYear, member_id: int) -> Contribution:
 
 def standing(found: ContributionYear, row: Contribution) -> MemberShare:
     """Return how far one member's contribution has come."""
-    member = Member(row.member_id, row.member.name, row.member.party_type)
+    member = _member(row.member)
+    payers = [_member(other.member) for other in found.contributions if other.by_key_ore]
     asked = row.standing(EntryKind.REQUESTED)
     return MemberShare(
         member_id=member.id,
         name=member.name,
-        share=sharing.share_words(member, row.key, found.basis),
+        share=sharing.share_words(member, row.key, found.basis, payers),
         by_key=row.by_key_ore,
         decided=row.ore,
         received=sum(one.ore for one in row.standing(EntryKind.RECEIVED)),
