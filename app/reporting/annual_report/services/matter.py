@@ -50,7 +50,8 @@ class DocumentMatter(Matter):
         return self.build_ruling(Verdict.ADOPT, {}) if is_adopted else None
 
     def lock(self) -> None:
-        self.document = queries.document(self.session, self.document.id, locked=True)
+        self.session.flush()
+        self.session.refresh(self.document, with_for_update=True)
 
     def call_up(self, actor: Actor, meeting_id: int) -> None:
         adopting.place(
