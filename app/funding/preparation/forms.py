@@ -294,13 +294,13 @@ class AgendaForm(forms.Form):
     with_brief = BooleanField("Beredningsunderlaget", default=True)
     with_application = BooleanField("Ansökan som den skickades in", default=True)
 
-    def offer(self, meetings: Iterable[MeetingAhead], board_id: int) -> None:
+    def offer(self, meetings: Iterable[MeetingAhead]) -> None:
         """Let these meetings be chosen; the board's nearest one is preselected."""
         found = list(meetings)
         self.meeting_id.choices = {
             str(one.meeting_id): f"{one.body_name} {ui.short_date(one.held_on)}" for one in found
         }
-        self.offers_other_bodies = any(meeting.body_id != board_id for meeting in found)
-        boards = [meeting for meeting in found if meeting.body_id == board_id]
+        self.offers_other_bodies = not all(meeting.is_board for meeting in found)
+        boards = [meeting for meeting in found if meeting.is_board]
         if not self.is_submitted() and (boards or len(found) == 1):
             self.meeting_id.data = (boards or found)[0].meeting_id

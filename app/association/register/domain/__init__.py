@@ -313,6 +313,7 @@ class MeetingAhead:
     body_id: int
     body_name: str
     summoned: bool = False  # others read its agenda as it was sent
+    is_board: bool = True
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,7 +3,6 @@
 from flask import flash
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
 from app.documents import kinds
 from app.funding.applications.domain import Access, ApplicationState
 from app.funding.applications.models import Application
@@ -39,10 +38,7 @@ def put_on_agenda(found: Application, access: Access) -> ViewResponse:
     )
     here = {one.meeting_id for one in standing}
     on_agenda = found.state is ApplicationState.ON_AGENDA
-    form.offer(
-        [one for one in ahead if one.meeting_id in here] if on_agenda else ahead,
-        organisation.board(session).id,
-    )
+    form.offer([one for one in ahead if one.meeting_id in here] if on_agenda else ahead)
     if form.validate_on_submit() and form.run_service(_place, form, found):
         done = "Ärendet står på dagordningen med förslaget."
         if found.state is not ApplicationState.ON_AGENDA:

@@ -404,7 +404,12 @@ def list_meetings_for_case(session: Session, case_id: int) -> tuple[MeetingAhead
 def _as_ahead(meetings: Iterable[Meeting]) -> tuple[MeetingAhead, ...]:
     return tuple(
         MeetingAhead(
-            one.id, one.day, one.body_id, one.body.name, one.state is MeetingState.SUMMONED
+            one.id,
+            one.day,
+            one.body_id,
+            one.body.name,
+            one.state is MeetingState.SUMMONED,
+            is_board=one.body.kind is BodyKind.BOARD,
         )
         for one in meetings
     )
