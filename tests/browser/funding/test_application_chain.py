@@ -310,13 +310,11 @@ def hold(helena):
 def decide(helena):
     """The office states what the board decided, and the § says it."""
     helena.link(re.compile(NAME))
-    helena.link("Ange vad styrelsen beslutade", "Styrelsens beslut om")
     helena.fill("Villkor", "Insatsen redovisar två gånger om året.")
-    helena.press("Spara beslutet", "")
-    helena.goto(f"/sammantraden/{DAY}/protokoll/skriv", "Protokoll")
-    helena.link(re.compile(NAME))
-    clause = helena.page.get_by_role("textbox", name="Att-sats 1", exact=True)
-    expect(clause).to_have_value(re.compile("Norrlands folkhögskola.*320"))
+    helena.press("Spara")
+    expect(helena.page.locator("[data-part=decision]")).to_contain_text(
+        re.compile("Norrlands folkhögskola.*320.*två gånger om året", re.DOTALL)
+    )
     read_every_paragraph(helena)
 
 

@@ -115,9 +115,7 @@ def propose(helena):
 
 def decide(helena):
     helena.link(re.compile(NAME))
-    expect(helena.page.get_by_role("textbox", name="Att-sats 1", exact=True)).to_have_value(
-        re.compile("slutar den 30 juni 2019 i stället för den 31 december 2018")
+    expect(helena.page.locator("[data-part=decision]")).to_contain_text(
+        "slutar den 30 juni 2019 i stället för den 31 december 2018"
     )
-    helena.link("Ange vad styrelsen beslutade", "Styrelsens beslut om")
-    helena.press("Spara beslutet", "")
     chain.read_every_paragraph(helena)

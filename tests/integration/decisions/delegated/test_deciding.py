@@ -17,7 +17,8 @@ from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.services import waiting as waiting_services
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.models import DecisionClause, Paragraph
+from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.services import add_clause
 from app.meetings.minutes.services.outcomes import set_outcome
 from tests.factories import board
 from tests.factories import meetings as make
@@ -197,7 +198,7 @@ def test_a_committees_minutes_are_notified_once_or_wait_again(db_session, world,
     assert waiting(db_session, world) == ([told.heading] if outcome is Outcome.TABLED else [])
 
 
-def test_what_was_notified_is_notified_though_another_part_was_referred_back(
+def test_every_decision_of_a_paragraph_waits_again_when_a_part_is_referred_back(
     db_session, world, director, decide
 ):
     made, other = decide(), decide(heading="Avtal om städning")
@@ -206,13 +207,12 @@ def test_what_was_notified_is_notified_though_another_part_was_referred_back(
     take_up(db_session, director, meeting, other)
     board.opened(db_session, world, meeting)
     (paragraph,) = db_session.query(Paragraph).filter_by(agenda_item_id=item.id)
-    back = f"återremittera {other.label} för komplettering"
-    paragraph.outcome, paragraph.outcome_reason = Outcome.REFERRED_BACK, "för komplettering"
-    paragraph.clauses = [
-        DecisionClause(position=at, text=text)
-        for at, text in enumerate([f"lägga {made.label} till handlingarna", back], start=10)
-    ]
+    where = {"actor": director, "meeting": meeting, "paragraph_id": paragraph.id}
+    key = add_clause(db_session, clause=f"lägga {other.label} till handlingarna", **where)
+    referral = {"outcome": Outcome.REFERRED_BACK, "reason": "för komplettering", "part": [key]}
+    set_outcome(db_session, **referral, **where)
 
     board.attested(db_session, world, meeting)
 
-    assert [one.label for one in queries.unreported(db_session)] == [other.label]
+    assert [one.label for one in queries.unreported(db_session)] == [made.label, other.label]
+    assert len(waiting(db_session, world)) == 2

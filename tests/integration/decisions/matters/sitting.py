@@ -46,8 +46,10 @@ class Sitting:
     def __init__(self, session, world, office, meeting, case_id):
         self.session, self.world, self.office = session, world, office
         self.meeting, self.case_id = meeting, case_id
-        self.home = f"/sammantraden/{meeting.held_on}"
-        self.place = [p.place for p in self.facts.paragraphs if p.case_id == case_id][-1]
+        self.home = f"/sammantraden/{meeting.day.slug}"
+        facts = self.facts
+        self.place = [p.place for p in facts.paragraphs if p.case_id == case_id][-1]
+        self.chair_id = next(p.id for p in facts.attendees if p.person_id == world.chair.person_id)
         self.editor = f"{self.home}/protokoll/skriv/{self.place}"
 
     @property
@@ -78,8 +80,7 @@ class Sitting:
 
     def move(self, kind, text="", **fields):
         """Write in a motion, and return the option that stands for it."""
-        chair = next(p for p in self.facts.attendees if p.person_id == self.world.chair.person_id)
-        self.submit("yrkande", movers=chair.id, kind=kind, text=text, **fields)
+        self.submit("yrkande", movers=self.chair_id, kind=kind, text=text, **fields)
         return f"motion{self.paragraph.deliberation.motions[-1].id}"
 
     def amend(self, kronor_per_year):

@@ -19,6 +19,7 @@ from app.funding.rulings import queries
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes import exchange
 from app.meetings.minutes.domain.decision import decide
+from app.meetings.minutes.domain.drafts import RULING_KEY
 from app.meetings.minutes.domain.terms import Outcome
 from tests.factories import board, cycle
 from tests.factories.meetings import PDF, send_summons
@@ -31,7 +32,6 @@ from tests.integration.decisions.matters.sitting import (
     grant,
 )
 from tests.integration.meetings.minutes.exchange_help import emptied
-from tests.support.html_client import form_values
 
 LOWERED = "beloppet ändras till 200 000 kr"
 TO_SIGN = "uppdra till förbundschefen att teckna överenskommelsen"
@@ -74,14 +74,19 @@ def test_an_added_clause_stops_the_lock_until_its_amount_is_in_the_ruling(
         requesting.save(db_session, actor=actor, found=initiative, version=0, asked=asked)
 
 
-def test_an_amendment_in_words_that_wins_stops_the_lock_until_it_has_amounts(application, sitting):
-    amendment = sitting.move("amendment", LOWERED, parts=0)
-    sitting.vote(PROPOSAL, amendment, "jjnnn")
-    sitting.assert_lock_refuses("motion_without_ruling")
-    motion = f"yrkande/{amendment.removeprefix('motion')}"
-    assert f'href="{sitting.editor}/{motion}"' in sitting.office.get(f"{sitting.home}/las").text
+def test_an_amendment_needs_its_amounts_which_are_granted_when_it_wins(application, sitting):
+    address = f"{sitting.editor}/yrkande"
+    in_words = {
+        "movers": sitting.chair_id,
+        "kind": "amendment",
+        "parts": RULING_KEY,
+        "text": LOWERED,
+    }
+    refused = sitting.office.post(address, data=sitting.office.get(address).form() | in_words)
+    assert refused.status_code == 422
+    assert refused.tree.find(".//a[@href='#ruling_verdict']") is not None
 
-    sitting.submit(motion, **grant(50_000))
+    sitting.vote(PROPOSAL, sitting.amend(50_000), "jjnnn")
     sitting.attest()
 
     assert application.granted_ore == 200_000 * KR
@@ -215,10 +220,7 @@ def test_the_clause_of_an_assignment_cannot_be_reworded_or_guessed(db_session, s
     assert assignments.commissions(db_session) == []
 
 
-@pytest.mark.parametrize(("choice", "kronor"), [(0, [150_000, 50_000]), (1, [50_000, 150_000])])
-def test_two_who_lower_different_amounts_never_get_both_cuts(
-    world, sitting, as_user, choice, kronor
-):
+def test_two_who_lower_different_amounts_never_get_both_cuts(world, sitting, as_user):
     colleague = as_user(world.administrator)
     stale = colleague.get(sitting.editor).form(sitting.editor)
     sitting.save(ruling_ore_2017_0="50 000")
@@ -227,10 +229,9 @@ def test_two_who_lower_different_amounts_never_get_both_cuts(
 
     assert conflict.status_code == 409
     assert sum_ruling(sitting.paragraph.ruling) == 500_000
-    chosen = form_values(conflict.tree.findall(".//main//form")[choice])
-    colleague.post(sitting.editor, data=chosen)
+    colleague.post(sitting.editor, data=conflict.form())
     terms = sitting.paragraph.ruling.terms
-    assert [terms["ore_2017_0"] // KR, terms["ore_2018_0"] // KR] == kronor
+    assert (terms["ore_2017_0"], terms["ore_2018_0"]) == (150_000 * KR, 50_000 * KR)
 
 
 def test_the_old_decision_page_leads_to_the_paragraph_and_saves_nothing(application, sitting):

@@ -15,6 +15,7 @@ from app.funding.applications.domain import ApplicationOutcome, ApplicationState
 from app.funding.rulings import queries
 from app.funding.rulings.services import letters
 from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError, format_error
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.queries.agenda import removed
@@ -102,9 +103,9 @@ def test_an_item_is_not_put_back_while_another_meeting_has_the_application(
     board.placed(db_session, world, application, create_meeting(db_session, world, held_on=NEXT))
     (entry,) = removed(db_session, first.id)
 
-    answer = office.post(f"/sammantraden/{HELD_ON}/borttaget/{entry.id}")
+    page = office.post(f"/sammantraden/{HELD_ON}/borttaget/{entry.id}", follow_redirects=True)
 
-    assert answer.status_code == 422
+    assert format_error(DomainError("agenda.matter_elsewhere")) in page.words
     assert agenda_queries.item_about(db_session, **where) is None
     assert queries.proposal(db_session, application.id).meeting_on == NEXT
 
@@ -168,8 +169,7 @@ def test_a_corrected_amount_reaches_grant_letter_agreement_and_public_page(
     agreements.save_agreement(db_session, version=draft.version_id, terms=terms, **where)
     agreement = agreements.offer_agreement(db_session, **where)
     assert plain(agreement.file_version.data["beviljat"]) == "500 000 kr"
-    public = new_client().get("/beviljade-insatser").words
-    assert ("500 000 kr" in public, "600 000 kr" in public) == (True, False)
+    assert "Beviljat belopp 500 000 kr" in new_client().get("/beviljade-insatser").words
     assert list_violations(db_session) == []
 
 

@@ -31,9 +31,14 @@ def hold_on_budget(session, world):
     """Return a budget with a frame of 5 000 000 kr, and the meeting where it is proposed."""
     actor, meeting = cycle.office(world), create_meeting(session, world)
     budget = drafting.begin(session, actor=actor, year=2018)
-    where = {"actor": actor, "row": budget, "version": None}
-    drafting.write(session, amounts={BudgetItem("individual"): (5_000_000 * KR, 0, 0)}, **where)
-    budget_adopting.propose(session, meeting_id=meeting.id, **where)
+    year, amounts = (
+        drafting.locked(session, 2018),
+        {BudgetItem("individual"): (5_000_000 * KR, 0, 0)},
+    )
+    where = {"actor": actor, "row": budget}
+    drafting.write(session, version=year.version_id, amounts=amounts, **where)
+    session.flush()
+    budget_adopting.propose(session, version=year.version_id, meeting_id=meeting.id, **where)
     return budget, hold(session, world, meeting)
 
 

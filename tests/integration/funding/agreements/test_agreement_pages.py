@@ -233,7 +233,7 @@ def test_a_draft_falls_without_a_letter_and_what_is_signed_does_not_fall(
     assert row.state is AgreementState.SIGNED
 
 
-def test_the_boards_conditions_stand_in_the_agreement_however_they_were_written(
+def test_the_agreement_has_the_rulings_conditions_and_shows_the_whole_decision(
     office, db_session, world, application
 ):
     meeting = board.opened(db_session, world, board.placed(db_session, world, application))
@@ -245,11 +245,8 @@ def test_the_boards_conditions_stand_in_the_agreement_however_they_were_written(
     grant = board.ruling(db_session, application, conditions=["En utvärdering görs."])
     decisions.state_and_confirm(db_session, world, application.case_id, grant)
 
-    page = office.get(_agreed(office, application)).text
+    page = office.get(_agreed(office, application)).words
 
     row = queries.agreement(db_session, application.id)
-    assert row.terms.startswith(
-        "Styrelsens villkor:\n- Kommunen bidrar med lokal\n- Rapport lämnas varje kvartal\n"
-        "- En utvärdering görs\n\n"
-    )
-    assert "Kommunen bidrar med lokal" in page
+    assert row.terms.startswith("Styrelsens villkor:\n- En utvärdering görs\n\n")
+    assert all(clause in page for clause in clauses)
