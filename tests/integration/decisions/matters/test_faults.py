@@ -66,9 +66,10 @@ def test_an_added_clause_stops_the_lock_until_its_amount_is_in_the_ruling(
     clock.stop("2017-03-10T12:00")
     initiative = sign_agreement(db_session, world, application)
     assert initiative.granted_ore == 200_000 * KR
-    line = payments.account(db_session, initiative).lines[0]
+    lines = payments.account(db_session, initiative).lines
+    assert [line.left for line in lines] == [50_000 * KR] * 4
     giro = payments.payee(db_session, initiative).giros[0].split()
-    asked = Asked({line.key: 280_000 * KR}, "Löner", *giro, "Gunvor Hedlund")
+    asked = Asked({lines[0].key: 70_000 * KR}, "Löner", *giro, "Gunvor Hedlund")
     actor = cycle.office(world)
     with pytest.raises(DomainError, match="over_line"):
         requesting.save(db_session, actor=actor, found=initiative, version=0, asked=asked)
