@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.association.register.services import case_panels, decision_recorded
+from app.association.register.services import case_panels
 from app.association.reminders.services import awaited
 from app.funding.agreements.services import agreement_signed
 from app.funding.initiatives.services import initiative_panels
@@ -18,7 +18,6 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     for part in (requesting, accounts, paying):
         app.register_blueprint(part.pages)
-    decision_recorded.subscribe(adjusting.follow_decision)
     agreement_signed.subscribe(adjusting.follow_agreement)
     awaited.subscribe(notifications.awaited)
     tasks.subscribe(routes.tasks)

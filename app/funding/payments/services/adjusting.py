@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.register.domain import DecisionRecorded
 from app.funding.agreements.domain import SignedAgreement
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import notifications, queries, services
@@ -303,9 +302,9 @@ def strike(session: Session, entry: Adjusting, *, row: Strikable) -> None:
     _mail_owner(session, entry, "En post är struken", f"Posten {what} gäller inte längre.")
 
 
-def follow_decision(session: Session, _actor: Actor | None, decision: DecisionRecorded) -> None:
+def follow_decision(session: Session, case_id: int) -> None:
     """Let a § that lowers a grant take the place of the office's entries that no longer fit."""
-    for found in queries.lowered(session, decision.case_id):
+    for found in queries.lowered(session, case_id):
         give_way(session, None, found)  # not the doing of whoever attested last
 
 

@@ -19,6 +19,7 @@ from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationEvent, ApplicationState
 from app.funding.applications.models import Application
+from app.funding.payments.services import adjusting
 from app.funding.preparation.services import agenda
 from app.funding.rulings import queries
 from app.funding.rulings.domain import OUTCOMES, Ruling, terms
@@ -167,6 +168,7 @@ class ApplicationMatter(Matter):
         paragraph = decisions.keep_paragraph(self.session, self.application, signed, counts=True)
         self.on_placed(actor, signed.meeting_on)
         decisions.apply_ruling(self.session, actor, self.application, self._read(ruling), paragraph)
+        adjusting.follow_decision(self.session, self.case_id)
 
     on_returned = on_adopted
 
