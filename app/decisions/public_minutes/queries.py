@@ -199,16 +199,23 @@ def newest(
 
 def list_decisions(session: Session, minutes: Sequence[NewestRow]) -> list[PublishedDecision]:
     """Return the §§ of published minutes that decide a matter, in the order of the minutes."""
+    if not minutes:
+        return []
     rows = session.execute(
         select(
             Paragraph.meeting_id,
             Paragraph.number,
-            Paragraph.standing.in_(_PROCEDURAL),
-            Paragraph.outcome.in_(_TAKES_NOTE) | Paragraph.kind.in_(_REPORTED),
+            Paragraph.standing.in_(_PROCEDURAL).label("is_standing"),
+            (Paragraph.outcome.in_(_TAKES_NOTE) | Paragraph.kind.in_(_REPORTED)).label(
+                "takes_note"
+            ),
             Paragraph.at_once,
         ).where(Paragraph.meeting_id.in_([row.meeting_id for row in minutes]))
     )
-    formalities = {(meeting_id, number): Formality(*facts) for meeting_id, number, *facts in rows}
+    formalities = {
+        (row.meeting_id, row.number): Formality(row.is_standing, row.takes_note, row.at_once)
+        for row in rows
+    }
     decisions = []
     for row in minutes:
         for paragraph in row.data["paragrafer"]:
