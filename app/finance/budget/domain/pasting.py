@@ -3,8 +3,8 @@
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
-from itertools import dropwhile
+from dataclasses import dataclass, replace
+from itertools import chain, dropwhile
 
 from app.finance.books.domain import charts, outcome
 from app.finance.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, BookLine, StatementSection
@@ -25,11 +25,11 @@ from app.kernel.text import parsing
 _YEAR = re.compile(r"(?i)[^\d]*20(\d\d)[^\d]*|(?:budget|plan|prognos|utfall) ?[-–’']?(\d\d)")
 _PAST = re.compile("(?i)utfall|prognos|bokslut")  # a heading over what is no budget
 _UNITS = {"tkr": r"\b(?:tkr|ksek|tsek|tusental?)\b", "mkr": r"\b(?:mn?kr|msek|miljoner)\b"}
+_ROUNDING = 500  # a sum of rounded rows may differ by this part of itself
 _SMALL = 50_000_00  # a table whose largest amount is less is hardly in kronor
-_SUM = re.compile(
-    r"(?:(?:del)?summa|s:a|totalt?|totala|(?:årets |budgeterat )?resultat|\w+gående|eget kapital)\b"
-    r"|.*\btotalt$"
-)
+# These labels only propose a sum; the amounts decide.
+_SUM = re.compile(r"(?:(?:del)?summa|s:a|totalt?|totala|resultat)\b|.*\btotalt$")
+_EQUITY = re.compile(r"(?:(?:in|ut)gående )?eget kapital\b.*")
 _RESULT = re.compile(r"(?:årets |budgeterat |beräknat )?resultat:?")
 _HEADING = re.compile("intäkt|inkomst|kostnad|utgift|insatser|finansiell")
 _INCOME = re.compile("intäkt|inkomst")
@@ -89,10 +89,11 @@ class Pasted:
     rows: Sequence[PastedRow]
     result: int | None
     remarks: list[str]
+    passed_over: Sequence[str] = ()  # sums, each with its amounts as they were typed
 
 
 def read(rows: Sequence[Sequence[str]], year: int) -> Pasted:
-    """Return a table's rows; sums are passed over.
+    """Return a table's rows, and name each sum that is passed over.
 
     Raises:
         DomainError: on ``pasted``, with the row and the cause.
@@ -100,6 +101,7 @@ def read(rows: Sequence[Sequence[str]], year: int) -> Pasted:
     blocks: list[list[PastedRow]] = [[]]  # between headings and sums
     columns: dict[int, int] = {}
     unit, under, result = _unit(rows), "", None
+    passed_over: list[str] = []
     for cells in rows:
         named = next((at for at, cell in enumerate(cells) if _LETTER.search(cell)), len(cells))
         label, filled = folded("".join(cells[named : named + 1])), _has_amount(cells[named + 1 :])
@@ -107,21 +109,55 @@ def read(rows: Sequence[Sequence[str]], year: int) -> Pasted:
             if year not in years:
                 raise DomainError("budget.paste_years", field="pasted", year=year)
             columns, filled = {at: years[year + at] for at in YEARS if year + at in years}, False
-        if filled and not _SUM.match(label):
-            blocks[-1].append(PastedRow(cells[named], under, _amounts(cells, named, columns, unit)))
-        elif filled:
+        if filled and (_RESULT.fullmatch(label) or _EQUITY.fullmatch(label)):
             blocks.append([])
-            under = "kostnader" if _INCOME.search(label) else under or "övrigt"
-            with suppress(DomainError):
-                result = (
-                    _amounts(cells, named, columns, unit)[0] if _RESULT.fullmatch(label) else result
-                )
+            under = under or "övrigt"
+            passed_over.append(_describe(cells, named))
+            if _RESULT.fullmatch(label):
+                with suppress(DomainError):
+                    result = _amounts(cells, named, columns, unit)[0]
+        elif filled:
+            row = PastedRow(cells[named], under, _amounts(cells, named, columns, unit))
+            if _is_total(row, [*chain(*blocks)]):
+                blocks.append([])
+                under = "kostnader" if _INCOME.search(label) else under or "övrigt"
+                passed_over.append(_describe(cells, named))
+            else:
+                blocks[-1].append(row)
         elif _HEADING.search(label):
             blocks.append([])
             under = label
     if not columns and any(_PAST.search(" ".join(row[1:])) for row in rows if not _has_amount(row)):
         raise DomainError("budget.paste_years", field="pasted", year=year)
-    return _checked(blocks, result, unit)
+    return replace(_checked(blocks, result, unit), passed_over=passed_over)
+
+
+def _describe(cells: Sequence[str], named: int) -> str:
+    amounts = "; ".join(filter(None, cells[named + 1 :]))
+    return f"”{cells[named]}” ({amounts})"
+
+
+def _is_total(row: PastedRow, above: Sequence[PastedRow]) -> bool:
+    """Say whether a row is called a sum, and the rows above add up to it."""
+    if not _SUM.match(folded(row.label)):
+        return False
+    if not any(row.amounts.values()):
+        return True
+    sums = (((), above[at:]) for at in range(len(above)))
+    differences = ((above[:at], above[at:]) for at in range(1, len(above)))
+    return any(_adds_up(row, first, second) for first, second in chain(sums, differences))
+
+
+def _adds_up(row: PastedRow, incomes: Sequence[PastedRow], costs: Sequence[PastedRow]) -> bool:
+    """Say whether a row is the difference of two groups in every year, apart from rounding."""
+    for at, ore in row.amounts.items():
+        first, second = (
+            sum(part.amounts.get(at, 0) for part in group) for group in (incomes, costs)
+        )
+        rounding = max(abs(first), abs(second)) // _ROUNDING
+        if abs(abs(abs(first) - abs(second)) - abs(ore)) > rounding:
+            return False
+    return True
 
 
 def _has_amount(cells: Iterable[str]) -> bool:
@@ -154,6 +190,12 @@ def _checked(blocks: list[list[PastedRow]], result: int | None, unit: str) -> Pa
     remarks = [one for block in blocks for one in _drop_subtotals(block)]
     remarks += [one for block in blocks for one in _mark_odd(block)]
     rows = [one for block in blocks for one in block]
+    remarks += [
+        f"”{row.label}” är inte summan av raderna ovanför, och är därför medtagen. "
+        "Töm raden om den ändå är en summa."
+        for row in rows
+        if _SUM.match(folded(row.label))
+    ]
     if not unit and max(abs(ore) for one in rows for ore in (0, *one.amounts.values())) < _SMALL:
         remarks.append(
             "Beloppen är små. Är de i tusental? Klistra då in igen, med tkr på en egen rad."

@@ -35,7 +35,7 @@ from app.kernel.http.web import (
     redirect_to,
 )
 from app.kernel.text import table_reader
-from app.kernel.text.swedish import format_day, pluralize
+from app.kernel.text.swedish import format_day, join_words, pluralize
 from app.meetings.agenda import queries as agenda_queries
 
 if TYPE_CHECKING:
@@ -184,6 +184,8 @@ def write(year: int, number: int) -> ViewResponse:
             told = (
                 f"{pluralize(len(pasted.rows), 'En rad', 'rader')} från Excel står nu i tabellen."
             )
+            if pasted.passed_over:
+                told += f" Summor som inte är medtagna: {join_words(pasted.passed_over)}."
     elif posted and act == "save" and form.validate_on_submit():
         typed = form.typed()
         if not form.summary_errors and form.run_service(

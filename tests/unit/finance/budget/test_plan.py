@@ -224,3 +224,21 @@ def test_a_groups_own_row_is_not_counted_beside_its_parts():
     assert [one.split()[0] for one in found.remarks] == [
         "”Hyra”", "”Administration”", "”Insatser”", "Beloppen",
     ]  # fmt: skip
+
+
+@pytest.mark.parametrize(
+    "label",
+    [
+        "Pågående insatser",
+        "Resultat- och effektutvärdering",
+        "Genomgående kompetensutveckling",
+        "Total rehabilitering Norr",
+    ],
+)
+def test_a_row_is_a_sum_only_when_its_amount_is_one(label):
+    rows = [["Administration", "560 000"], [label, "4 500 000"], ["Summa", "5 060 000"]]
+
+    table = pasting.read(rows, 2026)
+
+    assert [row.amounts[0] for row in table.rows] == [560_000_00, 4_500_000_00]
+    assert table.passed_over == ["”Summa” (5 060 000)"]
