@@ -155,13 +155,17 @@ def _read(placed: _Placed, known: dict[str, BookLine], *, before: bool) -> BookO
 def periods(session: Session, years: Collection[int]) -> dict[date, BookOutcome]:
     """Return all that is known of some years, by last day and in that order: parts and wholes.
 
-    A year without a whole book of its own is read from the comparison figures of the next.
+    A year without any book of its own is read from the comparison figures of the next. They never
+    displace its own books, since the file does not tell whether that year was wholly booked.
     """
     books = _in_use(session, min(years), max(years) + 1) if years else ()
     known = lines(session) if books else {}
     found: dict[date, BookOutcome] = {}
+    own_years = {db.or_404(used.book.ends_on).year for used in books}
     for before, used in product((False, True), reversed(books)):
         own = db.or_404(used.book.ends_on)
+        if before and own.year - 1 in own_years:
+            continue
         day = date(own.year - 1, 12, 31) if before else own
         if day.year in years and day not in found and (one := _outcome(used, known, before=before)):
             found[day] = one

@@ -122,7 +122,7 @@ def likely_end(ledger: Ledger) -> date | None:
     if own.ends_on is None:
         return ledger.covers_to_on
     days = [ledger.covers_to_on, ledger.made_on]
-    if voucher and (ledger.made_on or date.min) <= own.ends_on:
+    if voucher:
         days.append(voucher + relativedelta(day=31))
     first = own.starts_on or date(own.ends_on.year, 1, 1)
     return min([own.ends_on, *(day for day in days if day and day >= first)])

@@ -245,6 +245,17 @@ def test_the_year_before_and_another_dimension_can_be_chosen(office):
     assert queries.books(office.session)[0].dimension == "1"
 
 
+def test_comparison_figures_never_displace_the_years_own_books(office):
+    january = sie(NEXT + "#RAR -1 20160101 20161231" + OPEN.replace(" 0 ", " -1 "), year=2017)
+    office.use(january, "2017-01-08")
+    assert queries.outcome(office.session, 2016).compared
+
+    office.use(sie(), "2016-11-30")
+
+    booked = queries.outcome(office.session, 2016)
+    assert (booked.ends_on, booked.whole_year) == (date(2016, 11, 30), False)
+
+
 def test_rule_books_a_year_that_opens_otherwise_than_the_last_closed_is_warned_of(office):
     office.use(sie())
     year = office.use(sie(NEXT.replace("400", "410").replace("350", "360"), year=2017))

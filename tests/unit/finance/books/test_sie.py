@@ -110,7 +110,8 @@ def test_vouchers_that_do_not_give_the_balances_are_told_of_and_other_years_left
 @pytest.mark.parametrize(
     ("records", "day"),
     [
-        ("#GEN 20170210\n" + VOUCHER, date(2016, 12, 31)),
+        ("#GEN 20170210\n" + VOUCHER, date(2016, 3, 31)),
+        ("#GEN 20170210", date(2016, 12, 31)),
         ("#GEN 20160410\n" + VOUCHER, date(2016, 3, 31)),
         ("#GEN 20160910\n#OMFATTN 20160831", date(2016, 8, 31)),
         ("#GEN 20160910\n#OMFATTN 20151231", date(2016, 9, 10)),
