@@ -337,22 +337,19 @@ def hindsight(
 ) -> str:
     """Say how wrong a year's forecast of the costs was on a day, by what was known then.
 
-    Until the whole year is booked, only the initiatives are compared, with what they were paid.
+    Nothing is said until the whole year is booked: payments through Klubba may be a small part.
     """
     then = outlook(now.year, [one for one in known if (one.day or day) <= day], lines)
-    key, what = (COSTS, "kostnaderna") if now.closed else (Group.INITIATIVES, "insatserna")
-    column, came = (
-        (OutlookColumn.BOOKED, "Bokfört") if now.closed else (OutlookColumn.PAID, "Utbetalt")
-    )
-    expected, outcome = _cell(then, key, OutlookColumn.FORECAST), _cell(now, key, column)
-    if not (expected and outcome):
+    expected = _cell(then, COSTS, OutlookColumn.FORECAST)
+    outcome = _cell(now, COSTS, OutlookColumn.BOOKED)
+    if not (now.closed and expected and outcome):
         return ""
     off = abs(expected - outcome)
     way = f"{percent(off, abs(outcome))}{NBSP}% för {'hög' if expected > outcome else 'låg'}"
     verdict = f"Prognosen var {rounded(off)} eller {way}." if off else "Prognosen stämde."
     return (
-        f"Räknat på det som var känt den {format_day(day)} blir prognosen för {what} det året "
-        f"{rounded(expected)}. {came} blev {rounded(outcome)}. {verdict}"
+        f"Räknat på det som var känt den {format_day(day)} blir prognosen för kostnaderna det året "
+        f"{rounded(expected)}. Bokfört blev {rounded(outcome)}. {verdict}"
     )
 
 

@@ -133,8 +133,8 @@ def test_two_initiatives_of_one_name_stay_two_and_nothing_is_left_without_a_budg
     ("booked_to", "outcome", "told"),
     [
         (YEAR_END, {"booked": 160}, "Bokfört blev 160 kr. Prognosen var 40 kr eller 25 % för hög."),
-        (None, {"paid": 250}, "Utbetalt blev 250 kr. Prognosen var 50 kr eller 20 % för låg."),
-        (None, {"paid": 200}, "Prognosen stämde."),
+        (YEAR_END, {"booked": 250}, "Bokfört blev 250 kr. Prognosen var 50 kr eller 20 % för låg."),
+        (YEAR_END, {"booked": 200}, "Prognosen stämde."),
     ],
 )
 def test_last_years_forecast_is_judged_by_what_was_known_then(booked_to, outcome, told):
@@ -147,3 +147,10 @@ def test_last_years_forecast_is_judged_by_what_was_known_then(booked_to, outcome
 
     assert " ".join(rules.hindsight(now, known, LINES, AUTUMN).split()).endswith(told)
     assert rules.hindsight(now, known, LINES, date(2026, 1, 4)) == ""
+
+
+def test_a_forecast_is_not_judged_until_its_year_is_booked():
+    known = posts(STEPS, date(2026, 1, 5), granted=250)
+    now = rules.outlook(2026, [*known, *posts(STEPS, paid=3)], LINES, None)
+
+    assert rules.hindsight(now, known, LINES, AUTUMN) == ""
