@@ -140,6 +140,7 @@ MEETING_MACHINE: StateMachine[MeetingState, MeetingEvent, MeetingFacts] = StateM
 UNSENT = frozenset({_S.PLANNED, _S.DRAFTING})
 AGENDA_OPEN = UNSENT | {_S.SUMMONED}
 NOT_OVER = AGENDA_OPEN | {_S.IN_SESSION}
+FINISHED = frozenset({_S.POSTED, _S.FINAL, _S.CANCELLED})
 
 SENTENCES = {
     "meeting.ends_before_start": (

@@ -401,11 +401,15 @@ def _rows() -> Select[*tuple[Any, ...]]:
 def year_and_next(
     session: Session, year: int, today: date
 ) -> tuple[list[MeetingRow], MeetingRow | None]:
-    """Return a year's meetings and the next one, which may be of another year; one statement."""
+    """Return a year's meetings and the next one, which may be of another year; one statement.
+
+    The current year also has the unfinished meetings of earlier years.
+    """
     asked = _between_or_coming(first=date(year, 1, 1), last=date(year, 12, 31), today=today)
     rows = db.fetch_all(session, MeetingRow, asked)
     coming = (row for row in rows if row.state in domain.NOT_OVER and row.hours.last_day >= today)
-    return [row for row in rows if row.held_on.year == year], next(coming, None)
+    years = range(1, year + 1) if year == today.year else (year,)
+    return [row for row in rows if row.held_on.year in years], next(coming, None)
 
 
 @prepared
@@ -413,7 +417,8 @@ def _between_or_coming(*, first: date, last: date, today: date) -> Statement:
     coming = or_(Meeting.held_on >= today, Meeting.ends_on >= today) & Meeting.state.in_(
         domain.NOT_OVER
     )
-    return _rows().where(or_(Meeting.held_on.between(first, last), coming))
+    unfinished = (Meeting.held_on < first) & Meeting.state.not_in(domain.FINISHED)
+    return _rows().where(or_(Meeting.held_on.between(first, last), coming, unfinished))
 
 
 def years(session: Session) -> tuple[int, ...]:

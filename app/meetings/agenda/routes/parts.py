@@ -114,7 +114,6 @@ STATE_MARKS = {
     MeetingState.FINAL: "done",
     MeetingState.CANCELLED: "rejected",
 }
-_OVER = {MeetingState.POSTED, MeetingState.FINAL, MeetingState.CANCELLED}
 
 
 class Listed(NamedTuple):
@@ -135,7 +134,7 @@ def listed_meetings(
 ) -> tuple[tuple[str, tuple[Listed, ...]], ...]:
     """Group a year's meetings: to come, under way, done; what is done begins with the latest."""
     found = list(rows)
-    done = [row for row in found if row.state in _OVER]
+    done = [row for row in found if row.state in domain.FINISHED]
     coming = [row for row in found if row.state in domain.NOT_OVER and row.hours.last_day >= today]
     left = [row for row in found if row not in done and row not in coming]
     groups = [("Kommande", coming), ("Inte klara", left), ("Klara", done[::-1])]

@@ -68,13 +68,16 @@ class TestPlanning:
     ):
         make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
         make.create_meeting(db_session, world, held_on=date(2017, 1, 20))
-        make.create_meeting(db_session, world, held_on=date(2016, 11, 18))
+        make.create_meeting(db_session, world, held_on=date(2016, 12, 16))
+        finished = make.create_meeting(db_session, world, held_on=date(2016, 11, 18))
+        finished.state = MeetingState.FINAL
 
         words = office.get("/sammantraden").words
 
         assert words.index("Nästa sammanträde") < words.index("Fredag 24 februari 2017")
         assert words.index("Kommande") < words.index("Styrelsen fre 21 apr 2017")
         assert words.index("Inte klara") < words.index("Styrelsen fre 20 jan 2017")
+        assert words.index("Inte klara") < words.index("fre 16 dec 2016")
         assert "18 nov 2016" not in words
         assert "fre 18 nov 2016" in office.get("/sammantraden?ar=2016").words
 
