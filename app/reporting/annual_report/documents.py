@@ -70,8 +70,9 @@ def final(
     return replace(frozen, state=state, signers=signers, signing=signing if signers else "")
 
 
-def _function(one: Signatory | YearSignature) -> str:
-    return ", ".join(filter(None, (capfirst(one.function), one.member)))
+def _function(signer: Signatory | YearSignature) -> str:
+    """Return the function in the board; a ledamot does not sign for her member (rule F22)."""
+    return capfirst(signer.function)
 
 
 def how(one: YearSignature) -> str:
