@@ -336,7 +336,7 @@ def awaited_reports(session: Session, found: Initiative) -> list[DomainError]:
         DomainError(
             "payment.report_due",
             report=f"{one.name.lower()}en",
-            day=format_day(one.due_on),
+            day=format_day(one.deadline),
             number=one.number,
         )
         for one in reports.overdue(session, found, clock.today())

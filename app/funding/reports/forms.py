@@ -3,11 +3,13 @@
 from typing import Any
 
 from wtforms import RadioField, SelectField
-from wtforms.validators import Optional
+from wtforms.validators import InputRequired, Optional
 
 from app.funding.reports.domain.sheet import Question, Sheet, Sort
 from app.kernel.http.forms import (
+    DateField,
     EditForm,
+    Form,
     LongTextField,
     MoneyField,
     TextField,
@@ -28,6 +30,13 @@ class ActForm(VersionForm):
         """Ask for the reason in the words of this act."""
         self.reason.label.text = label
         self.reason.flags.optional = False
+
+
+class ExtensionForm(Form):
+    """A new last day for a report."""
+
+    day = DateField("Ny sista dag", [InputRequired("Skriv den nya sista dagen.")])
+    reason = LongTextField("Skäl", [InputRequired("Skriv varför dagen flyttas.")], limit=2_000)
 
 
 class ReportForm(EditForm):

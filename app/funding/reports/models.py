@@ -36,6 +36,7 @@ class ProgressReport(Base):
     answers: Mapped[dict[str, Any]]  # by the names of Sheet.questions
     remark: Mapped[str] = mapped_column(default="")  # why the office returned or waived it
     returned_on: Mapped[date | None]
+    extended_to: Mapped[date | None]  # a later last day that the office has given
     version_id: Mapped[int] = mapped_column()
 
     versions: Mapped[list[ReportVersion]] = relationship(order_by="ReportVersion.number")

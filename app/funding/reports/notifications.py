@@ -48,7 +48,7 @@ def _letter(
 
 
 def _last_day(period: Period, today: date) -> str:
-    day = format_day(period.due_on)
+    day = format_day(period.deadline)
     return (
         f"Sista dagen var den {day}, så skicka den så snart ni kan."
         if period.late(today)
@@ -78,6 +78,15 @@ def returned(session: Session, initiative: Initiative, row: ProgressReport) -> N
     queue_letter(session, _letter(session, initiative, row.period, "Ändra {}", text), initiative)
 
 
+def queue_extension(
+    session: Session, initiative: Initiative, row: ProgressReport, reason: str
+) -> None:
+    """Tell the owner the new last day."""
+    text = f"har fått mer tid. {_last_day(row.period, clock.today())} Kansliet skriver:\n\n{reason}"
+    letter = _letter(session, initiative, row.period, "Ny sista dag för {}", text)
+    queue_letter(session, letter, initiative)
+
+
 _AHEAD = 30  # days before its last day that a report is something to do
 _TO_MEND = timedelta(days=7)  # from sending back to reminding
 
@@ -96,9 +105,9 @@ def awaited_of(session: Session, schedules: Iterable[Schedule], today: date) -> 
         if period is None:
             continue
         returned_on = None if period.unsent else own.rows[period.number].returned_on
-        due_on = period.due_on
+        due_on = period.deadline
         # The days of those that wait behind it count too, or one missing report would silence all.
-        marks = [one.due_on for one in own.periods if one.owed]
+        marks = [one.deadline for one in own.periods if one.owed]
         days = [(day - due_on).days + step for day in marks for step in (-before, 0, after)]
         if returned_on:
             days.append((returned_on + _TO_MEND - due_on).days)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import asdict
+from datetime import date
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import select
@@ -225,6 +226,26 @@ def waive(
     row = _row(session, own, number)
     _step(session, actor, row, ReportEvent.WAIVE, f"avstod från rapporten: {reason}")
     row.remark = reason
+
+
+def extend_deadline(
+    session: Session,
+    *,
+    actor: Actor,
+    initiative: Initiative,
+    number: int,
+    day: date | None,
+    reason: str,
+) -> None:
+    """Give a report a new last day, which lateness, reminders and the payment stop follow."""
+    own = queries.schedule(session, initiative)
+    day = domain.check_extension(own.period(number), day, clock.today())
+    _check_reason(reason)
+    row = _row(session, own, number)
+    row.extended_to = day
+    session.flush()
+    _note(session, actor, row, "extended", f"flyttade sista dagen till {day}: {reason}")
+    notifications.queue_extension(session, initiative, row, reason)
 
 
 def ask_again(

@@ -8,6 +8,7 @@ from enum import StrEnum
 from app.funding.agreements.domain import ReportDay
 from app.funding.initiatives.domain import owner, owns
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
+from app.kernel.core.errors import DomainError
 from app.kernel.core.state_machine import StateMachine, Transition
 
 SEE_ALL = permission("reports.see_all", is_office, is_board, is_auditor)
@@ -79,6 +80,12 @@ class Period:
     due_on: date
     final: bool
     state: ReportState | None = None
+    extended_to: date | None = None
+
+    @property
+    def deadline(self) -> date:
+        """Return the last day: the agreement's, or a later one that the office has given."""
+        return max(self.due_on, self.extended_to or self.due_on)
 
     @property
     def name(self) -> str:
@@ -111,7 +118,7 @@ class Period:
 
     def late(self, today: date) -> bool:
         """Say whether it is owed after its last day (rule LATE)."""
-        return self.owed and self.due_on < today
+        return self.owed and self.deadline < today
 
     def tag(self, today: date) -> tuple[str, str]:
         """Return its mark and its word."""
@@ -119,6 +126,7 @@ class Period:
 
 
 _DAY = timedelta(days=1)
+_LONGEST_EXTENSION = timedelta(days=365)
 # Reports in these months are about the year or the half-year that has ended.
 _COUNTED_FROM = {2: 1, 3: 1, 8: 7}
 
@@ -166,6 +174,17 @@ def before(every: Sequence[Period], today: date) -> Period | None:
     return replace(passed[-1], number=1, starts_on=passed[0].starts_on, state=ReportState.BEFORE)
 
 
+def check_extension(period: Period, day: date | None, today: date) -> date:
+    """Return the new last day of a report, if the office may give it."""
+    if not period.owed:
+        raise DomainError("report.closed")
+    earliest = max(period.due_on, today)
+    if day is None or not earliest <= day <= earliest + _LONGEST_EXTENSION:
+        latest = earliest + _LONGEST_EXTENSION
+        raise DomainError("report.extension_day", field="day", earliest=earliest, latest=latest)
+    return day
+
+
 def closed(period: Period, every: Sequence[Period], today: date) -> str:
     """Return the code of why a report cannot be written in; nothing when it can."""
     if period.state not in {None, *WRITTEN_IN}:
@@ -181,6 +200,7 @@ SENTENCES = {
     "report.not_begun": "Rapporten går att skriva när perioden har börjat.",
     "report.changed": "Rapporten har ändrats sedan du öppnade sidan. Läs den igen.",
     "report.later_begun": "Nästa rapport har redan tagit över den här perioden.",
+    "report.extension_day": "Välj en dag från {earliest} till {latest}.",
     "report.no_reason": "Skriv varför, med en mening eller två.",
     "report.personal_number": (
         "Texten innehåller något som ser ut som ett personnummer ({number}). Ta bort det: "

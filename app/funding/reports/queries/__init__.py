@@ -90,8 +90,13 @@ def _schedule(session: Session, found: Initiative, rows: dict[int, ProgressRepor
         starts_on=found.starts_on,
         ends_on=found.ends_on,
     )
-    states = {number: row.state for number, row in rows.items()}
-    return Schedule(found, [replace(one, state=states.get(one.number)) for one in periods], rows)
+    periods = [
+        replace(period, state=row.state, extended_to=row.extended_to)
+        if (row := rows.get(period.number))
+        else period
+        for period in periods
+    ]
+    return Schedule(found, periods, rows)
 
 
 def schedule(session: Session, found: Initiative) -> Schedule:

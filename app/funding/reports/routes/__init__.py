@@ -2,9 +2,10 @@
 
 from collections.abc import Callable, Mapping
 from dataclasses import replace
+from http import HTTPStatus
 from typing import Any
 
-from flask import Blueprint, request
+from flask import Blueprint, make_response, request
 
 from app.association.organisation import queries as organisation
 from app.association.register.domain import READ_REGISTER
@@ -14,7 +15,7 @@ from app.funding.initiatives.domain import READ_INITIATIVE
 from app.funding.reports import documents, queries, services
 from app.funding.reports.domain import HANDLE_REPORTS, SENTENCES, WRITE_REPORT, closed
 from app.funding.reports.domain.sheet import changes, faults, live_texts
-from app.funding.reports.forms import ActForm, report_form
+from app.funding.reports.forms import ActForm, ExtensionForm, report_form
 from app.funding.reports.models import ReportVersion
 from app.funding.reports.queries import Schedule
 from app.funding.reports.queries.sheets import build_sheet
@@ -24,6 +25,7 @@ from app.kernel.database import audit_log, db
 from app.kernel.http import web
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.autosave import list_invalid_fields
+from app.kernel.http.forms import Form
 from app.kernel.http.web import (
     GET_POST,
     ViewResponse,
@@ -37,6 +39,8 @@ from app.kernel.http.web import (
 pages = Blueprint(
     "reports", __name__, url_prefix="/insatser/<int:initiative_id>/rapporter/<int:number>"
 )
+
+_EXTENSION = "extension"
 
 
 def _opened(initiative_id: int, *, to_write: bool = False) -> Schedule:
@@ -60,7 +64,7 @@ def _version(own: Schedule, number: int) -> int:
     return own.rows[number].version_id if number in own.rows else 0
 
 
-def _does(form: ActForm, act: Callable[..., None], own: Schedule, number: int, **more: Any) -> bool:
+def _does(form: Form, act: Callable[..., None], own: Schedule, number: int, **more: Any) -> bool:
     return form.run_service(
         act, actor=require_actor(), initiative=own.initiative, number=number, **more
     )
@@ -86,7 +90,9 @@ def report(initiative_id: int, number: int) -> ViewResponse:
     return _page(own, number, ActForm())
 
 
-def _page(own: Schedule, number: int, form: ActForm) -> ViewResponse:
+def _page(
+    own: Schedule, number: int, form: ActForm, extension: ExtensionForm | None = None
+) -> ViewResponse:
     session, period, row = db.session(), own.period(number), own.rows.get(number)
     versions, writes = _readable(own, number), _writes(own)
     form.version.data = _version(own, number)
@@ -100,6 +106,7 @@ def _page(own: Schedule, number: int, form: ActForm) -> ViewResponse:
         initiative=own.initiative,
         period=period,
         row=row,
+        extension=extension or ExtensionForm(formdata=None, prefix=_EXTENSION),
         versions=versions,
         changes=changed,
         outdated=versions
@@ -228,6 +235,22 @@ def handle(initiative_id: int, number: int) -> ViewResponse:
             f"{own.period(number).name}en om {own.initiative.name} {done}.", "results.index"
         )
     return _page(own, number, form)
+
+
+@pages.post("/mer-tid")
+@requires(HANDLE_REPORTS)
+def extend(initiative_id: int, number: int) -> ViewResponse:
+    """Give the owner more time."""
+    own, form = _opened(initiative_id), ExtensionForm(prefix=_EXTENSION)
+    if form.validate_on_submit() and _does(
+        form, services.extend_deadline, own, number, day=form.day.data, reason=form.reason.data
+    ):
+        return flash_and_redirect(
+            "Sista dagen är flyttad.", "reports.report", initiative_id=initiative_id, number=number
+        )
+    response = make_response(_page(own, number, ActForm(formdata=None), form))
+    response.status_code = HTTPStatus.UNPROCESSABLE_ENTITY
+    return response
 
 
 @pages.get("/version-<int:serial>.docx")

@@ -33,7 +33,7 @@ def tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Return what the office has to read or remind of, or an owner to send."""
     if actor.may(HANDLE_REPORTS):
         late = [
-            one.due_on
+            one.deadline
             for own in queries.behind(session, today)
             for one in own.periods
             if one.unsent and one.late(today)

@@ -19,6 +19,7 @@ from app.funding.figures.models import FigureBatch
 from app.funding.reports import queries
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Role
+from app.kernel.core.clock import today
 from tests.factories.people import create_login, create_person, create_seat
 from tests.factories.reports import create_initiative, send_report
 
@@ -242,6 +243,42 @@ def test_rule_late_reminders_go_before_on_and_after_the_day(
     for _ in range(2):
         send_report(db_session, office, found)
     assert list(days_with_letters("2018-01", (15, 22))) == []
+
+
+def test_rule_late_more_time_moves_lateness_and_reminders_but_not_the_period(
+    db_session, found, first, as_, owner, clock, outbox
+):
+    def is_late():
+        db_session.expire_all()
+        return bool(queries.overdue(db_session, found, today()))
+
+    def is_reminded(day):
+        clock.stop(f"{day}T10:00")
+        before = len(outbox())
+        send_due(db_session)
+        return len(outbox()) > before
+
+    before = queries.schedule(db_session, found).periods
+    clerk, address = as_(Role.DIRECTOR), f"{first}/mer-tid"
+    typed = {"extension-day": "2017-09-29", "extension-reason": "Samordnaren är sjuk."}
+    assert owner.post(address, data=typed).status_code == 403
+    refused = submit(clerk, first, typed | {"extension-day": "2017-08-01"}, to=address)
+    assert (refused.status_code, is_late()) == (422, True)
+
+    submit(clerk, first, typed, to=address)
+
+    assert not is_late()
+    assert "29 september 2017" in outbox()[-1].body
+    after = queries.schedule(db_session, found).periods
+    assert [period.ends_on for period in after] == [period.ends_on for period in before]
+    assert [is_reminded(day) for day in ("2017-08-22", "2017-09-15", "2017-09-29")] == [
+        False,
+        True,
+        True,
+    ]
+    assert not is_late()
+    clock.stop("2017-09-30T10:00")
+    assert is_late()
 
 
 def test_the_association_has_breakdowns_of_its_own(db_session, office, found, first, as_):
