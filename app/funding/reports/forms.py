@@ -3,7 +3,7 @@
 from typing import Any
 
 from wtforms import RadioField, SelectField
-from wtforms.validators import InputRequired, Optional
+from wtforms.validators import Optional
 
 from app.funding.reports.domain.sheet import Question, Sheet, Sort
 from app.kernel.http.forms import (
@@ -35,8 +35,8 @@ class ActForm(VersionForm):
 class ExtensionForm(Form):
     """A new last day for a report."""
 
-    day = DateField("Ny sista dag", [InputRequired("Skriv den nya sista dagen.")])
-    reason = LongTextField("Skäl", [InputRequired("Skriv varför dagen flyttas.")], limit=2_000)
+    day = DateField("Ny sista dag", "Skriv den nya sista dagen.")
+    reason = LongTextField("Skäl", "Skriv varför dagen flyttas.", limit=2_000)
 
 
 class ReportForm(EditForm):
