@@ -35,6 +35,7 @@ ELSEWHERE = {
         "review_refusal": "the round before the signatures is over when a meeting is moved",
         "review_reminder": "the round before the signatures is over when a meeting is moved",
         "room": "which § is dealt with right now",
+        "signed_ruling": "what took effect where the matter is handled; the § has its own ruling",
         "signing_request": "under way at a service that knows the first association",
         "summons_opening": "who has read what was sent from elsewhere",
         "unsaved_text": "what a person's editor holds",

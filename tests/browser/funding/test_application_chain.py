@@ -311,7 +311,7 @@ def decide(helena):
     """The office states what the board decided, and the § says it."""
     helena.link(re.compile(NAME))
     helena.fill("Villkor", "Insatsen redovisar två gånger om året.")
-    helena.press("Spara")
+    helena.press(re.compile("^Spara$"))
     expect(helena.page.locator("[data-part=decision]")).to_contain_text(
         re.compile("Norrlands folkhögskola.*320.*två gånger om året", re.DOTALL)
     )

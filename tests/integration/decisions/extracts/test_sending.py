@@ -117,7 +117,7 @@ def test_rule_o1_a_mailed_extract_says_what_was_decided_and_is_registered_on_its
     assert "att förlänga insatsen Aktivitetscoach" in mail.body
     assert "med styrelsen i Samordningsförbundet Älvbygden" in mail.body
     assert "telefon 0999-123 45 eller kansli@alvbygden.example" in mail.body
-    assert "överklagar" not in mail.body
+    assert "Så överklagar du" in mail.body
 
     paragraph = queries.numbered(db_session, decided.id)[5]
     (record,) = db_session.scalars(OUTGOING)

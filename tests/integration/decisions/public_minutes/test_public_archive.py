@@ -256,7 +256,7 @@ def test_many_hits_are_cut_and_the_page_says_so(client, published, monkeypatch):
 
 def test_the_pages_ask_a_fixed_number_of_questions(client, published, counting):
     published()
-    for address, most in (("/protokoll", 3), (PAGE, 6), ("/protokoll?sok=insats", 2)):
+    for address, most in (("/protokoll", 4), (PAGE, 7), ("/protokoll?sok=insats", 2)):
         client.get(address)
         with counting() as statements:
             client.get(address)

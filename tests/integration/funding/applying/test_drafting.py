@@ -217,7 +217,7 @@ def test_an_answer_that_somebody_else_took_away_stays_away(db_session, fatima, a
     assert row.content == {"need": "Stöd", "background": "Länge"}
 
 
-def test_the_conflict_shows_what_was_taken_over_as_agreed(db_session, fatima, arvid, draft):
+def test_a_list_that_both_changed_is_shown_whole(db_session, fatima, arvid, draft):
     goals = VAGEN_VIDARE["goals"]["goals"]
     first = save(db_session, fatima, draft, "goals", {"goals": goals})
     version, seen = first.version_id, fingerprints(first.content)
@@ -228,13 +228,13 @@ def test_the_conflict_shows_what_was_taken_over_as_agreed(db_session, fatima, ar
         changed = [{**goals[0], "target": "60 procent"}, goals[1]]
         save(db_session, fatima, draft, "goals", {"goals": changed}, version, seen)
 
-    fields = {name: (mine, other) for name, _, mine, other in conflict.value.fields}
-    assert fields["goals-0-target"] == ("60 procent", "50 procent")
-    assert fields["goals-0-goal"][0] == fields["goals-0-goal"][1]
-    assert fields["goals-1-goal"] == ("Deltagare mår bättre.", "")
+    ((_, _, mine, saved),) = conflict.value.fields
+    parts = ("60 procent", "50 procent", "Deltagare mår bättre.")
+    assert [part in mine for part in parts] == [True, False, True]
+    assert [part in saved for part in parts] == [False, True, False]
 
 
-def test_a_budget_that_both_changed_is_shown_cell_by_cell(db_session, fatima, arvid, draft):
+def test_a_budget_that_both_changed_is_shown_whole(db_session, fatima, arvid, draft):
     first = save(db_session, fatima, draft, "budget", VAGEN_VIDARE["budget"])
     version, seen = first.version_id, fingerprints(first.content)
     theirs = {**VAGEN_VIDARE["budget"], "applied": {"2017": 100}}
@@ -244,11 +244,10 @@ def test_a_budget_that_both_changed_is_shown_cell_by_cell(db_session, fatima, ar
         mine = {**VAGEN_VIDARE["budget"], "applied": {"2017": 20_000}}
         save(db_session, fatima, draft, "budget", mine, version, seen)
 
-    fields = {name: (label, mine, other) for name, label, mine, other in conflict.value.fields}
-    assert fields["applied-0-ore"] == ("Söks av förbundet, rad 1: Belopp", "200", "1")
-    assert fields["costs-0-category"][1:] == ("Personal", "Personal")
-    assert fields["financing-0-form"][1:] == ("ESF-stöd", "ESF-stöd")
-    assert fields["periods-0"] == ("Period 1", "Analys och planering", "Analys och planering")
+    ((_, _, *sides),) = conflict.value.fields
+    mine, saved = (set(side.splitlines()) for side in sides)
+    assert (mine - saved, saved - mine) == ({"2017: 200\xa0kr"}, {"2017: 1\xa0kr"})
+    assert "Analys och planering" in mine & saved
 
 
 def test_a_budget_that_only_one_changed_needs_no_question(db_session, fatima, arvid, draft):

@@ -176,7 +176,7 @@ def test_rule_gdpr_a_masked_amount_is_told_by_no_other_way(client, granted, publ
 def test_a_line_says_that_its_paragraph_is_corrected(
     client, db_session, world, granted, meeting, publish
 ):
-    wanted = WantedCorrection.of("Medlefors folkhögskola", "Medlefors skola", "Fel namn.")
+    wanted = WantedCorrection.of("Ansökan om medfinansiering", "Ansökan om medel", "Fel rubrik.")
     about = {
         "actor": world.actor(world.chair, Role.CHAIR),
         "meeting": meeting,
