@@ -28,6 +28,8 @@ APPLICATION_PARTS = {
     f"funding/{name}"
     for name in ("calls", "applying", "preparation", "rulings", "agreements", "casework")
 }
+# Every kind of matter is decided in the same fields, and leads to its § in the same way.
+SHARED_MODULES = ("app.meetings.minutes.forms.rulings", "app.decisions.matters.routes")
 # What each of the lower layers may import, also from another package.
 _READING = {"queries", "policies", "models", "domain"}
 MAY_IMPORT = {
@@ -184,6 +186,8 @@ def trespassers(root: Path = ROOT) -> list[str]:
             continue
         for line, module in _imports(path, *PRIVATE):
             match module.split("."):
+                case _ if module in SHARED_MODULES or module.rpartition(".")[0] in SHARED_MODULES:
+                    pass
                 case ["app", area, name, layer, *_] if layer in PRIVATE:
                     owner = f"{area}/{name}"
                     if owner in owners and not _may_see(parts, owner, layer):
