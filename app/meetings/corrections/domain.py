@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import date
 from typing import Any, Self
 
-from app.association.register.domain.rulings import MatterRuling
+from app.association.register.domain.rulings import MatterRuling, RuledMatter
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import format_day
 
@@ -89,17 +89,21 @@ def check(wanted: WantedCorrection, row: Mapping[str, Any]) -> None:
 
 
 def check_beside_ruling(
-    wanted: WantedCorrection, row: Mapping[str, Any], ruling: MatterRuling, matter: str
+    wanted: WantedCorrection, row: Mapping[str, Any], ruling: MatterRuling, matter: RuledMatter
 ) -> None:
     """Refuse corrected text that would make the § say something else than is in effect.
 
     Raises:
         DomainError: ``correction.in_ruling``, ``correction.beside_ruling``.
     """
-    if any(wanted.was in _plain(clause) for clause in ruling.clauses):
-        raise DomainError("correction.in_ruling", field="was", matter=matter)
+    passages = [_plain(clause) for clause in ruling.clauses]
+    for name in map(_plain, matter.names):
+        if wanted.was in name:
+            passages = [part for passage in passages for part in passage.split(name)]
+    if any(wanted.was in passage for passage in passages):
+        raise DomainError("correction.in_ruling", field="was", matter=matter.title)
     if not wanted.leaves_ruling and any(wanted.was in _plain(text) for text in row["beslut"]):
-        raise DomainError("correction.beside_ruling", field="leaves_ruling", matter=matter)
+        raise DomainError("correction.beside_ruling", field="leaves_ruling", matter=matter.title)
 
 
 def word_ruling(

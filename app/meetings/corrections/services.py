@@ -101,7 +101,7 @@ def _checked(
         return word_ruling(wanted, in_effect, wanted.ruling)
     check(wanted, row)
     if matter and in_effect:
-        check_beside_ruling(wanted, row, in_effect, matter.title)
+        check_beside_ruling(wanted, row, in_effect, matter)
     return wanted
 
 

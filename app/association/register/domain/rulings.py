@@ -97,6 +97,10 @@ class RuledMatter(Protocol):
         """The matter in running text: "ansökan Nästa steg"."""
 
     @property
+    def names(self) -> tuple[str, ...]:
+        """The names in its att-satser. Their spelling is no part of a ruling."""
+
+    @property
     def stage(self) -> MatterStage: ...
 
     @property

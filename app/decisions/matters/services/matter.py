@@ -50,6 +50,10 @@ class Matter(ABC):
     def stage(self) -> MatterStage: ...
 
     @property
+    def names(self) -> tuple[str, ...]:
+        return ()
+
+    @property
     def version(self) -> str:
         return ""
 

@@ -53,6 +53,11 @@ class ApplicationMatter(Matter):
         return f"ansökan {self.application.name}"
 
     @property
+    def names(self) -> tuple[str, ...]:
+        matter = queries.matter_of(self.application)
+        return matter.applicant, matter.name
+
+    @property
     def stage(self) -> MatterStage:
         if self.application.moved_in or self.application.declined_on:
             return MatterStage.ENDED

@@ -184,6 +184,16 @@ def test_the_amount_cannot_be_corrected_as_text(granted, office):
     assert granted.granted_ore == 600_000 * KR
 
 
+def test_a_misspelt_name_in_the_ruling_can_be_corrected_as_text(granted, office):
+    address = correction_address(granted)
+    texts = {"was": granted.organisation, "should_be": "Rätt stavat", "reason": "Stavfel."}
+    typed = office.get(address).form() | texts
+
+    assert office.post(address, data=typed).status_code == 422
+    assert office.post(address, data=typed | {"leaves_ruling": "y"}).status_code < 400
+    assert granted.granted_ore == 600_000 * KR
+
+
 @kept
 def sign_as_text(session, world):
     """Return an application whose § an earlier release locked in the secretary's own words."""
