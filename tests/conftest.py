@@ -118,7 +118,7 @@ def _databases(metafunc: pytest.Metafunc) -> tuple[str, ...]:
     """
     folders = metafunc.definition.path.relative_to(Path(__file__).parent).parts
     chosen = metafunc.config.getoption("--databases")
-    if "integration" not in folders:
+    if "integration" not in folders or metafunc.definition.get_closest_marker("sqlite_only"):
         return ("sqlite",)
     if chosen in {"sqlite", "postgresql"}:
         return (chosen,)

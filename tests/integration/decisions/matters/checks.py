@@ -1,0 +1,191 @@
+"""Compares what the product has stored and printed with the model. Each yields (invariant, why)."""
+
+from __future__ import annotations
+
+import io
+import re
+import zipfile
+from collections import Counter
+
+from sqlalchemy import select
+
+from app.decisions.assignments import queries as assignments
+from app.decisions.matters.services.invariants import list_violations
+from app.documents.files import services as files
+from app.funding.agreements import queries as agreements
+from app.funding.agreements.domain import AgreementState
+from app.funding.applications.domain import ApplicationState
+from app.funding.payments import queries as payments
+from app.funding.payments.domain import RequestState
+from app.funding.rulings import queries as rulings
+from app.funding.rulings.services import letters
+from app.kernel.text.swedish import format_day
+from app.meetings.agenda.models import AgendaItem
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.services import attestation
+from tests.integration.decisions.matters.model import POSTPONED, Grant, find_in_effect
+from tests.support.page_lint import text_of
+
+YEAR = 2017
+
+
+def read_verdict(stored):
+    """Return a stored ruling in the model's terms."""
+    if stored is None:
+        return None
+    if stored["verdict"] in {"table", "refer_back"}:
+        return POSTPONED
+    cells = {name: ore for name, ore in stored["terms"].items() if name.startswith("ore_")}
+    first_year = sum(ore for name, ore in cells.items() if name.startswith(f"ore_{YEAR}"))
+    return Grant(first_year, sum(cells.values()))
+
+
+def check_stored(office):
+    excess, held = _measure_payments(office)
+    if excess > held:
+        yield "I2", f"{excess} öre approved above the agreement and not claimed back"
+    violations = list_violations(office.session)
+    # A payment on a payment list may have left the bank. It is reported until the office acts.
+    is_held = 0 < excess <= held
+    if is_held and not any(violation.invariant == "I2" for violation in violations):
+        yield "I2", "a listed payment above the agreement is not reported"
+    for violation in violations:
+        if not (is_held and violation.invariant == "I2"):
+            yield violation.invariant, f"audit: {violation.sentence}"
+    for case in office.cases:
+        yield from _check_effect(office, case)
+        yield from _check_agendas(office, case)
+    for paragraph in office.paragraphs:
+        if not paragraph.is_open:
+            yield from _check_locked(office, paragraph)
+
+
+def _measure_payments(office):
+    """Return the öre approved beyond agreements and claims, and those on a list but not paid."""
+    initiative = office.find_initiative()
+    if initiative is None:
+        return 0, 0
+    effects = [find_in_effect(office.paragraphs, case) for case in office.cases if case.is_agreed]
+    approved = held = 0
+    for request in payments.requests(office.session, initiative):
+        if request.state in {RequestState.APPROVED, RequestState.PAID}:
+            approved += office.requested[request.id]
+            if request.state is RequestState.APPROVED and request.payment.listed:
+                held += office.requested[request.id]
+    claimed = sum(claim.outstanding for claim in payments.claims(office.session, initiative))
+    return approved - claimed - sum(grant.first_year for _, grant in effects), held
+
+
+def _check_effect(office, case):
+    application = office.get_application(case)
+    paragraph, grant = find_in_effect(office.paragraphs, case) or (None, None)
+    record_id = paragraph and office.session.get_one(Paragraph, paragraph.id).record_id
+    if application.decision_record_id != record_id:
+        yield "I3", f"rests on record {application.decision_record_id}, not on {record_id}"
+    elif grant:
+        by_year = rulings.granted_by_year(office.session, [application.id])
+        lines = Grant(by_year.get(YEAR, 0), sum(by_year.values()))
+        if (lines, application.granted_ore) != (grant, grant.total):
+            yield "I1", f"signed {grant}, lines {lines}, granted {application.granted_ore}"
+
+
+def _check_agendas(office, case):
+    items = office.session.scalars(select(AgendaItem).where(AgendaItem.case_id == case.case_id))
+    signed = {p.meeting.id for p in office.paragraphs if p.case is case and p.is_signed}
+    live = {m.id for m in office.meetings if m.decides and m.state != "cancelled"} - signed
+    dropped = {p.meeting.id for p in office.paragraphs if p.case is case and p.is_dropped}
+    proposed = Counter(i.meeting_id for i in items if i.ruling and i.meeting_id in live - dropped)
+    state = office.get_application(case).state
+    if proposed.total() > 1 or (proposed and state is ApplicationState.READY_FOR_BOARD):
+        yield "I6", f"{state}, and proposed at the meetings {list(proposed.elements())}"
+
+
+def _check_locked(office, paragraph):
+    row = office.session.get_one(Paragraph, paragraph.id)
+    if any(map(paragraph.is_void, paragraph.answers)):
+        yield "I5", "a question names a motion that is not printed"
+    elif (verdict := read_verdict(row.ruling)) != paragraph.verdict and paragraph.meeting.decides:
+        yield "I4", f"{paragraph.verdict} won, {verdict} is locked"
+    given = assignments.given_at(office.session, paragraph.id)
+    registered = {each.id: (each.what, each.person_id, each.due_on) for each in given}
+    printed = [text for text in row.texts if text.startswith("uppdra")]
+    is_printed = len(printed) == len(registered) and all(
+        any(what in text and plain(format_day(due_on)) in plain(text) for text in printed)
+        for what, _, due_on in paragraph.assignments.values()
+    )
+    stand = all(each.stands == paragraph.is_signed for each in given)
+    if registered != paragraph.assignments or not is_printed or not stand:
+        yield "I7", f"given {paragraph.assignments}, registered {registered}, printed {printed}"
+
+
+def plain(text):
+    return " ".join(text.split())
+
+
+def _read_word(content):
+    with zipfile.ZipFile(io.BytesIO(content)) as archive:
+        parts = (name for name in archive.namelist() if re.match(r"word/(document|header)", name))
+        xml = "".join(archive.read(name).decode() for name in parts)
+    return plain(re.sub(r"<[^>]+>", "", re.sub(r"</w:p>|<w:tab/>|<w:br/>", " ", xml)))
+
+
+def _format_amount(ore):
+    return f"{ore // 100:,} kr".replace(",", " ")
+
+
+def check_documents(office):
+    """Read the Word files and the public page about each grant in effect."""
+    page = office.visitor.get("/beviljade-insatser")
+    sections = [plain(text_of(section)) for section in page.tree.iter("section")]
+    for case in office.cases:
+        paragraph, grant = find_in_effect(office.paragraphs, case) or (None, None)
+        case_number = office.get_application(case).case_number
+        public = " ".join(text for text in sections if f"Ärende {case_number}" in text)
+        if not grant or not grant.total:
+            if public:
+                yield "I8", f"the public page lists what is not granted: {public}"
+            continue
+        day = paragraph.meeting.day
+        number = office.session.get_one(Paragraph, paragraph.id).number
+        dated, cited = f"(?:{day}|{plain(format_day(day))})", rf"§ {number}\b"
+        patterns = {
+            "amount": rf"(?<!\d){_format_amount(grant.total)}",
+            "§": cited,
+            "date": dated,
+            "body": paragraph.meeting.body,
+        }
+        documents = {"public page": public, **_read_documents(office, case, paragraph, number)}
+        for name, text in documents.items():
+            # These have other dates too, so the decision's must stand beside its §.
+            citation = {"citation": f"{dated}, {cited}|{cited}\\D{{1,12}}{dated}"}
+            is_copy = name in {"minutes", "extract"}
+            for fact, pattern in (patterns | ({} if is_copy else citation)).items():
+                # Signed minutes stay as they are; the extract prints the rättelse.
+                is_outdated = (name, fact) == ("minutes", "amount") and paragraph.corrected
+                if not (is_outdated or re.search(pattern, text, re.IGNORECASE)):
+                    yield "I8", f"the {name} lacks the {fact} {pattern}: {text}"
+        office.counts["documents read"] += len(documents)
+
+
+def _read_documents(office, case, paragraph, number):
+    session, meeting = office.session, office.get_meeting(paragraph.meeting)
+    by_itself = paragraph.id if paragraph.meeting.state != "attested" else None
+    decision = rulings.latest_in_effect(session, case.application_id)
+    letter = rulings.letter(session, decision.id) or letters.send_letter(
+        session, actor=office.actor, application_id=case.application_id
+    )
+    session.flush()
+    stored = {"minutes": minutes.current_version(session, meeting.id, by_itself), "letter": letter}
+    agreement = agreements.agreement(session, case.application_id)
+    # A signed agreement is never rewritten; a later cut stands beside it.
+    is_current = case.offered_for == find_in_effect(office.paragraphs, case)
+    if agreement and (agreement.state is AgreementState.OFFERED or (case.is_agreed and is_current)):
+        stored["agreement"] = agreement
+    contents = {name: files.read_content(row.file_version) for name, row in stored.items()}
+    extract = attestation.make_extract(
+        session, actor=office.actor, meeting=meeting, numbers=[number]
+    )
+    session.flush()
+    contents["extract"] = files.read_content(extract.file_version)
+    return {name: _read_word(content) for name, content in contents.items()}

@@ -1,0 +1,142 @@
+"""The machine's own record of what was moved, won and signed. It imports nothing of the product."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from datetime import date
+from typing import NamedTuple
+
+
+class Grant(NamedTuple):
+    """Öre for the year that is paid from, and in all."""
+
+    first_year: int
+    total: int
+
+
+REJECTED, POSTPONED = Grant(0, 0), "postponed"
+PROPOSAL, REJECTION, TODAY = "proposal", "rejection", "today"  # a motion's side is its id
+Side = int | str
+Verdict = Grant | str | None
+
+
+class BrokenInvariant(AssertionError):  # noqa: N818
+    def __init__(self, findings: list[tuple[str, str]]) -> None:
+        super().__init__("; ".join(f"{name}: {detail}" for name, detail in findings))
+        self.names = {name for name, _ in findings}
+
+
+@dataclass(eq=False)
+class Case:
+    """An application, or a change of its grant."""
+
+    application_id: int
+    case_id: int
+    is_change: bool = False
+    proposal: Grant | None = None
+    offered_for: tuple[Paragraph, Grant] | None = None  # the decision that the agreement cites
+    is_agreed: bool = False
+
+
+@dataclass
+class Motion:
+    id: int
+    kind: str
+    verdict: Verdict = None  # what it makes of the ruling if it wins
+    withdrawn: bool = False
+
+
+@dataclass
+class Answer:
+    id: int
+    is_ballot: bool
+    winner: Side
+    loser: Side
+
+
+@dataclass(eq=False)
+class Meeting:
+    id: int
+    day: date
+    body: str
+    decides: bool
+    state: str = "planned"
+    is_blocked: bool = False  # the last attempt to lock it was refused
+    proposals: dict[Case, Grant] = field(default_factory=dict)
+    removed: list[tuple[int, Case, Grant | None]] = field(default_factory=list)
+    withdrawals: int = 0
+    is_public: bool = False
+
+
+@dataclass(eq=False)
+class Paragraph:
+    id: int
+    place: int
+    meeting: Meeting
+    case: Case
+    proposed: Grant | None
+    entered: Grant | None
+    instead: Grant | None = None  # entered after the proposal fell
+    is_tabled: bool = False
+    is_dropped: bool = False
+    corrected: Grant | None = None
+    at_once: str = ""  # "locked" or "signed", by itself
+    motions: dict[Side, Motion] = field(default_factory=dict)
+    answers: list[Answer] = field(default_factory=list)
+    assignments: dict[int, tuple[str, int, date]] = field(default_factory=dict)
+
+    @property
+    def is_signed(self) -> bool:
+        return self.at_once == "signed" or self.meeting.state == "attested"
+
+    @property
+    def is_open(self) -> bool:
+        return not self.at_once and self.meeting.state in {"in_session", "minutes_drafting"}
+
+    def is_void(self, answer: Answer) -> bool:
+        sides = (self.motions.get(side) for side in (answer.winner, answer.loser))
+        return any(motion and motion.withdrawn for motion in sides)
+
+    def find_winner(self) -> Side | None:
+        """Return the side that holds the ruling after the last question; None if none was put."""
+        holder = postponing = None
+        last = {frozenset((a.winner, a.loser)): a for a in self.answers if not self.is_void(a)}
+        for sides, answer in last.items():
+            if sides == {PROPOSAL, REJECTION}:
+                keeps_amendment = answer.winner == PROPOSAL and holder in self.motions
+                holder = holder if keeps_amendment else answer.winner
+            elif TODAY in sides:
+                if answer.winner != TODAY and self.motions[answer.winner].verdict:
+                    postponing = answer.winner
+            elif REJECTION not in sides:  # else an addition
+                holder = answer.winner
+        return postponing or holder
+
+    def enter(self, grant: Grant) -> None:
+        if self.find_winner() == REJECTION:
+            self.instead = grant
+        else:
+            self.entered, self.is_tabled, self.is_dropped = grant, False, False
+
+    @property
+    def verdict(self) -> Verdict:
+        """What the § must say if it is locked."""
+        winner = self.find_winner()
+        if self.is_dropped or not self.meeting.decides:
+            return None
+        if self.is_tabled:
+            return POSTPONED
+        if winner in self.motions:
+            return self.motions[winner].verdict
+        if winner == REJECTION:
+            return self.instead
+        return (self.proposed if winner == PROPOSAL else None) or self.entered
+
+
+def find_in_effect(paragraphs: list[Paragraph], case: Case) -> tuple[Paragraph, Grant] | None:
+    """Return the board's latest signed § that settles a case, and its amounts after rättelser."""
+    settling = [
+        p for p in paragraphs if p.case is case and p.is_signed and isinstance(p.verdict, Grant)
+    ]
+    latest = max(settling, key=lambda p: (p.meeting.day, p.place), default=None)
+    return latest and (latest, latest.corrected or latest.verdict)

@@ -1,0 +1,857 @@
+"""All that people do with a decision, through the real services and pages, noted in the model.
+
+An action that the product refuses is rolled back, and leaves the model as it was.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from datetime import date, time, timedelta
+
+from sqlalchemy import select
+
+from app.association.organisation.domain import BodyKind
+from app.decisions.assignments import services as assignments
+from app.decisions.public_minutes import services as public_minutes
+from app.funding.agreements import queries as agreement_queries
+from app.funding.agreements import services as agreements
+from app.funding.agreements.domain import AgreementState, SignedBy
+from app.funding.applications.domain import ApplicationEvent, ApplicationState, DecisionKind
+from app.funding.applications.models import Application
+from app.funding.applications.services import advance
+from app.funding.initiatives import queries as initiatives
+from app.funding.payments import queries as payments
+from app.funding.payments.domain import Asked, RequestState
+from app.funding.payments.domain.account import Key
+from app.funding.payments.services import requesting
+from app.funding.preparation.services.agenda import put_on_agenda
+from app.funding.rulings import queries as rulings
+from app.funding.rulings.domain import in_full
+from app.funding.rulings.services import letters
+from app.kernel.core import clock
+from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError
+from app.kernel.database.editing import content_version
+from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
+from app.meetings.agenda.queries import agenda as agenda_queries
+from app.meetings.agenda.services import agenda, planning, restoring, summoning, waiting
+from app.meetings.corrections import services as corrections
+from app.meetings.corrections.domain import WantedCorrection
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes import services as minutes_services
+from app.meetings.minutes.domain import freezing as lock_rules
+from app.meetings.minutes.domain import questions
+from app.meetings.minutes.domain.drafts import RULING_KEY
+from app.meetings.minutes.domain.endings import Ending
+from app.meetings.minutes.domain.facts import (
+    ActKind,
+    BallotFacts,
+    MotionFacts,
+    Option,
+    PropositionFacts,
+)
+from app.meetings.minutes.domain.terms import ATTESTED, Choice, MotionKind, OptionKind, Outcome
+from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.services import decisions, deliberating, freezing, outcomes
+from app.meetings.minutes.services.session import close_meeting, open_meeting, set_duties
+from tests.conftest import NOON
+from tests.factories import board, cycle, immediately
+from tests.factories.meetings import PDF, create_meeting, send_summons
+from tests.factories.people import (
+    PASSWORD,
+    actor_for,
+    create_body,
+    create_login,
+    create_person,
+    create_seat,
+    create_world,
+)
+from tests.integration.decisions.matters import checks, model
+from tests.integration.decisions.matters.checks import YEAR
+from tests.integration.decisions.matters.model import BrokenInvariant, Grant, find_in_effect
+from tests.support.kept import kept
+from tests.support.people import sign_in
+from tests.support.second_factor import strong
+
+KR = 100
+FIRST_DAY = date(YEAR, 2, 24)
+PERCENTS = (100, 80, 60, 40, 20, 0)  # of what is applied for in the first year; 0 rejects it all
+BOOLEANS = (False, True)
+WRITERS = (0, 1)
+MOTIONS = (
+    *("amendment",) * 3,
+    "addition",
+    "rejection",
+    "tabling",
+    "referral_back",
+    "tabling of the ruling",
+    "tabling of the rest",
+)
+BEFORE_OPENING = ("planned", "drafting", "summoned")
+WRITING = ("in_session", "minutes_drafting")
+
+
+@dataclass(frozen=True)
+class Action:
+    """``list_targets`` is its precondition: it can be taken on each thing in that list."""
+
+    weight: int
+    list_targets: Callable
+    choices: dict[str, tuple]
+
+
+ACTIONS: dict[str, Action] = {}
+
+
+def action(weight, list_targets, **choices):
+    """Register a method as an action. A script that omits an argument gets its first choice."""
+
+    def register(method):
+        ACTIONS[method.__name__] = Action(weight, list_targets, choices)
+        return method
+
+    return register
+
+
+def meetings_in(*states, where=lambda _meeting: True):
+    return lambda office: [m for m in office.meetings if m.state in states and where(m)]
+
+
+def paragraphs(where):
+    return lambda office: [p for p in office.paragraphs if where(p)]
+
+
+def open_paragraphs(where=lambda _paragraph: True):
+    return paragraphs(lambda p: p.is_open and p.meeting.decides and where(p))
+
+
+def cases(where):
+    return lambda office: [case for case in office.cases if where(office, case)]
+
+
+def requests(where):
+    return lambda office: list(filter(where, office.list_requests()))
+
+
+def is_waiting(office, case):
+    state = office.get_application(case).state
+    return case.proposal is not None and state is ApplicationState.READY_FOR_BOARD
+
+
+def is_pending(office, case):
+    return find_in_effect(office.paragraphs, case) is None
+
+
+def is_granted(office, case):
+    effect = find_in_effect(office.paragraphs, case)
+    return effect is not None and effect[1].total > 0
+
+
+def has_agreement(office, case, *states):
+    agreement = agreement_queries.agreement(office.session, case.application_id)
+    return (agreement.state if agreement else None) in states
+
+
+@kept
+def create_association(session):
+    """Return an association with a presidium, an applicant, and her application."""
+    world = create_world(session)
+    presidium = create_body(session, "Presidiet", BodyKind.PRESIDIUM)
+    roles = (Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR)
+    for user, role in zip(world.board_users, roles, strict=False):
+        create_seat(session, user.person, role, body=presidium)
+    person = create_person(session, "Fatima Hadad", email="fatima@medlefors.example")
+    create_seat(session, person, Role.APPLICANT)
+    applicant = create_login(session, person)
+    return world, presidium, applicant, board.ready(session, world, applicant=person)
+
+
+class Office:
+    def __init__(self, session, new_client, test_clock, association):
+        self.session, self.new_client, self.test_clock = session, new_client, test_clock
+        test_clock.stop(NOON)
+        self.world, self.presidium, self.applicant, application = association
+        self.actor, self.visitor = cycle.office(self.world), new_client()
+        self.cases = [model.Case(application.id, application.case_id)]
+        self.meetings, self.paragraphs = [], []
+        self.requested = {}  # öre by request
+        self.editors, self.ballot_forms, self.previews = {}, {}, {}  # open pages by writer
+        self.browsers, self.signed_in = {}, {}
+        self.script, self.counts, self.refusals = [], Counter(), Counter()
+
+    def do(self, name, target=-1, **arguments):
+        """Take an action on one of its targets, and return the code of the refusal if any."""
+        self.script.append((name, {"target": target, **arguments}))
+        defaults = {key: values[0] for key, values in ACTIONS[name].choices.items()}
+        try:
+            getattr(self, name)(ACTIONS[name].list_targets(self)[target], **defaults | arguments)
+        except DomainError as error:
+            self.session.rollback()
+            self.refusals[name, error.code] += 1
+            return error.code
+        self.session.commit()
+        self.counts[name] += 1
+        for meeting in self.meetings:
+            state = self.get_meeting(meeting).state
+            meeting.state = "attested" if state in ATTESTED else str(state)
+        return None
+
+    def check(self):
+        if findings := list(checks.check_stored(self)):
+            raise BrokenInvariant(findings)
+
+    def read_documents(self):
+        if findings := list(checks.check_documents(self)):
+            raise BrokenInvariant(findings)
+
+    def get_application(self, case):
+        return self.session.get_one(Application, case.application_id)
+
+    def get_meeting(self, meeting):
+        return self.session.get_one(Meeting, meeting.id)
+
+    def get_browser(self, user):
+        if user.id not in self.browsers:
+            self.browsers[user.id] = self.new_client()
+        if self.signed_in.get(user.id) != clock.now():
+            self.signed_in[user.id] = clock.now()
+            sign_in(self.session, self.browsers[user.id], user)
+        return self.browsers[user.id]
+
+    def get_writer(self, writer):
+        return self.get_browser((self.world.director, self.world.administrator)[writer])
+
+    def find_initiative(self):
+        first = self.cases[0]
+        return initiatives.initiative_of(self.session, first.application_id)
+
+    def list_requests(self):
+        return payments.requests(self.session, self.find_initiative()) if self.requested else []
+
+    def _at(self, meeting):
+        return {"actor": self.actor, "meeting": self.get_meeting(meeting)}
+
+    def _in(self, paragraph):
+        return self._at(paragraph.meeting) | {"paragraph_id": paragraph.id}
+
+    def _about(self, case):
+        return {"actor": self.actor, "application_id": case.application_id}
+
+    def _read(self, paragraph):
+        facts = minutes.minutes_whole(self.session, paragraph.meeting.id)
+        return facts, facts.by_id(paragraph.id)
+
+    def _choose(self, case, percent):
+        """Return a share of what is applied for, for the model and for the factories."""
+        if not percent:
+            return model.REJECTED, {"kind": DecisionKind.REJECT, "reasons": "Ramen är slut."}
+        amounts = {
+            cell: ore * percent // 100 if cell[0] == YEAR else ore
+            for cell, ore in in_full(rulings.lines_of(self.session, case.application_id)).items()
+        }
+        first_year = sum(ore for (year, _), ore in amounts.items() if year == YEAR)
+        kind = DecisionKind.GRANT if percent == 100 else DecisionKind.GRANT_IN_PART
+        return Grant(first_year, sum(amounts.values())), {"kind": kind, "amounts": amounts}
+
+    def _build_ruling(self, case, percent):
+        grant, values = self._choose(case, percent)
+        return grant, board.ruling(self.session, self.get_application(case), **values)
+
+    # Before the meeting
+
+    def _find_meeting(self, *, decides=True, another=False):
+        """Return a meeting whose agenda is open, or plan one after all the others."""
+        ahead = meetings_in(*BEFORE_OPENING, where=lambda m: m.day >= clock.today())(self)
+        candidates = [meeting for meeting in ahead if meeting.decides == decides]
+        if len(candidates) > another:
+            return candidates[-1 if another else 0]
+        body = self.world.board if decides else self.presidium
+        day = max((m.day + timedelta(days=4) for m in self.meetings), default=FIRST_DAY)
+        row = create_meeting(self.session, self.world, body_id=body.id, held_on=day)
+        self.session.commit()
+        self.meetings.append(model.Meeting(row.id, day, body.name, decides))
+        return self.meetings[-1]
+
+    def _needs_proposal(self, case):
+        state = self.get_application(case).state
+        return case.proposal is None or state is ApplicationState.REGISTERED
+
+    @action(60, cases(_needs_proposal), percent=(100, 100, 80, *PERCENTS))
+    def propose(self, case, percent):
+        application = self.get_application(case)
+        if application.state is ApplicationState.REGISTERED:
+            advance(self.session, self.actor, application, ApplicationEvent.MAKE_READY, "beredde")
+        self.revise_proposal(case, percent)
+
+    @action(3, cases(lambda o, case: case.proposal and is_pending(o, case)), percent=PERCENTS)
+    def revise_proposal(self, case, percent):
+        grant, values = self._choose(case, percent)
+        board.propose(self.session, self.world, self.get_application(case), **values)
+        case.proposal = grant
+
+    @action(40, cases(is_waiting))
+    def place(self, case, **which):
+        meeting = self._find_meeting(**which)
+        put_on_agenda(self.session, meeting_id=meeting.id, **self._about(case))
+        meeting.proposals[case] = case.proposal
+
+    @action(3, cases(lambda o, case: case.proposal and is_pending(o, case)), another=BOOLEANS)
+    def place_again(self, case, another):
+        self.place(case, another=another)
+
+    @action(2, cases(lambda o, case: case.proposal and is_pending(o, case)))
+    def place_at_presidium(self, case):
+        self.place(case, decides=False)
+
+    def _may_reconsider(self, case):
+        is_busy = meetings_in(*BEFORE_OPENING, *WRITING)(self)
+        return not is_pending(self, case) and not is_busy
+
+    @action(8, cases(_may_reconsider), decides=(True, True, True, False))
+    def reconsider(self, case, decides):
+        """Put a decided case on an agenda, for a later § that may revoke or change it."""
+        agenda.add_item(
+            self.session,
+            heading="Omprövning",
+            kind=ItemKind.DECISION,
+            case_id=case.case_id,
+            clauses=["underrätta sökanden"],
+            **self._at(self._find_meeting(decides=decides)),
+        )
+
+    def _list_queued(self):
+        rows = self.session.scalars(select(WaitingMatter).where(WaitingMatter.case_id.is_not(None)))
+        return [row for row in rows if row.waits and row.body_id == self.world.board.id]
+
+    @action(4, _list_queued)
+    def take_up(self, queued):
+        waiting.take_up(self.session, waiting_id=queued.id, **self._at(self._find_meeting()))
+
+    @action(30, meetings_in("planned", "drafting"))
+    def send(self, meeting):
+        send_summons(self.session, self.world, self.get_meeting(meeting))
+
+    @action(3, meetings_in(*BEFORE_OPENING), days=(5, -3))
+    def move_meeting(self, meeting, days):
+        row, day = self.get_meeting(meeting), meeting.day + timedelta(days=days)
+        if day > clock.today() and day not in {other.day for other in self.meetings}:
+            same = {name: getattr(row, name) for name in ("starts_at", "ends_at", "place")}
+            planning.edit_meeting(
+                self.session, version=row.version_id, held_on=day, **same, **self._at(meeting)
+            )
+            meeting.day = day
+
+    @action(3, meetings_in(*BEFORE_OPENING))
+    def cancel_meeting(self, meeting):
+        summoning.cancel_meeting(self.session, reason="Snöoväder", **self._at(meeting))
+
+    @action(4, meetings_in("cancelled"))
+    def reinstate_meeting(self, meeting):
+        planning.reinstate_meeting(self.session, **self._at(meeting))
+
+    def _list_items(self):
+        ahead = {meeting.id: meeting for meeting in meetings_in(*BEFORE_OPENING)(self)}
+        by_id = {case.case_id: case for case in self.cases}
+        rows = select(AgendaItem).where(AgendaItem.meeting_id.in_(ahead)).order_by(AgendaItem.id)
+        return [
+            (ahead[item.meeting_id], by_id[item.case_id], item)
+            for item in (self.session.scalars(rows) if ahead else ())
+            if item.case_id in by_id
+        ]
+
+    @action(4, _list_items)
+    def remove_item(self, target):
+        meeting, case, item = target
+        proposed = meeting.proposals[case] if item.ruling else None
+        agenda.remove_item(self.session, item_id=item.id, **self._at(meeting))
+        self.session.flush()
+        entry = agenda_queries.removed(self.session, meeting.id)[0]
+        meeting.removed.append((entry.id, case, proposed))
+
+    @action(15, meetings_in(*BEFORE_OPENING, where=lambda meeting: meeting.removed))
+    def put_back_item(self, meeting):
+        entry_id, case, proposed = meeting.removed.pop()
+        restoring.put_back(self.session, entry_id=entry_id, **self._at(meeting))
+        if proposed:
+            meeting.proposals[case] = proposed
+
+    @action(30, meetings_in("summoned"))
+    def hold(self, meeting):
+        """Open the meeting and get through its standing items."""
+        session, world, at = self.session, self.world, self._at(meeting)
+        self.test_clock.stop(f"{max(meeting.day, clock.today())}T17:00")
+        open_meeting(session, **at)
+        people = {p.person_id: p.id for p in minutes.minutes_whole(session, meeting.id).attendees}
+        chair, secretary, attester = (people[user.person_id] for user in cycle.signers(world))
+        set_duties(
+            session,
+            chair_id=chair,
+            secretary_id=secretary,
+            attester_ids=[attester],
+            attestation_place="Kansliet i Älvby",
+            attestation_on=meeting.day,
+            attestation_time=time(16),
+            **at,
+        )
+        close_meeting(session, closed_at=time(14), **at)
+        by_id = {case.case_id: case for case in self.cases}
+        for row in minutes.minutes_whole(session, meeting.id).paragraphs:
+            if case := by_id.get(row.case_id):
+                proposed = meeting.proposals[case] if row.proposed_ruling else None
+                self.paragraphs.append(
+                    model.Paragraph(row.id, row.place, meeting, case, proposed, entered=proposed)
+                )
+            elif row.kind in {ItemKind.DECISION, ItemKind.ELECTION} and not row.clauses:
+                decisions.add_clause(session, paragraph_id=row.id, clause="godkänna det", **at)
+
+    # In the §
+
+    @action(4, paragraphs(lambda paragraph: paragraph.is_open), percent=PERCENTS)
+    def enter_ruling(self, paragraph, percent):
+        self._enter(paragraph, *self._build_ruling(paragraph.case, percent))
+
+    def _enter(self, paragraph, grant, ruling):
+        minutes_services.state_ruling(self.session, ruling=ruling, **self._in(paragraph))
+        paragraph.enter(grant)
+
+    @action(30, open_paragraphs(lambda p: not (p.entered or p.answers)), percent=PERCENTS)
+    def enter_new_ruling(self, paragraph, percent):
+        self.enter_ruling(paragraph, percent)
+
+    @action(4, open_paragraphs())
+    def add_free_clause(self, paragraph):
+        clause = f"beloppet dock ska vara högst {len(self.script)} kr"
+        decisions.add_clause(self.session, clause=clause, **self._in(paragraph))
+
+    @action(2, paragraphs(lambda paragraph: paragraph.is_open))
+    def confirm(self, paragraph):
+        minutes_services.confirm_text(self.session, **self._in(paragraph))
+
+    @action(3, open_paragraphs())
+    def assign(self, paragraph):
+        what, person_id = f"utreda fråga {len(self.script)}", self.world.director.person_id
+        due_on = paragraph.meeting.day + timedelta(days=30 + len(self.script))
+        row = assignments.give(
+            self.session, what=what, person_id=person_id, due_on=due_on, **self._in(paragraph)
+        )
+        self.session.flush()
+        paragraph.assignments[row.id] = (what, person_id, due_on)
+
+    @action(2, open_paragraphs(lambda paragraph: paragraph.assignments))
+    def take_back_assignment(self, paragraph):
+        row_id = min(paragraph.assignments)
+        assignments.take_back(self.session, actor=self.actor, commission_id=row_id)
+        del paragraph.assignments[row_id]
+
+    @action(30, open_paragraphs(lambda p: len(p.motions) < 3), kind=MOTIONS, percent=PERCENTS[1:])
+    def move(self, paragraph, kind, percent):
+        facts, row = self._read(paragraph)
+        mover = facts.table.servers(row.place)[1 + len(paragraph.motions)]
+        motion, verdict = MotionFacts(0, MotionKind(kind.split()[0]), (mover.id,)), None
+        if kind == "amendment":
+            verdict, ruling = self._build_ruling(paragraph.case, percent)
+            motion = replace(motion, keys=(RULING_KEY,), ruling=ruling)
+        elif kind == "addition":
+            motion = replace(motion, text="beloppet ändras till 200 000 kr")
+        elif kind == "referral_back":
+            verdict = model.POSTPONED
+            motion = replace(motion, ending=Ending(Outcome.REFERRED_BACK, "till kansliet"))
+        elif kind == "tabling of the rest" and row.draft.ruling and len(row.draft.parts) > 1:
+            motion = replace(motion, keys=tuple(row.draft.parts)[1:])
+        elif kind != "rejection":
+            keys = (RULING_KEY,) if kind == "tabling of the ruling" else ()
+            motion, verdict = replace(motion, keys=keys), model.POSTPONED
+        saved = deliberating.save_motion(self.session, motion=motion, **self._in(paragraph))
+        paragraph.motions[saved.id] = model.Motion(saved.id, kind, verdict)
+
+    def _list_motions(self):
+        return [(p, motion) for p in open_paragraphs()(self) for motion in p.motions.values()]
+
+    def _change_motion(self, paragraph, motion, **changes):
+        stored = self._read(paragraph)[1].deliberation.find(ActKind.MOTION, motion.id)
+        deliberating.save_motion(
+            self.session,
+            motion=replace(stored, **changes),
+            version=content_version(stored),
+            **self._in(paragraph),
+        )
+
+    @action(
+        5, lambda o: [t for t in o._list_motions() if t[1].kind == "amendment"], percent=PERCENTS
+    )
+    def edit_motion(self, target, percent):
+        paragraph, motion = target
+        grant, ruling = self._build_ruling(paragraph.case, percent)
+        self._change_motion(paragraph, motion, ruling=ruling)
+        motion.verdict = grant
+
+    @action(3, _list_motions)
+    def withdraw_motion(self, target):
+        """Withdraw it, or let a withdrawn one stand again."""
+        paragraph, motion = target
+        self._change_motion(paragraph, motion, withdrawn=not motion.withdrawn)
+        motion.withdrawn = not motion.withdrawn
+
+    def _find_sides(self, paragraph, *, again=False):
+        """Return the sides of the next question, or else of the last one if it is put ``again``."""
+        pending = questions.list_pending(*self._read(paragraph))
+        if paragraph.answers and (again or not pending):
+            last = paragraph.answers[-1]
+            return [last.winner, last.loser]
+        return [side.motion_id or str(side.kind) for side in pending[0].sides] if pending else []
+
+    def _has_question(paragraph):  # noqa: N805
+        return len(paragraph.answers) < len(paragraph.motions)
+
+    @action(25, open_paragraphs(_has_question), second_wins=(True, False))
+    def find(self, paragraph, second_wins):
+        """The chair puts the next question and finds who won."""
+        pending = questions.list_pending(*self._read(paragraph))
+        if pending:
+            winner, loser = pending[0].sides[:: -1 if second_wins else 1]
+            row = deliberating.save_proposition(
+                self.session,
+                proposition=PropositionFacts(0, winner=winner, loser=loser),
+                **self._in(paragraph),
+            )
+            sides = (side.motion_id or str(side.kind) for side in (winner, loser))
+            paragraph.answers.append(model.Answer(row.id, False, *sides))
+
+    @action(
+        14,
+        open_paragraphs(lambda paragraph: paragraph.motions),
+        second_wins=(True, False),
+        yes_wins=BOOLEANS,
+        again=BOOLEANS,
+    )
+    def vote(self, paragraph, second_wins, yes_wins, again):
+        """Vote 3–2, with the winner as the ja or the nej side."""
+        sides = self._find_sides(paragraph, again=again)[:: -1 if second_wins else 1]
+        if not sides:
+            return
+        yes, no = (
+            Option(OptionKind.MOTION, side)
+            if side in paragraph.motions
+            else Option(OptionKind(side))
+            for side in sides[:: 1 if yes_wins else -1]
+        )
+        facts, row = self._read(paragraph)
+        votes = tuple(
+            (person.id, Choice.YES if (seat < 3) == yes_wins else Choice.NO)
+            for seat, person in enumerate(facts.table.servers(row.place))
+        )
+        ballot = BallotFacts(0, votes=votes, yes=yes, no=no)
+        saved = deliberating.save_ballot(self.session, ballot=ballot, **self._in(paragraph))
+        paragraph.answers.append(model.Answer(saved.id, True, *sides))
+
+    @action(2, open_paragraphs(lambda p: not p.answers), outcome=("tabled", "referred_back"))
+    def table(self, paragraph, outcome):
+        outcomes.set_outcome(
+            self.session, outcome=Outcome(outcome), reason="till kansliet", **self._in(paragraph)
+        )
+        paragraph.is_tabled, paragraph.is_dropped = True, False
+
+    @action(1, open_paragraphs(lambda paragraph: not paragraph.answers))
+    def drop(self, paragraph):
+        outcomes.set_outcome(self.session, outcome=Outcome.WITHDRAWN, **self._in(paragraph))
+        paragraph.is_tabled, paragraph.is_dropped = False, True
+
+    @action(4, open_paragraphs(lambda p: p.answers or p.is_tabled or p.is_dropped))
+    def undo(self, paragraph):
+        if paragraph.is_tabled or paragraph.is_dropped:
+            outcomes.set_outcome(self.session, outcome=Outcome.NONE, **self._in(paragraph))
+            paragraph.is_tabled = paragraph.is_dropped = False
+            return
+        last = paragraph.answers[-1]
+        part = ActKind.BALLOT if last.is_ballot else ActKind.PROPOSITION
+        deliberating.remove_from_paragraph(
+            self.session, part=part, row_id=last.id, **self._in(paragraph)
+        )
+        paragraph.answers.pop()
+
+    # Two writers, who keep their pages open while other things happen
+
+    def _build_address(self, paragraph):
+        return f"/sammantraden/{paragraph.meeting.day}/protokoll/skriv/{paragraph.place}"
+
+    @action(6, open_paragraphs(lambda p: not p.case.is_change))
+    def open_editors(self, paragraph):
+        address = self._build_address(paragraph)
+        for writer in WRITERS:
+            form = self.get_writer(writer).get(address).form(address)
+            if f"ruling_ore_{YEAR}_0" in form:
+                self.editors[writer] = (paragraph, form)
+
+    @action(
+        25, lambda o: [w for w, (p, _) in o.editors.items() if p.is_open], kronor=(50_000, 110_000)
+    )
+    def save_amount(self, writer, kronor):
+        """Each writer changes the amount of another year."""
+        paragraph, form = self.editors.pop(writer)
+        form |= {"ruling_verdict": "adopt", f"ruling_ore_{YEAR + writer}_0": str(kronor)}
+        cells = {
+            name.removeprefix("ruling_"): int("".join(text.split()) or 0) * KR
+            for name, text in form.items()
+            if name.startswith("ruling_ore_")
+        }
+        row = self.session.get_one(Paragraph, paragraph.id)
+        before = row.ruling
+        self._post(writer, self._build_address(paragraph), form)
+        if row.ruling != before:
+            if not cells.items() <= row.ruling["terms"].items():
+                raise BrokenInvariant([("I9", f"sent {cells}, saved {row.ruling['terms']}")])
+            paragraph.enter(Grant(cells[f"ore_{YEAR}_0"], sum(cells.values())))
+
+    def _post(self, writer, address, form):
+        page = self.get_writer(writer).post(address, data=form)
+        assert page.status_code < 500, address
+        self.counts["conflicts shown"] += page.status_code == 409
+        return page
+
+    def _list_ballots(self):
+        return [(p, a) for p in open_paragraphs()(self) for a in p.answers if a.is_ballot]
+
+    @action(8, _list_ballots)
+    def open_ballot_forms(self, target):
+        paragraph, answer = target
+        address = f"{self._build_address(paragraph)}/omrostning/{answer.id}"
+        for writer in () if paragraph.is_void(answer) else WRITERS:
+            form = self.get_writer(writer).get(address).form()
+            self.ballot_forms[writer] = (paragraph, answer, address, form)
+
+    def _list_ballot_writers(self):
+        ballots = [answer for _, answer in self._list_ballots()]
+        return [w for w, held in self.ballot_forms.items() if any(held[1] is b for b in ballots)]
+
+    @action(25, _list_ballot_writers)
+    def reverse_ballot(self, writer):
+        """One writer swaps what ja and nej mean, the other swaps the votes."""
+        paragraph, answer, address, form = self.ballot_forms.pop(writer)
+        choices = [name for name in form if name.endswith("-choice")]
+        if writer:
+            form |= {name: "nej" if form[name] == "ja" else "ja" for name in choices}
+        else:
+            form["sides"] = "-".join(reversed(form["sides"].split("-")))
+
+        def read_ballot():
+            ballot = self._read(paragraph)[1].deliberation.find(ActKind.BALLOT, answer.id)
+            ayes = {key for key, choice in ballot.votes if choice is Choice.YES}
+            return f"{ballot.yes.token}-{ballot.no.token}", ayes
+
+        before = read_ballot()
+        self._post(writer, address, form)
+        ayes = {int(form[n.replace("choice", "person")]) for n in choices if form[n] == "ja"}
+        if (after := read_ballot()) != before:
+            if after != (form["sides"], ayes):
+                raise BrokenInvariant([("I9", f"sent {form['sides']} {ayes}, saved {after}")])
+            token = form["sides"].split("-")[0 if len(ayes) * 2 > len(choices) else 1]
+            if token != (
+                f"motion{answer.winner}" if answer.winner in paragraph.motions else answer.winner
+            ):
+                answer.winner, answer.loser = answer.loser, answer.winner
+
+    # Locking and signing
+
+    @action(14, meetings_in(*WRITING, where=lambda meeting: not meeting.is_blocked))
+    def lock(self, meeting):
+        meeting.is_blocked = True
+        freezing.freeze(self.session, without_unsaved=True, **self._at(meeting))
+        meeting.is_blocked = False
+
+    @action(50, meetings_in(*WRITING, where=lambda meeting: meeting.is_blocked), yes=BOOLEANS)
+    def mend_and_lock(self, meeting, yes):
+        """Do what the lock asks for, one problem at a time."""
+        for _ in range(8):
+            facts = minutes.minutes_whole(self.session, meeting.id)
+            problems = lock_rules.stops(freezing.missing(self.session, facts))
+            by_place = {p.place: p for p in self.paragraphs if p.meeting is meeting and p.is_open}
+            problem = next((each for each in problems if each.position in by_place), None)
+            if problem is None:
+                break
+            self.refusals["problem", problem.code] += 1
+            self._mend(by_place[problem.position], problem.code.removeprefix("freeze."), yes)
+            self.session.commit()
+        self.lock(meeting)
+
+    def _mend(self, paragraph, code, yes):
+        has_fallen = paragraph.find_winner() == model.REJECTION
+        if code == "unconfirmed":
+            self.confirm(paragraph)
+        elif code == "motion_not_put":
+            self.find(paragraph, second_wins=yes)
+        elif code == "ruling_missing":
+            is_rejection = (paragraph.proposed or paragraph.entered) == model.REJECTED
+            self.enter_ruling(paragraph, 0 if has_fallen and not is_rejection else 80)
+        elif paragraph.answers or paragraph.is_tabled:
+            self.undo(paragraph)
+        else:
+            self.drop(paragraph)
+
+    @action(4, meetings_in("frozen"))
+    def unlock(self, meeting):
+        freezing.unlock(self.session, reason="Ett skrivfel", **self._at(meeting))
+
+    def _sign(self, meeting, paragraph_id=None):
+        version = minutes.current_version(self.session, meeting.id, paragraph_id)
+        for user in cycle.signers(self.world):
+            immediately.sign(self.session, version, user)
+
+    @action(40, meetings_in("frozen"))
+    def sign(self, meeting):
+        self._sign(meeting)
+
+    @action(5, open_paragraphs())
+    def lock_at_once(self, paragraph):
+        freezing.declare_immediate(self.session, **self._in(paragraph))
+        self.confirm(paragraph)
+        freezing.freeze_immediate(self.session, **self._in(paragraph))
+        paragraph.at_once = "locked"
+
+    @action(8, paragraphs(lambda paragraph: paragraph.at_once == "locked"))
+    def unlock_at_once(self, paragraph):
+        freezing.unlock_immediate(self.session, reason="Ett skrivfel", **self._in(paragraph))
+        paragraph.at_once = ""
+
+    @action(40, paragraphs(lambda paragraph: paragraph.at_once == "locked"))
+    def sign_at_once(self, paragraph):
+        self._sign(paragraph.meeting, paragraph.id)
+        paragraph.at_once = "signed"
+
+    # After the signatures
+
+    @action(5, paragraphs(lambda p: p.is_signed and p.verdict), percent=PERCENTS)
+    def correct(self, paragraph, percent):
+        grant, ruling = self._build_ruling(paragraph.case, percent)
+        arguments = self._at(paragraph.meeting) | {
+            "number": self.session.get_one(Paragraph, paragraph.id).number,
+            "wanted": WantedCorrection("", "", "Fel belopp", ruling),
+        }
+        sha256 = corrections.prepare(self.session, **arguments).sha256
+        proof = strong(self.session, self.world.director, PASSWORD)
+        corrections.correct(self.session, sha256=sha256, strong=proof, **arguments)
+        paragraph.corrected = grant
+
+    @action(3, cases(lambda office, case: not is_pending(office, case)))
+    def send_letter(self, case):
+        letters.send_letter(self.session, **self._about(case))
+
+    def _lacks_agreement(self, case):
+        return is_granted(self, case) and has_agreement(self, case, None, AgreementState.DRAFT)
+
+    @action(40, cases(_lacks_agreement))
+    def offer_agreement(self, case):
+        session, about = self.session, self._about(case)
+        row = agreement_queries.agreement(session, case.application_id)
+        row = row or agreements.begin_agreement(session, **about)
+        terms = replace(agreements.terms_of(row), our_signatory="Maj Ek")
+        agreements.save_agreement(session, version=row.version_id, terms=terms, **about)
+        agreements.offer_agreement(session, **about)
+        case.offered_for = find_in_effect(self.paragraphs, case)
+
+    @action(40, cases(lambda office, case: has_agreement(office, case, AgreementState.OFFERED)))
+    def sign_agreement(self, case):
+        agreements.sign_agreement(
+            self.session,
+            signed_on=clock.today(),
+            signed_by=SignedBy.ON_PAPER,
+            filename="sida.pdf",
+            content=PDF,
+            **self._about(case),
+        )
+        case.is_agreed = True
+
+    def _may_change(self, case):
+        return case.is_agreed and is_granted(self, case) and len(self.cases) == 1
+
+    @action(5, cases(_may_change))
+    def ask_for_more(self, case):
+        """The owner applies for 50 000 kr more in the first year."""
+        owner = self.get_browser(self.applicant)
+        owner.post(f"/ansokningar/{case.application_id}/andra", data={"topic": "money"})
+        change = self.session.scalars(select(Application).order_by(Application.id.desc())).first()
+        if change.id == case.application_id:
+            return
+        kronor = find_in_effect(self.paragraphs, case)[1].first_year // KR + 50_000
+        parts = {"change": {"reason": "Fler deltagare."}, "amounts": {f"ore_{YEAR}_1": str(kronor)}}
+        for part, typed in parts.items():
+            address = f"/ansokningar/{change.id}/del/{part}"
+            shown = {
+                i.get("name"): i.get("value", "") for i in owner.get(address).tree.iter("input")
+            }
+            owner.post(address, data=shown | typed)
+        page = owner.post(f"/ansokningar/{change.id}/skicka-in", data={"confirmed": "y"})
+        assert page.status_code == 303, page.words
+        advance(self.session, self.actor, change, ApplicationEvent.REGISTER, "registrerade")
+        self.cases.append(model.Case(change.id, change.case_id, is_change=True))
+
+    def _may_request(self, case):
+        is_busy = any(row.state is RequestState.CHECKED for row in self.list_requests())
+        return case.is_agreed and not case.is_change and not is_busy and len(self.requested) < 3
+
+    @action(20, cases(_may_request), percent=(50, 30, 100, 110))
+    def request(self, case, percent):
+        session, owner = self.session, actor_for(self.applicant)
+        ore = find_in_effect(self.paragraphs, case)[1].first_year * percent // 100
+        asked = Asked({Key("Medfinansiering", YEAR): ore}, "Lön", "Bankgiro", "670-6600", "Bo")
+        row = requesting.save(
+            session, actor=owner, found=self.find_initiative(), version=0, asked=asked
+        )
+        requesting.send(session, actor=owner, row=row, version=row.version_id)
+        requesting.check(session, actor=self.actor, row=row, version=row.version_id)
+        self.requested[row.id] = ore
+
+    @action(40, requests(lambda row: row.state is RequestState.CHECKED))
+    def approve(self, row):
+        chair = actor_for(self.world.chair)
+        requesting.approve(self.session, actor=chair, row=row, version=row.version_id)
+
+    @action(3, requests(lambda row: row.state is RequestState.CHECKED))
+    def refuse(self, row):
+        chair, version = actor_for(self.world.chair), row.version_id
+        requesting.refuse(self.session, actor=chair, row=row, version=version, note="Nej")
+
+    @action(20, requests(lambda r: r.state is RequestState.APPROVED and not r.payment.listed))
+    def list_payments(self, _row):
+        requesting.make_list(self.session, actor=self.actor)
+
+    @action(20, requests(lambda row: row.state is RequestState.APPROVED))
+    def pay(self, row):
+        requesting.mark_paid(
+            self.session, actor=self.actor, row=row, version=row.version_id, day=clock.today()
+        )
+
+    @action(2, requests(lambda row: row.state is RequestState.APPROVED))
+    def stop_payment(self, row):
+        arguments = {"row": row, "version": row.version_id, "note": "Fel", "confirmed": True}
+        requesting.stop(self.session, actor=self.actor, **arguments)
+
+    # On the web
+
+    @action(3, meetings_in("attested", where=lambda meeting: not meeting.is_public))
+    def open_previews(self, meeting):
+        address = f"/sammantraden/{meeting.day}/publicering/forhandsgranska"
+        for writer in WRITERS:
+            form = self.get_writer(writer).get(address).form()
+            self.previews[writer] = (meeting, meeting.withdrawals, address, form)
+
+    def _list_publishers(self):
+        return [writer for writer, held in self.previews.items() if not held[0].is_public]
+
+    @action(15, _list_publishers)
+    def publish(self, writer):
+        meeting, withdrawals, address, form = self.previews.pop(writer)
+        self._post(writer, address, form)
+        meeting.is_public = self.visitor.get(f"/protokoll/{YEAR}/{meeting.day}").status_code == 200
+        if meeting.is_public and withdrawals != meeting.withdrawals:
+            raise BrokenInvariant([("I10", "published from a page older than the withdrawal")])
+        self.counts["published"] += meeting.is_public
+
+    @action(8, meetings_in("attested", where=lambda meeting: meeting.is_public))
+    def withdraw_minutes(self, meeting):
+        public_minutes.unpublish(
+            self.session, actor=self.actor, meeting_id=meeting.id, reason="Fel"
+        )
+        meeting.is_public, meeting.withdrawals = False, meeting.withdrawals + 1

@@ -1,0 +1,212 @@
+"""Whatever people do, and in whatever order, the invariants of decisions hold (ADR 52)."""
+
+from __future__ import annotations
+
+import os
+import secrets
+import sqlite3
+import sys
+from collections import Counter
+from contextlib import closing
+from dataclasses import replace
+from random import Random
+
+import pytest
+from hypothesis import HealthCheck, Phase, seed, settings
+from hypothesis import strategies as st
+from hypothesis.stateful import RuleBasedStateMachine, invariant, rule, run_state_machine_as_test
+
+from app.decisions.assignments import services as assignments
+from app.decisions.public_minutes import services as public_minutes
+from app.funding.payments.services import revising
+from app.funding.preparation.services.matter import ApplicationMatter
+from app.funding.rulings import documents
+from app.funding.rulings.services import decisions
+from app.kernel.http.forms import EditForm
+from app.meetings.agenda import services as agenda
+from app.meetings.minutes.domain import decision, decision_checks
+from tests.integration.decisions.matters.model import BrokenInvariant
+from tests.integration.decisions.matters.office import ACTIONS, Office, create_association
+from tests.support import kept
+
+pytestmark = pytest.mark.sqlite_only
+
+SEED, RUNS, STEPS = 1, 4, 40
+MILESTONES = {
+    "lock": {"lock", "mend_and_lock", "lock_at_once"},
+    "sign": {"sign", "sign_at_once"},
+    "pay": {"pay"},
+}
+
+
+class DecisionMachine(RuleBasedStateMachine):
+    """One rule draws among the actions whose preconditions hold, by their weights.
+
+    Hypothesis cannot weight rules, and switches a random share of them off in each run. With a
+    rule for each action, hardly any run would have all the dozen that lead to a payment.
+    """
+
+    def __init__(self, office, salt):
+        super().__init__()
+        self.office, self.salt = office, salt  # Hypothesis begins with zeros, whatever its seed
+
+    @rule(number=st.integers(0, 2**16))
+    def act(self, number):
+        random = Random(f"{self.salt} {len(self.office.script)} {number}")
+        targets = {name: len(action.list_targets(self.office)) for name, action in ACTIONS.items()}
+        names = [name for name, count in targets.items() if count]
+        (name,) = random.choices(names, [ACTIONS[name].weight for name in names])
+        arguments = {key: random.choice(values) for key, values in ACTIONS[name].choices.items()}
+        self.office.do(name, random.randrange(targets[name]), **arguments)
+
+    @invariant()
+    def invariants_hold(self):
+        self.office.check()
+
+    def teardown(self):
+        if sys.exception() is None:
+            self.office.read_documents()
+
+
+def summarize(machine_seed, offices):
+    offices = [office for office in offices if office.script]
+    reached = ", ".join(
+        f"{name} {sum(not actions.isdisjoint(+office.counts) for office in offices)}"
+        for name, actions in MILESTONES.items()
+    )
+    counts = sum((office.counts for office in offices), Counter())
+    refusals = sum((office.refusals for office in offices), Counter())
+    return (
+        f"\nseed {machine_seed}: {sum(len(office.script) for office in offices)} steps in "
+        f"{len(offices)} runs, of which reached {reached}\n"
+        f"done: {dict(counts.most_common())}\nrefused: {dict(refusals.most_common())}\n"
+        f"never done: {sorted(ACTIONS.keys() - counts.keys())}\n"
+    )
+
+
+def test_the_invariants_hold_after_every_action(db_session, clock, new_client, capsys):
+    runs, given_seed = os.environ.get("MACHINE_RUNS"), os.environ.get("MACHINE_SEED")
+    machine_seed = int(given_seed or (secrets.randbelow(10**6) if runs else SEED))
+    association, offices = create_association(db_session), []
+    kept.forget()
+
+    def get_connection():
+        db_session.rollback()
+        connection = db_session.connection().connection.driver_connection
+        db_session.commit()
+        return connection
+
+    with closing(sqlite3.connect(":memory:")) as beginning:
+        get_connection().backup(beginning)
+
+        @seed(machine_seed)
+        def start_run():
+            beginning.backup(get_connection())
+            offices.append(Office(db_session, new_client, clock, association))
+            return DecisionMachine(offices[-1], machine_seed)
+
+        try:
+            run_state_machine_as_test(
+                start_run,
+                settings=settings(
+                    max_examples=int(runs or RUNS),
+                    stateful_step_count=int(os.environ.get("MACHINE_STEPS", STEPS)),
+                    phases=[Phase.generate],
+                    report_multiple_bugs=False,
+                    suppress_health_check=list(HealthCheck),
+                ),
+            )
+        except Exception as error:
+            error.add_note("\n".join(f"{step}," for step in offices[-1].script))
+            raise
+        finally:
+            with capsys.disabled():
+                sys.stdout.write(summarize(machine_seed, offices))
+
+
+def play(office, script):
+    """Take the actions of a script, each a name or (name, arguments); none may be refused."""
+    for step in script:
+        name, arguments = (step, {}) if isinstance(step, str) else step
+        assert office.do(name, **arguments) is None, step
+
+
+def do_nothing(*_args, **_kwargs):
+    return ()
+
+
+def apply_another_amount(session, actor, application, ruling, *rest, apply=decisions.apply_ruling):
+    halved = {cell: ore // 2 for cell, ore in ruling.amounts.items()}
+    apply(session, actor, application, replace(ruling, amounts=halved), *rest)
+
+
+HELD = ["propose", "place", "send", "hold"]
+SIGNED = [*HELD, "lock", "sign"]
+PAID = [*SIGNED, "offer_agreement", "sign_agreement", "request", "approve", "list_payments", "pay"]
+REVOKED = [
+    "reconsider",
+    "send",
+    "hold",
+    ("enter_ruling", {"percent": 0}),
+    "confirm",
+    "lock",
+    "sign",
+]
+PLANTED = [
+    (
+        "I1",
+        (decisions, "apply_ruling", apply_another_amount),
+        [("propose", {"percent": 80}), *SIGNED[1:]],
+    ),
+    ("I2", (revising, "_update_claim", do_nothing), [*PAID, ("correct", {"percent": 20})]),
+    (
+        "I3",
+        (ApplicationMatter, "on_revised", do_nothing),
+        [*SIGNED, *REVOKED],
+    ),
+    ("I4", (decision, "_apply_motions", do_nothing), [*HELD, "move", "vote", "lock"]),
+    (
+        "I5",
+        (decision_checks, "_question_problems", do_nothing),
+        [*HELD, "move", "find", "withdraw_motion", "lock"],
+    ),
+    (
+        "I6",
+        (agenda, "take_case_off_agenda", do_nothing),
+        ["propose", "place", ("place_again", {"another": True})],
+    ),
+    (
+        "I7",
+        (assignments.minutes, "remove_clause", do_nothing),
+        [*HELD, "assign", "take_back_assignment", "lock"],
+    ),
+    ("I8", (documents, "format_day", lambda _day: "1 april 2017"), SIGNED),
+    (
+        "I9",
+        (EditForm, "_is_linked", do_nothing),
+        [*HELD, "open_editors", "save_amount", "save_amount"],
+    ),
+    (
+        "I10",
+        (public_minutes, "count_withdrawals", lambda _versions: 0),
+        [*SIGNED, "open_previews", "publish", "withdraw_minutes", "publish"],
+    ),
+]
+
+
+@pytest.mark.parametrize(("name", "fault", "script"), PLANTED, ids=[row[0] for row in PLANTED])
+def test_a_planted_fault_breaks_its_invariant(db_session, clock, new_client, name, fault, script):
+    office = Office(db_session, new_client, clock, create_association(db_session))
+    kept.forget()
+
+    def play_and_check():
+        play(office, script)
+        office.check()
+        office.read_documents()
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(*fault)
+        with pytest.raises(BrokenInvariant) as broken:
+            play_and_check()
+
+    assert broken.value.names == {name}
