@@ -25,6 +25,7 @@ if TYPE_CHECKING:
 Context = dict[str, Any]
 _AFTER = {"Nytt": "Tillagt efter kallelsen", "Ändrat": "Ändrat efter kallelsen"}
 HELD_AFTER_ALL = "Sammanträdet hålls. Beskedet om att det är inställt gäller inte längre."
+_PUBLIC = "Sammanträdet är offentligt, eftersom budgeten ska fastställas."
 
 
 def summons_context(session: Session, meeting: Meeting, before: Summons | None) -> Context:
@@ -60,6 +61,10 @@ def summons_context(session: Session, meeting: Meeting, before: Summons | None) 
         ),
         "ovriga_bilagor": [_annex(paper) for paper in papers if paper.item_id is None],
     }
+    if budget_items := item_queries.budget_item_ids(session, meeting):
+        context |= {"offentligt": _PUBLIC, "budgetarenden": budget_items}
+        # Among the details, which an office's own Word template prints too.
+        context["tid"]["detaljer"] = f"{_PUBLIC}\n{meeting.details}".strip()
     earlier = before.data if before else {}
     if earlier:
         marks = changes.mark_changes(earlier, context)
