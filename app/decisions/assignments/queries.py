@@ -18,9 +18,10 @@ from app.kernel.database import audit_log, db
 from app.meetings.agenda.models import Meeting, WaitingMatter
 from app.meetings.minutes.domain.terms import ATTESTED, label
 from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.queries import is_attested_immediately
 
 _SOURCE = "commission:"
-_STANDS: ColumnElement[bool] = Meeting.state.in_(sorted(ATTESTED))
+_STANDS: ColumnElement[bool] = Meeting.state.in_(sorted(ATTESTED)) | is_attested_immediately()
 
 
 def commissions(session: Session, *which: ColumnElement[bool]) -> list[CommissionRow]:

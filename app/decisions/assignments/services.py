@@ -49,7 +49,7 @@ def give(
     """Give a commission at a §, and write its att-sats into the decision.
 
     ``to_words`` are what the decision calls whoever gets it ("förbundschefen"); the name of the
-    person when they are left out. It stands once the minutes are attested.
+    person when they are left out. It stands once its § is attested.
 
     Raises:
         DomainError: ``commission.no_what`` on ``what``, ``commission.no_one`` on ``to_words``,

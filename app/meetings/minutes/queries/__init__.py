@@ -4,6 +4,7 @@ from app.meetings.minutes.queries.frozen import (
     attestation,
     current_version,
     immediate_versions,
+    is_attested_immediately,
     version,
     version_behind,
     voided_versions,

@@ -296,7 +296,7 @@ def decisions(session: Session, *, year: int, attested_only: bool) -> list[Decis
     return [DecisionRow(**row, clauses=clauses.get(row["paragraph_id"], ())) for row in rows]
 
 
-def _attested_immediately() -> ColumnElement[bool]:
+def is_attested_immediately() -> ColumnElement[bool]:
     """Hold for a § that everybody has attested by itself, before the minutes are (rule IMM)."""
     unsigned = (
         select(Signer.id)
@@ -314,7 +314,7 @@ def _attested_immediately() -> ColumnElement[bool]:
 
 def _numbered(states: Sequence[MeetingState], first: date, last: date) -> ColumnElement[bool]:
     return and_(
-        or_(Meeting.state.in_(states), _attested_immediately()),
+        or_(Meeting.state.in_(states), is_attested_immediately()),
         Meeting.held_on.between(first, last),
         Paragraph.number.is_not(None),
     )
@@ -348,7 +348,7 @@ def _paragraphs_of(*, states: Sequence[MeetingState], first: date, last: date) -
             Paragraph.heading,
             Paragraph.case_id,
             func.coalesce(Case.number, "").label("case_number"),
-            and_(Meeting.state.not_in(ATTESTED), _attested_immediately()).label("immediate"),
+            and_(Meeting.state.not_in(ATTESTED), is_attested_immediately()).label("immediate"),
         )
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
         .join(Body, Body.id == Meeting.body_id)
