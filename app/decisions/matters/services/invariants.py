@@ -89,7 +89,12 @@ def _check_treatments(matter: Matter) -> Iterator[Violation]:
     if matter.stage not in lifecycle.PENDING or matter.find_awaiting():
         return
     deciding = lifecycle.list_deciding(matter)
-    proposed = {each.meeting.id for each in deciding if each.is_proposed}
+    # A § may rule on a later version than it was given. The lock refuses if that stands elsewhere.
+    proposed = {
+        each.meeting.id
+        for each in deciding
+        if each.proposed and each.proposed.version == matter.version
+    }
     if len(proposed) > 1:
         yield Violation("I6", "Ärendet är uppe till beslut på flera sammanträden.", matter.case_id)
     if matter.stage is MatterStage.ON_AGENDA and not deciding:

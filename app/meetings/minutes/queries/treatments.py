@@ -20,7 +20,11 @@ class Treatment:
     meeting: Meeting
     ruling: MatterRuling | None  # the §'s, or else the proposed one
     paragraph: Paragraph | None = None
-    is_proposed: bool = False  # it was put on the agenda with a proposed ruling
+    proposed: MatterRuling | None = None  # what it was put on the agenda with
+
+    @property
+    def is_proposed(self) -> bool:
+        return self.proposed is not None
 
 
 def list_open_treatments(session: Session, case_id: int) -> list[Treatment]:
@@ -32,10 +36,10 @@ def list_open_treatments(session: Session, case_id: int) -> list[Treatment]:
         .where(Meeting.state.in_(sorted(AGENDA_OPEN)))
         .options(joinedload(AgendaItem.meeting))
     )
-    treatments = [
-        Treatment(item.meeting, MatterRuling.from_json(item.ruling), is_proposed=bool(item.ruling))
-        for item in items
-    ]
+    treatments = []
+    for item in items:
+        proposed = MatterRuling.from_json(item.ruling)
+        treatments.append(Treatment(item.meeting, proposed, proposed=proposed))
     paragraphs = session.execute(
         select(Paragraph, Meeting, AgendaItem.ruling.label("proposed"))
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
@@ -47,7 +51,8 @@ def list_open_treatments(session: Session, case_id: int) -> list[Treatment]:
     for row in paragraphs:
         ruling = MatterRuling.from_json(row.Paragraph.ruling or row.proposed)
         if ruling or row.Paragraph.kind is ItemKind.DECISION:
-            treatments.append(Treatment(row.Meeting, ruling, row.Paragraph, bool(row.proposed)))
+            proposed = MatterRuling.from_json(row.proposed)
+            treatments.append(Treatment(row.Meeting, ruling, row.Paragraph, proposed))
     return sorted(treatments, key=lambda each: (each.meeting.held_on, each.meeting.starts_at))
 
 
