@@ -45,6 +45,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db, editing
 from app.kernel.text.swedish import capfirst
+from app.meetings.minutes import queries as minutes
 
 
 def granted(session: Session, application: Application) -> dict[int, int]:
@@ -406,6 +407,8 @@ def sign_agreement(
     application = row.application
     AGREEMENT_MACHINE.next_state(row.state, AgreementEvent.SIGN, None)
     _check_signing(application, signed_on)
+    if minutes.has_locked_ruling(session, [application.case_id]):
+        raise DomainError("decision.awaits_signatures")
     media_type = _scan_type(filename, content)
     title = f"Undertecknad överenskommelse, {application.name}"
     file = services.keep_scan(session, actor, title, filename, media_type, content)

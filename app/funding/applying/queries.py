@@ -25,6 +25,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db, editing
+from app.meetings.minutes import queries as minutes
 
 
 def _written_by(actor: Actor) -> Select[Application]:
@@ -192,6 +193,9 @@ def obstacle_to_sending(
         return DomainError("change.outdated")
     if now and now.begun and draft.topic is Topic.CANCEL:
         return DomainError("change.begun")
+    granted = now.applications if now else [draft.extends]
+    if minutes.has_locked_ruling(session, [application.case_id for application in granted]):
+        return DomainError("change.awaits_signatures")
     return obstacle(session, draft.extends, now)
 
 

@@ -97,6 +97,8 @@ def _checked(
     if wanted.ruling is not None:
         if matter is None or in_effect is None or not matter.accepts_ruling:
             raise DomainError("decision.no_matter")
+        if minutes.has_locked_ruling(session, [paragraph.case_id]):
+            raise DomainError("decision.awaits_signatures")
         matter.check_ruling(wanted.ruling)
         return word_ruling(wanted, in_effect, wanted.ruling)
     check(wanted, row)

@@ -77,6 +77,10 @@ SENTENCES = {
         "ändras. Gör en ny ansökan."
     ),
     "change.over": "Insatsen är avslutad eller genomförs inte, och kan därför inte ändras.",
+    "change.awaits_signatures": (
+        "Ett nytt beslut om insatsen väntar på justering. Ändringen kan skickas in när det är "
+        "justerat."
+    ),
     "change.under_way": (
         "En annan ändring av insatsen behandlas i ärende {number}. Vänta tills den är klar, eller "
         "återta den."

@@ -7,6 +7,9 @@ SENTENCES = {
     "decision.set_by_motion": (
         "Beslutet följer av ett yrkande som vann. Ändra yrkandet, propositionen eller omröstningen."
     ),
+    "decision.awaits_signatures": (
+        "Ett nytt beslut i ärendet väntar på justering. Försök igen när det är justerat."
+    ),
     "decision.no_matter": (
         "Paragrafen kan inte avgöra ärendet. Det bereds fortfarande, är avslutat eller avgörs av "
         "ett annat organ."

@@ -11,6 +11,7 @@ from app.meetings.minutes.queries.frozen import (
 )
 from app.meetings.minutes.queries.treatments import (
     Treatment,
+    has_locked_ruling,
     list_open_treatments,
     list_signed_treatments,
 )

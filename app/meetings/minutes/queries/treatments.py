@@ -1,8 +1,9 @@
 """Where a case is before a body and not yet decided, and the §§ that have been signed about it."""
 
+from collections.abc import Collection
 from dataclasses import dataclass
 
-from sqlalchemy import select
+from sqlalchemy import or_, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.register.domain.rulings import MatterRuling
@@ -10,7 +11,7 @@ from app.meetings.agenda.domain import AGENDA_OPEN, ItemKind, MeetingState
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.domain.terms import ATTESTED
-from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.models import MinutesVersion, Paragraph
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,6 +55,25 @@ def list_open_treatments(session: Session, case_id: int) -> list[Treatment]:
             proposed = MatterRuling.from_json(row.proposed)
             treatments.append(Treatment(row.Meeting, ruling, row.Paragraph, proposed))
     return sorted(treatments, key=lambda each: (each.meeting.held_on, each.meeting.starts_at))
+
+
+def has_locked_ruling(session: Session, case_ids: Collection[int | None]) -> bool:
+    """Tell whether a § with a ruling on one of these cases only waits for its signatures.
+
+    The lock has checked that the ruling can take effect, so what it rests on must not change.
+    """
+    locked = (
+        select(Paragraph.id)
+        .join(MinutesVersion, MinutesVersion.meeting_id == Paragraph.meeting_id)
+        .join(MinutesVersion.meeting)
+        .where(Meeting.state.not_in(sorted(ATTESTED)))  # imported §§ have no record
+        .where(Paragraph.case_id.in_(case_ids), Paragraph.ruling.is_not(None))
+        .where(Paragraph.record_id.is_(None), MinutesVersion.voided_at.is_(None))
+        .where(
+            or_(MinutesVersion.paragraph_id.is_(None), MinutesVersion.paragraph_id == Paragraph.id)
+        )
+    )
+    return session.scalar(select(locked.exists())) is True
 
 
 def list_signed_treatments(session: Session, case_id: int) -> list[Treatment]:
