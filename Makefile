@@ -31,6 +31,7 @@ sure: sure-static  ## Format, lint, types, imports, templates, docs, then tests 
 	@sh scripts/system_packages.sh
 	$(PYTEST) --databases both --cov --cov-report=json:.coverage.json --cov-report=
 	$(BIN)/python scripts/coverage_gate.py .coverage.json
+	MACHINE_RUNS=30 $(BIN)/pytest tests/integration/decisions/matters/test_machine.py -k every_action
 
 sure-static: dev  ## The gates that run no tests
 	$(BIN)/ruff format --check .

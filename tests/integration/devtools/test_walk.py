@@ -6,15 +6,27 @@ import os
 import secrets
 import socket
 import sys
+from itertools import count
 
 import pytest
 from sqlalchemy import func, select
 
 from app.association.accounts.models import User
+from app.decisions.matters.services.invariants import list_violations
+from app.kernel.database import db
 from tests.support.walker import ANONYMOUS, Check, Walker
 
+_submissions = count(1)
+
+
+def check_decisions(session, _submission):
+    """I1–I7 take 0.2 s on the demonstration, so only every 40th submission is followed by them."""
+    if next(_submissions) % 40 == 0:
+        assert list_violations(session) == []
+
+
 # Run after every submission, with a session of their own. Add invariants of the stored data here.
-CHECKS: tuple[Check, ...] = ()
+CHECKS: tuple[Check, ...] = (check_decisions,)
 
 SEED, STEPS = 1, 500
 WEIGHTS = {
@@ -53,6 +65,8 @@ def test_no_page_or_form_gives_a_server_error(demonstrated, capsys):
         sys.stdout.write(f"\n{report}\n")
     assert not report.faults, "\n\n".join([str(report), *map("\n".join, report.faults.items())])
     assert len(report.form_routes) >= report.steps**0.5 * 2  # the walk got past the start pages
+    with demonstrated.app_context():
+        assert list_violations(db.session()) == []
 
 
 def test_the_walk_finds_a_planted_error_and_a_failed_check(demonstrated, monkeypatch):

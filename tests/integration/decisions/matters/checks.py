@@ -18,35 +18,39 @@ from app.funding.applications.domain import ApplicationState
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestState
 from app.funding.rulings import queries as rulings
+from app.funding.rulings.queries import frame as frames
 from app.funding.rulings.services import letters
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda.models import AgendaItem
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import attestation
-from tests.integration.decisions.matters.model import POSTPONED, Grant, find_in_effect
+from tests.integration.decisions.matters.model import POSTPONED, REJECTED, Grant, find_in_effect
 from tests.support.page_lint import text_of
 
-YEAR = 2017
+YEAR, BUDGET_YEAR = 2017, 2018
 
 
-def read_verdict(stored):
+def read_verdict(case, stored):
     """Return a stored ruling in the model's terms."""
     if stored is None:
         return None
     if stored["verdict"] in {"table", "refer_back"}:
         return POSTPONED
+    if case.is_budget and stored["verdict"] == "adopt":
+        return case.versions[stored["version"]]
     cells = {name: ore for name, ore in stored["terms"].items() if name.startswith("ore_")}
     first_year = sum(ore for name, ore in cells.items() if name.startswith(f"ore_{YEAR}"))
     return Grant(first_year, sum(cells.values()))
 
 
 def check_stored(office):
-    excess, held = _measure_payments(office)
+    excess, held = measure_payments(office)
     if excess > held:
         yield "I2", f"{excess} öre approved above the agreement and not claimed back"
     violations = list_violations(office.session)
-    # A payment on a payment list may have left the bank. It is reported until the office acts.
+    # A payment on a payment list may have left the bank, so a cut does not stop it. It is reported
+    # until the office stops it or claims it back.
     is_held = 0 < excess <= held
     if is_held and not any(violation.invariant == "I2" for violation in violations):
         yield "I2", "a listed payment above the agreement is not reported"
@@ -54,27 +58,35 @@ def check_stored(office):
         if not (is_held and violation.invariant == "I2"):
             yield violation.invariant, f"audit: {violation.sentence}"
     for case in office.cases:
-        yield from _check_effect(office, case)
-        yield from _check_agendas(office, case)
+        if case.is_budget:
+            yield from _check_budget(office, case)
+        else:
+            yield from _check_effect(office, case)
+            yield from _check_agendas(office, case)
     for paragraph in office.paragraphs:
         if not paragraph.is_open:
             yield from _check_locked(office, paragraph)
 
 
-def _measure_payments(office):
-    """Return the öre approved beyond agreements and claims, and those on a list but not paid."""
+def measure_payments(office):
+    """Return the öre approved beyond agreements and claims, and those that are held."""
     initiative = office.find_initiative()
     if initiative is None:
         return 0, 0
-    effects = [find_in_effect(office.paragraphs, case) for case in office.cases if case.is_agreed]
     approved = held = 0
     for request in payments.requests(office.session, initiative):
         if request.state in {RequestState.APPROVED, RequestState.PAID}:
             approved += office.requested[request.id]
-            if request.state is RequestState.APPROVED and request.payment.listed:
+            is_listed = request.state is RequestState.APPROVED and request.payment.listed
+            if is_listed or request.id in office.paid_while_held:
                 held += office.requested[request.id]
     claimed = sum(claim.outstanding for claim in payments.claims(office.session, initiative))
-    return approved - claimed - sum(grant.first_year for _, grant in effects), held
+    return approved - claimed - sum_agreed(office), held
+
+
+def sum_agreed(office):
+    agreed = (case for case in office.cases if case.is_agreed)
+    return sum(find_in_effect(office.paragraphs, case)[1].first_year for case in agreed)
 
 
 def _check_effect(office, case):
@@ -88,6 +100,16 @@ def _check_effect(office, case):
         lines = Grant(by_year.get(YEAR, 0), sum(by_year.values()))
         if (lines, application.granted_ore) != (grant, grant.total):
             yield "I1", f"signed {grant}, lines {lines}, granted {application.granted_ore}"
+
+
+def _check_budget(office, case):
+    paragraph, grant = find_in_effect(office.paragraphs, case) or (None, REJECTED)
+    record_id = office.session.get_one(Paragraph, paragraph.id).record_id if grant.total else None
+    frame = frames.frame_of(office.session, BUDGET_YEAR)
+    if (adopted_by_id := office.find_budget().adopted_by_id) != record_id:
+        yield "I3", f"the budget rests on record {adopted_by_id}, not on {record_id}"
+    elif (frame.ore if frame else 0) != grant.total:
+        yield "I1", f"signed {grant}, frame {frame and frame.ore}"
 
 
 def _check_agendas(office, case):
@@ -105,7 +127,9 @@ def _check_locked(office, paragraph):
     row = office.session.get_one(Paragraph, paragraph.id)
     if any(map(paragraph.is_void, paragraph.answers)):
         yield "I5", "a question names a motion that is not printed"
-    elif (verdict := read_verdict(row.ruling)) != paragraph.verdict and paragraph.meeting.decides:
+    elif (
+        verdict := read_verdict(paragraph.case, row.ruling)
+    ) != paragraph.verdict and paragraph.meeting.decides:
         yield "I4", f"{paragraph.verdict} won, {verdict} is locked"
     given = assignments.given_at(office.session, paragraph.id)
     registered = {each.id: (each.what, each.person_id, each.due_on) for each in given}
@@ -138,7 +162,7 @@ def check_documents(office):
     """Read the Word files and the public page about each grant in effect."""
     page = office.visitor.get("/beviljade-insatser")
     sections = [plain(text_of(section)) for section in page.tree.iter("section")]
-    for case in office.cases:
+    for case in office.applications:
         paragraph, grant = find_in_effect(office.paragraphs, case) or (None, None)
         case_number = office.get_application(case).case_number
         public = " ".join(text for text in sections if f"Ärende {case_number}" in text)

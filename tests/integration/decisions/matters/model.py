@@ -28,14 +28,19 @@ class BrokenInvariant(AssertionError):  # noqa: N818
 
 @dataclass(eq=False)
 class Case:
-    """An application, or a change of its grant."""
+    """An application, a change of its grant, or a budget, whose amount is next year's frame."""
 
-    application_id: int
+    application_id: int | None
     case_id: int
     is_change: bool = False
     proposal: Grant | None = None
     offered_for: tuple[Paragraph, Grant] | None = None  # the decision that the agreement cites
     is_agreed: bool = False
+    versions: dict[str, Grant] = field(default_factory=dict)  # of a budget
+
+    @property
+    def is_budget(self) -> bool:
+        return self.application_id is None
 
 
 @dataclass

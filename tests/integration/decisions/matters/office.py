@@ -13,8 +13,14 @@ from datetime import date, time, timedelta
 from sqlalchemy import select
 
 from app.association.organisation.domain import BodyKind
+from app.association.register.domain.rulings import Verdict
 from app.decisions.assignments import services as assignments
+from app.decisions.matters.services import find_matter
 from app.decisions.public_minutes import services as public_minutes
+from app.finance.budget import queries as budget_queries
+from app.finance.budget import services as budgets
+from app.finance.budget.domain.plan import BudgetItem, BudgetState
+from app.finance.budget.services import adopting
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreements
 from app.funding.agreements.domain import AgreementState, SignedBy
@@ -25,7 +31,7 @@ from app.funding.initiatives import queries as initiatives
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import Asked, RequestState
 from app.funding.payments.domain.account import Key
-from app.funding.payments.services import requesting
+from app.funding.payments.services import adjusting, requesting
 from app.funding.preparation.services.agenda import put_on_agenda
 from app.funding.rulings import queries as rulings
 from app.funding.rulings.domain import in_full
@@ -70,7 +76,7 @@ from tests.factories.people import (
     create_world,
 )
 from tests.integration.decisions.matters import checks, model
-from tests.integration.decisions.matters.checks import YEAR
+from tests.integration.decisions.matters.checks import BUDGET_YEAR, YEAR
 from tests.integration.decisions.matters.model import BrokenInvariant, Grant, find_in_effect
 from tests.support.kept import kept
 from tests.support.people import sign_in
@@ -129,7 +135,7 @@ def open_paragraphs(where=lambda _paragraph: True):
 
 
 def cases(where):
-    return lambda office: [case for case in office.cases if where(office, case)]
+    return lambda office: [case for case in office.applications if where(office, case)]
 
 
 def requests(where):
@@ -178,6 +184,7 @@ class Office:
         self.cases = [model.Case(application.id, application.case_id)]
         self.meetings, self.paragraphs = [], []
         self.requested = {}  # öre by request
+        self.paid_while_held = set()
         self.editors, self.ballot_forms, self.previews = {}, {}, {}  # open pages by writer
         self.browsers, self.signed_in = {}, {}
         self.script, self.counts, self.refusals = [], Counter(), Counter()
@@ -206,6 +213,13 @@ class Office:
     def read_documents(self):
         if findings := list(checks.check_documents(self)):
             raise BrokenInvariant(findings)
+
+    @property
+    def applications(self):
+        return [case for case in self.cases if not case.is_budget]
+
+    def find_budget(self):
+        return next(iter(budget_queries.versions(self.session, BUDGET_YEAR)), None)
 
     def get_application(self, case):
         return self.session.get_one(Application, case.application_id)
@@ -257,6 +271,10 @@ class Office:
         return Grant(first_year, sum(amounts.values())), {"kind": kind, "amounts": amounts}
 
     def _build_ruling(self, case, percent):
+        if case.is_budget:
+            verdict = Verdict.ADOPT if percent else Verdict.REJECT
+            ruling = find_matter(self.session, case.case_id).build_ruling(verdict, {})
+            return case.proposal if percent else model.REJECTED, ruling
         grant, values = self._choose(case, percent)
         return grant, board.ruling(self.session, self.get_application(case), **values)
 
@@ -306,11 +324,49 @@ class Office:
     def place_at_presidium(self, case):
         self.place(case, decides=False)
 
-    def _may_reconsider(self, case):
-        is_busy = meetings_in(*BEFORE_OPENING, *WRITING)(self)
-        return not is_pending(self, case) and not is_busy
+    def _list_budget(self, *states):
+        budget = self.find_budget()
+        return [budget] if (budget.state if budget else None) in states else []
 
-    @action(8, cases(_may_reconsider), decides=(True, True, True, False))
+    @action(2, lambda o: o._list_budget(None, BudgetState.DRAFT), percent=PERCENTS[:-1])
+    def propose_budget(self, budget, percent):
+        session, meeting, ore = self.session, self._find_meeting(), percent * 50_000 * KR
+        budget = budget or budgets.begin(session, actor=self.actor, year=BUDGET_YEAR)
+        session.flush()
+        year = budget_queries.budget_year(session, BUDGET_YEAR)
+        about, amounts = (
+            {"actor": self.actor, "row": budget},
+            {BudgetItem("individual"): (ore, 0, 0)},
+        )
+        budgets.write(session, version=year.version_id, amounts=amounts, **about)
+        session.flush()
+        adopting.propose(session, version=year.version_id, meeting_id=meeting.id, **about)
+        if len(self.cases) == len(self.applications):
+            self.cases.append(model.Case(None, year.case_id))
+        (case,) = (case for case in self.cases if case.is_budget)
+        case.proposal = meeting.proposals[case] = Grant(ore, ore)
+        case.versions[find_matter(session, case.case_id).version] = case.proposal
+
+    @action(4, lambda o: o._list_budget(BudgetState.PROPOSED), another=BOOLEANS)
+    def place_budget(self, budget, another):
+        (case,) = (case for case in self.cases if case.is_budget)
+        meeting = self._find_meeting(another=another)
+        version = budget_queries.budget_year(self.session, BUDGET_YEAR).version_id
+        adopting.propose(
+            self.session, actor=self.actor, row=budget, version=version, meeting_id=meeting.id
+        )
+        meeting.proposals[case] = case.proposal
+
+    @action(2, lambda office: office._list_budget(BudgetState.PROPOSED))
+    def withdraw_budget(self, budget):
+        version = budget_queries.budget_year(self.session, BUDGET_YEAR).version_id
+        adopting.withdraw(self.session, actor=self.actor, row=budget, version=version)
+
+    def _list_decided(self):
+        is_busy = len(meetings_in(*BEFORE_OPENING, *WRITING)(self)) > 1
+        return [] if is_busy else [case for case in self.cases if not is_pending(self, case)]
+
+    @action(6, _list_decided, decides=(True, True, True, False))
     def reconsider(self, case, decides):
         """Put a decided case on an agenda, for a later § that may revoke or change it."""
         agenda.add_item(
@@ -577,7 +633,7 @@ class Office:
     def _build_address(self, paragraph):
         return f"/sammantraden/{paragraph.meeting.day}/protokoll/skriv/{paragraph.place}"
 
-    @action(6, open_paragraphs(lambda p: not p.case.is_change))
+    @action(6, open_paragraphs(lambda p: not (p.case.is_change or p.case.is_budget)))
     def open_editors(self, paragraph):
         address = self._build_address(paragraph)
         for writer in WRITERS:
@@ -685,6 +741,8 @@ class Office:
         elif code == "ruling_missing":
             is_rejection = (paragraph.proposed or paragraph.entered) == model.REJECTED
             self.enter_ruling(paragraph, 0 if has_fallen and not is_rejection else 80)
+        elif code == "ruling_outdated" and paragraph.find_winner() not in paragraph.motions:
+            self.enter_ruling(paragraph, 80)
         elif paragraph.answers or paragraph.is_tabled:
             self.undo(paragraph)
         else:
@@ -696,8 +754,11 @@ class Office:
 
     def _sign(self, meeting, paragraph_id=None):
         version = minutes.current_version(self.session, meeting.id, paragraph_id)
-        for user in cycle.signers(self.world):
-            immediately.sign(self.session, version, user)
+        try:
+            for user in cycle.signers(self.world):
+                immediately.sign(self.session, version, user)
+        except DomainError as error:
+            raise AssertionError("what is locked cannot be signed") from error
 
     @action(40, meetings_in("frozen"))
     def sign(self, meeting):
@@ -722,7 +783,7 @@ class Office:
 
     # After the signatures
 
-    @action(5, paragraphs(lambda p: p.is_signed and p.verdict), percent=PERCENTS)
+    @action(9, paragraphs(lambda p: p.is_signed and isinstance(p.verdict, Grant)), percent=PERCENTS)
     def correct(self, paragraph, percent):
         grant, ruling = self._build_ruling(paragraph.case, percent)
         arguments = self._at(paragraph.meeting) | {
@@ -764,7 +825,7 @@ class Office:
         case.is_agreed = True
 
     def _may_change(self, case):
-        return case.is_agreed and is_granted(self, case) and len(self.cases) == 1
+        return case.is_agreed and is_granted(self, case) and len(self.applications) == 1
 
     @action(5, cases(_may_change))
     def ask_for_more(self, case):
@@ -783,18 +844,26 @@ class Office:
             }
             owner.post(address, data=shown | typed)
         page = owner.post(f"/ansokningar/{change.id}/skicka-in", data={"confirmed": "y"})
-        assert page.status_code == 303, page.words
+        assert page.status_code < 500
+        if change.state is ApplicationState.DRAFT:
+            raise DomainError("change.not_sent")
         advance(self.session, self.actor, change, ApplicationEvent.REGISTER, "registrerade")
         self.cases.append(model.Case(change.id, change.case_id, is_change=True))
 
     def _may_request(self, case):
         is_busy = any(row.state is RequestState.CHECKED for row in self.list_requests())
-        return case.is_agreed and not case.is_change and not is_busy and len(self.requested) < 3
+        is_first = case is self.cases[0]
+        return is_first and case.is_agreed and not is_busy and self._find_unrequested() > 0
 
-    @action(20, cases(_may_request), percent=(50, 30, 100, 110))
-    def request(self, case, percent):
+    def _find_unrequested(self):
+        live = {RequestState.APPROVED, RequestState.PAID}
+        taken = sum(self.requested[row.id] for row in self.list_requests() if row.state in live)
+        return checks.sum_agreed(self) - taken
+
+    @action(20, cases(_may_request), percent=(50, 70, 100, 100, 110))
+    def request(self, _case, percent):
         session, owner = self.session, actor_for(self.applicant)
-        ore = find_in_effect(self.paragraphs, case)[1].first_year * percent // 100
+        ore = self._find_unrequested() * percent // 100
         asked = Asked({Key("Medfinansiering", YEAR): ore}, "Lön", "Bankgiro", "670-6600", "Bo")
         row = requesting.save(
             session, actor=owner, found=self.find_initiative(), version=0, asked=asked
@@ -813,12 +882,14 @@ class Office:
         chair, version = actor_for(self.world.chair), row.version_id
         requesting.refuse(self.session, actor=chair, row=row, version=version, note="Nej")
 
-    @action(20, requests(lambda r: r.state is RequestState.APPROVED and not r.payment.listed))
+    @action(30, requests(lambda r: r.state is RequestState.APPROVED and not r.payment.listed))
     def list_payments(self, _row):
         requesting.make_list(self.session, actor=self.actor)
 
     @action(20, requests(lambda row: row.state is RequestState.APPROVED))
     def pay(self, row):
+        if checks.measure_payments(self)[0] > 0:
+            self.paid_while_held.add(row.id)
         requesting.mark_paid(
             self.session, actor=self.actor, row=row, version=row.version_id, day=clock.today()
         )
@@ -827,6 +898,17 @@ class Office:
     def stop_payment(self, row):
         arguments = {"row": row, "version": row.version_id, "note": "Fel", "confirmed": True}
         requesting.stop(self.session, actor=self.actor, **arguments)
+
+    @action(20, lambda o: [o] if o.paid_while_held and checks.measure_payments(o)[0] > 0 else [])
+    def claim_back(self, _office):
+        session, initiative = self.session, self.find_initiative()
+        entry = adjusting.Adjusting(
+            self.actor, initiative, payments.version(session, initiative), "Beslutet är ändrat"
+        )
+        ore, due_on = checks.measure_payments(self)[0], clock.today() + timedelta(days=30)
+        claim = adjusting.Claim(ore, due_on, "Bankgiro", "670-6600")
+        adjusting.claim_back(session, entry, claim=claim)
+        self.paid_while_held.clear()
 
     # On the web
 

@@ -31,7 +31,8 @@ from tests.support import kept
 
 pytestmark = pytest.mark.sqlite_only
 
-SEED, RUNS, STEPS = 1, 4, 40
+SEED, RUNS, STEPS = 1, 3, 50
+BIASES = (0.4, 1, 1, 1, 3)
 MILESTONES = {
     "lock": {"lock", "mend_and_lock", "lock_at_once"},
     "sign": {"sign", "sign_at_once"},
@@ -48,14 +49,17 @@ class DecisionMachine(RuleBasedStateMachine):
 
     def __init__(self, office, salt):
         super().__init__()
+        self.weights = {}
         self.office, self.salt = office, salt  # Hypothesis begins with zeros, whatever its seed
 
     @rule(number=st.integers(0, 2**16))
     def act(self, number):
-        random = Random(f"{self.salt} {len(self.office.script)} {number}")
+        random = Random(f"{self.salt} {self.office.script} {number}")
+        if not self.office.script:  # each run has its own habits, such as signing late
+            self.weights = {name: a.weight * random.choice(BIASES) for name, a in ACTIONS.items()}
         targets = {name: len(action.list_targets(self.office)) for name, action in ACTIONS.items()}
         names = [name for name, count in targets.items() if count]
-        (name,) = random.choices(names, [ACTIONS[name].weight for name in names])
+        (name,) = random.choices(names, [self.weights[name] for name in names])
         arguments = {key: random.choice(values) for key, values in ACTIONS[name].choices.items()}
         self.office.do(name, random.randrange(targets[name]), **arguments)
 
@@ -68,7 +72,7 @@ class DecisionMachine(RuleBasedStateMachine):
             self.office.read_documents()
 
 
-def summarize(machine_seed, offices):
+def summarize(machine_seed, offices, *, is_detailed):
     offices = [office for office in offices if office.script]
     reached = ", ".join(
         f"{name} {sum(not actions.isdisjoint(+office.counts) for office in offices)}"
@@ -76,12 +80,15 @@ def summarize(machine_seed, offices):
     )
     counts = sum((office.counts for office in offices), Counter())
     refusals = sum((office.refusals for office in offices), Counter())
-    return (
+    summary = (
         f"\nseed {machine_seed}: {sum(len(office.script) for office in offices)} steps in "
         f"{len(offices)} runs, of which reached {reached}\n"
+    )
+    details = (
         f"done: {dict(counts.most_common())}\nrefused: {dict(refusals.most_common())}\n"
         f"never done: {sorted(ACTIONS.keys() - counts.keys())}\n"
     )
+    return summary + details if is_detailed else summary
 
 
 def test_the_invariants_hold_after_every_action(db_session, clock, new_client, capsys):
@@ -121,7 +128,10 @@ def test_the_invariants_hold_after_every_action(db_session, clock, new_client, c
             raise
         finally:
             with capsys.disabled():
-                sys.stdout.write(summarize(machine_seed, offices))
+                sys.stdout.write(summarize(machine_seed, offices, is_detailed=bool(runs)))
+
+    signed = [office for office in offices if office.counts["sign"]]
+    assert len(signed) * 2 >= int(runs or RUNS)  # the weights still lead somewhere
 
 
 def play(office, script):
@@ -210,3 +220,19 @@ def test_a_planted_fault_breaks_its_invariant(db_session, clock, new_client, nam
             play_and_check()
 
     assert broken.value.names == {name}
+
+
+def test_what_a_locked_ruling_rests_on_waits_for_the_signatures(db_session, clock, new_client):
+    """Each of these would leave the later § signed but without effect."""
+    office = Office(db_session, new_client, clock, create_association(db_session))
+    kept.forget()
+    play(office, [*SIGNED, "offer_agreement", *REVOKED[:-1]])
+    assert office.do("sign_agreement") == "decision.awaits_signatures"
+    assert office.do("correct", percent=40) == "decision.awaits_signatures"
+    play(office, ["unlock", "sign_agreement", "lock"])
+    assert office.do("ask_for_more") == "change.not_sent"
+
+    play(office, ["sign"])
+
+    office.check()
+    assert office.get_application(office.cases[0]).granted_ore == 0
