@@ -185,6 +185,7 @@ class Office:
         self.meetings, self.paragraphs = [], []
         self.requested = {}  # öre by request
         self.paid_while_held = set()
+        self.error = None  # what ended the run
         self.editors, self.ballot_forms, self.previews = {}, {}, {}  # open pages by writer
         self.browsers, self.signed_in = {}, {}
         self.script, self.counts, self.refusals = [], Counter(), Counter()

@@ -68,7 +68,8 @@ class DecisionMachine(RuleBasedStateMachine):
         self.office.check()
 
     def teardown(self):
-        if sys.exception() is None:
+        self.office.error = sys.exception()
+        if self.office.error is None:
             self.office.read_documents()
 
 
@@ -124,7 +125,9 @@ def test_the_invariants_hold_after_every_action(db_session, clock, new_client, c
                 ),
             )
         except Exception as error:
-            error.add_note("\n".join(f"{step}," for step in offices[-1].script))
+            # Hypothesis replays a failed run, and hides the first error if the replay differs.
+            failed = next((o for o in offices if isinstance(o.error, Exception)), offices[-1])
+            error.add_note("\n".join([repr(failed.error), *(f"{step}," for step in failed.script)]))
             raise
         finally:
             with capsys.disabled():
