@@ -4,12 +4,14 @@ from app.meetings.minutes.queries.frozen import (
     attestation,
     current_version,
     immediate_versions,
+    is_attested_immediately,
     version,
     version_behind,
     voided_versions,
 )
 from app.meetings.minutes.queries.treatments import (
     Treatment,
+    has_locked_ruling,
     list_open_treatments,
     list_signed_treatments,
 )
