@@ -120,7 +120,8 @@ def _format_motion(facts: MinutesFacts, paragraph: ParagraphFacts, motion: Motio
         return f"att {motion.text or _format_postponement(motion)}{endings.format_parts(parts)}"
     if motion.ruling is None:
         return f"att {motion.text}"
-    ruled = f"att {' och att '.join(motion.ruling.clauses)}"
+    *first, last = (f"att {clause}" for clause in motion.ruling.clauses)
+    ruled = f"{'; '.join(first)}; samt {last}" if first else last
     return f"att {motion.text}. Yrkandet innebär {ruled}" if motion.text else ruled
 
 

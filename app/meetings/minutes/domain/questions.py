@@ -90,17 +90,37 @@ def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts) -> Standing:
             rejected = answer.winner == REJECTION
         elif won and motions.replaces_parts(won):
             rejected = False
-        contested = won or (lost if answer.winner == PROPOSAL else None)
+        if won and _is_defeated(paragraph, answers, won):
+            won = None  # the question only chose the counter-proposal
         falls = answer.question == MAIN_QUESTION and rejected
         adopted = [
             motion
             for motion in adopted
             if motion != lost
-            and not (contested and _compete(motion, contested))
+            and not (won and _compete(motion, won))
             and not (falls and motion.kind not in motions.POSTPONING)
         ]
         adopted += [won] if won else []
     return Standing(tuple(answers), tuple(adopted), rejected)
+
+
+def _is_defeated(paragraph: ParagraphFacts, answers: list[Answer], motion: MotionFacts) -> bool:
+    """Tell whether it has lost to a side that no rival has beaten, in whatever order."""
+    overruled = {
+        answer.loser
+        for answer in answers
+        if (rival := options.motion_of(paragraph, answer.winner)) and _compete(rival, motion)
+    }
+    own = options.option_of(motion)
+    return any(answer.loser == own and answer.winner not in overruled for answer in answers)
+
+
+def _list_beaten(answers: tuple[Answer, ...], winner: Option) -> set[Option]:
+    """Return the sides that lost to this one, or to one of those."""
+    beaten: set[Option] = set()
+    for _ in answers:
+        beaten |= {answer.loser for answer in answers if answer.winner in {winner, *beaten}}
+    return beaten
 
 
 def _compete(motion: MotionFacts, other: MotionFacts) -> bool:
@@ -175,14 +195,12 @@ def _pending_amendments(
         motion.kind is MotionKind.APPROVAL and motion.target_id is None
         for motion in paragraph.deliberation.standing_motions
     )
-    # The proposal has a mover, and only counter-proposals have met so far.
-    met_proposal = any(
-        PROPOSAL in answer.question.sides and answer.question != MAIN_QUESTION
+    has_proposal_won = any(
+        answer.winner == PROPOSAL and answer.question != MAIN_QUESTION
         for answer in standing.answers
     )
-    if is_approval_moved and not met_proposal:
+    if is_approval_moved or has_proposal_won:
         for motion in standing.amendments:
-            if Question(options.option_of(motion), REJECTION) not in {
-                answer.question for answer in standing.answers
-            }:
-                yield Question(PROPOSAL, options.option_of(motion))
+            option = options.option_of(motion)
+            if _list_beaten(standing.answers, option).isdisjoint({PROPOSAL, REJECTION}):
+                yield Question(PROPOSAL, option)

@@ -193,7 +193,10 @@ class LockedParagraph:
                 session.get_one(models.Ballot, ballot.id).put_before = count + follows
 
     def turn_of(self, ballot: BallotFacts) -> int | None:
-        """Return how many propositions come before a new ballot; None is all of them."""
+        """Return how many propositions come before a new ballot; None is all of them.
+
+        It follows the proposition on its question, but never goes ahead of an earlier ballot.
+        """
         paragraph, put = self.facts.at(self.place), self.happened.propositions
         question = question_of(paragraph, ballot)
         same = [
@@ -201,7 +204,9 @@ class LockedParagraph:
             for number, each in enumerate(put, start=1)
             if question and question_of(paragraph, each) == question
         ]
-        return same[-1] if same and same[-1] < len(put) else None
+        earlier = [other.put_before or len(put) for other in self.happened.ballots]
+        turn = max([*same, *earlier]) if same else len(put)
+        return turn if turn < len(put) else None
 
     def note(
         self, session: Session, actor: Actor | None, action: str, sentence: str, **details: Any

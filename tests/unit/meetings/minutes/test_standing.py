@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+from itertools import permutations
+
 import pytest
 
 from app.meetings.minutes.domain.facts import PropositionFacts
@@ -107,3 +110,22 @@ def test_the_winner_of_the_last_question_holds(acts, adopted, rejected):
     standing = find_standing(*matter(LOWER, HIGHER, ADDITION, *acts))
 
     assert (standing.adopted, standing.rejected) == (adopted, rejected)
+
+
+@pytest.mark.parametrize("order", list(permutations(range(3))))
+@pytest.mark.parametrize(("votes", "adopted"), [((5, 0), ()), ((0, 5), (LOWER,))])
+def test_a_kontravotering_only_chooses_the_side_of_the_main_vote(order, votes, adopted):
+    findings = (finding(PROPOSAL, LOWER), finding(LOWER, HIGHER), finding(PROPOSAL, HIGHER))
+    acts = [findings[at] for at in order]
+    main_vote = replace(ballot(PROPOSAL, LOWER, *votes), put_before=order.index(0) + 1)
+    beside = (ADDITION, finding(ADDITION, REJECTION))
+
+    standing = find_standing(*matter(LOWER, HIGHER, *acts, main_vote, *beside))
+
+    assert standing.adopted == (*adopted, ADDITION)
+
+
+def test_an_amendment_meets_a_proposal_that_has_beaten_another():
+    acts = (LOWER, HIGHER, finding(PROPOSAL, HIGHER), finding(LOWER, HIGHER))
+
+    assert pending(*acts) == pairs((PROPOSAL, LOWER))
