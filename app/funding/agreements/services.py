@@ -106,11 +106,15 @@ def _changed_terms(session: Session, application: Application, change: Change) -
     )
 
 
-def _conditions(session: Session, application: Application) -> str:
-    """Return the conditions of the board's ruling as a list."""
+def _list_conditions(session: Session, application: Application) -> list[str]:
     decision = ruling_queries.latest_in_effect(session, application.id)
     conditions = ruling_queries.ruling_of(decision).conditions if decision else ()
-    lines = [f"- {capfirst(inside(condition))}" for condition in conditions]
+    return [capfirst(inside(condition)) for condition in conditions]
+
+
+def _conditions(session: Session, application: Application) -> str:
+    """Return the conditions of the board's ruling as a list."""
+    lines = [f"- {condition}" for condition in _list_conditions(session, application)]
     return "\n".join(["Styrelsens villkor:", *lines]) if lines else ""
 
 
@@ -216,8 +220,12 @@ def save_agreement(
 
 def faults(session: Session, application: Application, row: Agreement) -> list[DomainError]:
     """Return everything that keeps the agreement from being offered, each on its form field."""
-    of_change = [*overdrawn(session, row), *_against_paragraph(session, row)]
-    return of_change + domain.shortcomings(
+    of_decision = [
+        *overdrawn(session, row),
+        *_against_paragraph(session, row),
+        *_list_missing_conditions(session, row),
+    ]
+    return of_decision + domain.shortcomings(
         terms_of(row),
         granted=granted(session, application),
         starts_on=application.starts_on or clock.today(),
@@ -241,18 +249,33 @@ def _lines(row: Agreement) -> dict[Line, int]:
 
 
 def _against_paragraph(session: Session, row: Agreement) -> list[DomainError]:
-    """Return the lines that are not as the § about a change and the office's moves have them."""
-    change = row.application.form.change
-    if change is None:
-        return []
-    after = ruling_queries.after_change(session, row.application, change).plus(
-        _moved_since(session, row.application)
-    )
-    decided, written = after.amounts, _lines(row)
+    """Return the lines that are not as the § and the office's moves have them."""
+    written = _lines(row)
     return [
         DomainError("agreement.line", text=text, year=year, decided=money.format_kronor(ore))
-        for (text, year), ore in decided.items()
+        for (text, year), ore in _get_decided_lines(session, row.application).items()
         if written.get((text, year)) != ore
+    ]
+
+
+def _get_decided_lines(session: Session, application: Application) -> Mapping[Line, int]:
+    """Return the lines that the § names. An amount that it does not divide has none."""
+    if change := application.form.change:
+        after = ruling_queries.after_change(session, application, change)
+        return after.plus(_moved_since(session, application)).amounts
+    decision = ruling_queries.latest_in_effect(session, application.id)
+    if decision is None or not ruling_queries.ruling_of(decision).divides_amount:
+        return {}
+    lines = granted_lines([_granted_budget(session, application, {})])
+    return {(line.text, line.year): line.ore for line in lines}
+
+
+def _list_missing_conditions(session: Session, row: Agreement) -> list[DomainError]:
+    terms = " ".join(row.terms.split()).casefold()
+    return [
+        DomainError("agreement.condition_missing", field="terms", condition=condition)
+        for condition in _list_conditions(session, row.application)
+        if condition.casefold() not in terms
     ]
 
 

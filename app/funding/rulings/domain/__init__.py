@@ -168,6 +168,11 @@ class Ruling:
         return _sums((year, ore) for (year, _), ore in sorted(self.amounts.items()))
 
     @property
+    def divides_amount(self) -> bool:
+        """Whether its att-satser name an amount for each line."""
+        return len(self.by_line) > 1
+
+    @property
     def by_line(self) -> dict[int, int]:
         """Return öre by line."""
         return _sums((position, ore) for (_, position), ore in sorted(self.amounts.items()))
@@ -466,7 +471,7 @@ def _prolong(matter: Matter) -> Iterable[str]:
 def _rest(ruling: Ruling, lines: Sequence[AppliedLine]) -> Iterable[str]:
     texts = {line.position: line.text for line in lines}
     shares = [(texts.get(position, ""), ore) for position, ore in ruling.by_line.items()]
-    if len(shares) > 1:
+    if ruling.divides_amount:
         named = join_words(f"{text} med {format_kronor(ore)}" for text, ore in shares)
         yield f"fördela beloppet på {named}"
     yield from _conditions(ruling)

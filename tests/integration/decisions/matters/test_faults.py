@@ -22,6 +22,7 @@ from app.meetings.minutes.domain.decision import decide
 from app.meetings.minutes.domain.drafts import RULING_KEY
 from app.meetings.minutes.domain.terms import Outcome
 from tests.factories import board, cycle
+from tests.factories.applications import full_answers
 from tests.factories.meetings import PDF, send_summons
 from tests.integration.decisions.matters.sitting import (
     KR,
@@ -30,6 +31,7 @@ from tests.integration.decisions.matters.sitting import (
     TODAY,
     Sitting,
     grant,
+    hold,
 )
 from tests.integration.meetings.minutes.exchange_help import emptied
 
@@ -266,3 +268,33 @@ def test_ruling_motion_and_ballot_survive_export_and_import(
     assert decide(facts, after).ruling == after.ruling == motion.ruling == before.ruling
     assert sum_ruling(after.ruling) == 200_000
     assert exchange.export_meeting(session, day) == content
+
+
+def test_the_agreement_keeps_the_signed_lines_and_conditions(db_session, world, office):
+    costs = [
+        {"category": "staff", "text": text, "amounts": {"2017": 50_000 * KR}}
+        for text in ("Personal", "Övrigt")
+    ]
+    answers = full_answers(
+        initiative={"ends_on": "2017-12-31"},
+        budget={"periods": ["2017"], "costs": costs, "applied": {"2017": 100_000 * KR}},
+    )
+    application = board.ready(db_session, world, answers=answers)
+    meeting = hold(db_session, world, board.placed(db_session, world, application))
+    sitting = Sitting(db_session, world, office, meeting, application.case_id)
+    sitting.save(ruling_conditions="Kommunen står för lokalen.")
+    sitting.attest()
+    where = {"actor": cycle.office(world), "application_id": application.id}
+    draft = agreements.begin_agreement(db_session, **where)
+    signed = replace(agreements.terms_of(draft), our_signatory="Maj Lindell")
+    first, *others = signed.budget.costs
+    renamed = replace(signed.budget, costs=(replace(first, text="Resor"), *others))
+
+    def list_faults(terms):
+        agreements.save_agreement(db_session, version=draft.version_id, terms=terms, **where)
+        db_session.flush()
+        return {fault.code for fault in agreements.faults(db_session, application, draft)}
+
+    assert list_faults(replace(signed, budget=renamed)) == {"agreement.line"}
+    assert list_faults(replace(signed, terms="Inga villkor.")) == {"agreement.condition_missing"}
+    assert list_faults(signed) == set()
