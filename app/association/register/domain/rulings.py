@@ -136,5 +136,8 @@ class RuledMatter(Protocol):
         It is for agenda items and §§ that releases 1 and 2 stored as text alone.
         """
 
+    def find_latest_ruling(self) -> MatterRuling | None:
+        """Return the ruling that has settled it, which a later § starts from."""
+
     def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:
         """Return the ruling in effect, if it rests on the § with this record."""

@@ -139,6 +139,10 @@ class Matter(ABC):
         """List the rulings that an open item or § of an earlier release may have been given."""
         return self.list_printed_rulings()
 
+    def find_latest_ruling(self) -> MatterRuling | None:
+        effects = self.list_effects() if self.stage is MatterStage.DECIDED else []
+        return effects[0].ruling if effects else None
+
     def find_worded_ruling(self, clauses: Sequence[str]) -> MatterRuling | None:
         rulings = [] if self.stage is MatterStage.DECIDED else self.list_worded_rulings()
         return next((r for r in rulings if tuple(clauses[: len(r.clauses)]) == r.clauses), None)

@@ -94,7 +94,10 @@ class BudgetMatter(Matter):
     def summarize(self, ruling: MatterRuling) -> str:
         if ruling.verdict is not Verdict.ADOPT or self.stage is MatterStage.DECIDED:
             return ""
-        return "Ändrar styrelsen ett belopp? Ändra då i budgeten, och spara sedan paragrafen igen."
+        return (
+            f"Ändrar styrelsen ett belopp? Öppna Budget {self.year.year} under Ekonomi, välj "
+            "”Ta från dagordningen och ändra” och ändra beloppet. Spara sedan paragrafen igen."
+        )
 
     def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:
         is_adopted = self.row.state is BudgetState.ADOPTED and self.row.adopted_by_id == record_id

@@ -97,7 +97,9 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
             facts.held_on,
             shown=decision.ruling,
             proposed=paragraph.proposed_ruling,
-            base=paragraph.draft.ruling or matter.find_worded_ruling(paragraph.clauses),
+            base=paragraph.draft.ruling
+            or matter.find_worded_ruling(paragraph.clauses)
+            or matter.find_latest_ruling(),
             verdicts=SETTLING if is_decided and not is_postponed else tuple(Verdict),
             no_ruling="" if paragraph.proposed_ruling or is_expected else no_ruling,
         )

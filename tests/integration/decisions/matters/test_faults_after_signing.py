@@ -12,6 +12,7 @@ from app.decisions.matters import queries as matters
 from app.decisions.matters.services.invariants import list_violations
 from app.funding.agreements import services as agreements
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState
+from app.funding.applications.models import Application
 from app.funding.rulings import queries
 from app.funding.rulings.services import letters
 from app.kernel.core.actor import Role
@@ -140,6 +141,19 @@ def test_a_later_paragraph_revokes_the_grant(db_session, world, as_user, day):
 
     assert (application.outcome, application.granted_ore) == (ApplicationOutcome.REJECTED, 0)
     assert (application.decided_on, application.paragraph_label) == (day, sitting.paragraph.label)
+
+
+def test_a_later_paragraph_starts_from_the_grant_in_effect(db_session, world, as_user, sitting):
+    application = db_session.query(Application).one()
+    sitting.save(ruling_ore_2017_0="50 000", ruling_conditions="Rapport lämnas i maj")
+    sitting.attest()
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    hold_with_review(db_session, world, meeting, application)
+    later = Sitting(db_session, world, as_user(world.director), meeting, application.case_id)
+
+    later.save(ruling_verdict="adopt")
+
+    assert later.paragraph.ruling.terms == sitting.paragraph.ruling.terms
 
 
 @pytest.fixture
