@@ -281,6 +281,8 @@ def test_a_wrong_decision_gets_a_new_ruling(upgrade, name, found, verdict, terms
 
     assert site.query(GRANT) == [grant]
     site.assert_settled()
+    ((content, quoted),) = site.query("SELECT content, clauses FROM signed_ruling")
+    assert json.loads(quoted) == json.loads(content)["clauses"]
 
 
 def test_a_budget_gets_the_frame_that_the_board_added(upgrade):

@@ -13,7 +13,6 @@ from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import db
-from app.meetings.corrections import queries as corrections
 from app.meetings.minutes import services as minutes
 
 
@@ -72,8 +71,8 @@ def state_ruling(
     matter, signed = load_signed(session, case_id, record_id)
     matter.lock()
     _check(matter, signed, ruling)
-    is_corrected = corrections.of_paragraphs(session, filter(None, [signed.paragraph_id]))
-    clauses = ruling.clauses if ruling and is_corrected else signed.clauses
+    # The signed att-satser may go against a vote or a rättelse, so letters quote the ruling.
+    clauses = ruling.clauses if ruling else signed.clauses
     earlier = queries.list_unconfirmed(session, record_id)
     row = lifecycle.new_ruling(signed, Origin.STATED, ruling, clauses)
     row.stated_by_id, row.stated_by = actor.person_id, actor.name
