@@ -42,6 +42,7 @@ class Decision:
     postponements: tuple[Postponement, ...]
     standing: Standing
     replaces_all: bool  # a rejection, a postponement or the withdrawal stands for every part
+    has_ruling_part: bool  # the draft has a ruling that an amendment could replace
     digest: str  # of what a confirmation vouches for
 
     @property
@@ -75,7 +76,8 @@ class Decision:
     @property
     def ruling_motion(self) -> MotionFacts | None:
         """The adopted motion that replaces or postpones the ruling."""
-        candidates = [*self.standing.postponing, *self.standing.amendments]
+        amendments = [m for m in self.standing.amendments if self.has_ruling_part or m.ruling]
+        candidates = [*self.standing.postponing, *amendments]
         return next((m for m in candidates if motions.overlap(m.keys, [RULING_KEY])), None)
 
 
@@ -136,6 +138,7 @@ def decide(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision:
         postponements=postponements,
         standing=standing,
         replaces_all=set_aside or standing.rejected,
+        has_ruling_part=draft.ruling is not None,
         digest=_digest(facts, paragraph, clauses, standing),
     )
 

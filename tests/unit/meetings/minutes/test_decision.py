@@ -257,3 +257,14 @@ def test_a_matter_is_decided_when_its_last_question_is_answered():
     assert decided(*acts).ending == Ending()
     assert decided(*acts, finding(PROPOSAL, REJECTION)).ending == Ending(Outcome.DECIDED)
     assert decided(*acts, ballot(referral, TODAY, 3, 2)).ending == BACK
+
+
+def test_a_ruling_can_be_entered_under_an_amendment_of_a_proposal_in_words():
+    amendment = motion(1, MotionKind.AMENDMENT, "sänka beloppet")
+    acts = (amendment, finding(amendment, PROPOSAL))
+    facts, paragraph = matter(*acts)
+
+    draft = with_ruling(paragraph.draft, decide(facts, paragraph), grant(175))
+
+    problems = decision_problems(*matter(*acts, draft=draft))
+    assert [problem.code for problem in problems] == ["freeze.motion_without_ruling"]
