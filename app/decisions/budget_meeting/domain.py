@@ -31,7 +31,7 @@ def describe_occasion(summons: Mapping[str, Any]) -> str:
 
 def format_notice(*, association: str, body_name: str, occasion: str, address: str) -> str:
     """Return the text for a notice board; ``address`` is the proposal's, when it has one."""
-    proposal = f"finns på {address}" if address else "finns hos förbundets kansli"
+    proposal = f"finns på {address}" if address else "finns hos förbundets kansli."
     return (
         f"{association}\n{body_name} sammanträder {occasion}.\n"
         "Sammanträdet är offentligt, och budgeten ska fastställas.\n"

@@ -1,7 +1,7 @@
 """The stored findings of the audit of decisions, and the facts that it reads from the log."""
 
 from collections.abc import Sequence
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from sqlalchemy import and_, exists, func, or_, select
 from sqlalchemy.orm import Session
@@ -11,6 +11,7 @@ from app.decisions.matters.models import DecisionFinding, SignedRuling
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda.models import Meeting
+from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph
 
 IS_OPEN = DecisionFinding.closed_at.is_(None)
@@ -98,3 +99,15 @@ def list_reported_at_meetings(session: Session) -> list[tuple[Commission, Paragr
         .order_by(Commission.id, Paragraph.id)
     )
     return [(row.Commission, row.Paragraph, row.Meeting) for row in rows]
+
+
+def find_frozen_row(session: Session, paragraph_id: int | None) -> dict[str, Any] | None:
+    """Return a § as it was frozen for signing, with its motions and ballots."""
+    if paragraph_id is None:
+        return None
+    paragraph = minutes.paragraph(session, paragraph_id)
+    version = minutes.current_version(
+        session, paragraph.meeting_id, paragraph_id
+    ) or minutes.current_version(session, paragraph.meeting_id)
+    rows = version.data["paragrafer"] if version else ()
+    return next((row for row in rows if row["tal"] == paragraph.number), None)

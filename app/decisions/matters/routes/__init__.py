@@ -11,7 +11,7 @@ from app.association.register.domain.rulings import MatterRuling
 from app.decisions.matters import queries
 from app.decisions.matters.domain import CONFIRM_RULING, READ_RULING, STATE_RULING
 from app.decisions.matters.forms import StateRulingForm
-from app.decisions.matters.queries.findings import find_pending
+from app.decisions.matters.queries.findings import find_frozen_row, find_pending
 from app.decisions.matters.services import audit, lifecycle, stating
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.actor import Actor
@@ -92,6 +92,7 @@ def ruling(case_id: int, record_id: int) -> ViewResponse:
         "decisions/matters/ruling.html",
         matter=matter,
         signed=signed,
+        frozen=find_frozen_row(session, signed.paragraph_id),
         signed_url=_signed_url(session, signed),
         corrections=corrections.list_paragraph_notes(session, [signed.paragraph_id or 0]),
         in_effect=in_effect,

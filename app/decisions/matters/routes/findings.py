@@ -22,6 +22,7 @@ from app.kernel.database import db
 from app.kernel.http.authz import requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 from app.meetings.agenda import queries as agenda_queries
+from app.meetings.corrections import services as corrections
 from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.domain.terms import anchor
 
@@ -82,6 +83,8 @@ def review(key: str) -> ViewResponse:
         matter=matter,
         signed=signed,
         paragraph=paragraph,
+        frozen=queries.find_frozen_row(session, first.paragraph_id),
+        corrections=corrections.list_paragraph_notes(session, [first.paragraph_id or 0]),
         paragraph_url=paragraph
         and _build_url(session, paragraph.meeting_id, paragraph.number, signed),
         effect=next(iter(own or effects), None),
