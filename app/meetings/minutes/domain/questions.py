@@ -1,6 +1,6 @@
 """Which side won each question at a §, which motions that adopts, and what is left to put. Pure."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from app.meetings.minutes.domain import ballots, motions, options
@@ -90,7 +90,7 @@ def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts) -> Standing:
             rejected = answer.winner == REJECTION
         elif won and motions.replaces_parts(won):
             rejected = False
-        if won and _is_defeated(paragraph, answers, won):
+        if won and _is_defeated(answers, answer.winner):
             won = None  # the question only chose the counter-proposal
         falls = answer.question == MAIN_QUESTION and rejected
         adopted = [
@@ -104,18 +104,13 @@ def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts) -> Standing:
     return Standing(tuple(answers), tuple(adopted), rejected)
 
 
-def _is_defeated(paragraph: ParagraphFacts, answers: list[Answer], motion: MotionFacts) -> bool:
-    """Tell whether it has lost to a side that no rival has beaten, in whatever order."""
-    overruled = {
-        answer.loser
-        for answer in answers
-        if (rival := options.motion_of(paragraph, answer.winner)) and _compete(rival, motion)
-    }
-    own = options.option_of(motion)
-    return any(answer.loser == own and answer.winner not in overruled for answer in answers)
+def _is_defeated(answers: Sequence[Answer], side: Option) -> bool:
+    """Tell whether it has lost, unless the answers go in a circle and the last has to decide."""
+    beaten = _list_beaten(answers, side)
+    return any(answer.loser == side and answer.winner not in beaten for answer in answers)
 
 
-def _list_beaten(answers: tuple[Answer, ...], winner: Option) -> set[Option]:
+def _list_beaten(answers: Sequence[Answer], winner: Option) -> set[Option]:
     """Return the sides that lost to this one, or to one of those."""
     beaten: set[Option] = set()
     for _ in answers:

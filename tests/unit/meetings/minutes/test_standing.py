@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from itertools import permutations
+from itertools import combinations, permutations
 
 import pytest
+from hypothesis import given
+from hypothesis import strategies as st
 
 from app.meetings.minutes.domain.facts import PropositionFacts
 from app.meetings.minutes.domain.options import POINT_OF_ORDER, PROPOSAL, REJECTION, TODAY
@@ -129,3 +131,18 @@ def test_an_amendment_meets_a_proposal_that_has_beaten_another():
     acts = (LOWER, HIGHER, finding(PROPOSAL, HIGHER), finding(LOWER, HIGHER))
 
     assert pending(*acts) == pairs((PROPOSAL, LOWER))
+
+
+SIDES = (PROPOSAL, LOWER, HIGHER, motion(8, MotionKind.AMENDMENT, "halvera"))
+
+
+@given(ranking=st.permutations(SIDES), data=st.data())
+def test_the_only_unbeaten_side_holds_in_whatever_order_the_questions_stand(ranking, data):
+    every_pair = list(combinations(ranking, 2))
+    needed = [(data.draw(st.sampled_from(ranking[:at])), ranking[at]) for at in range(1, 4)]
+    more = data.draw(st.lists(st.sampled_from(every_pair)))
+    acts = [finding(*pair) for pair in data.draw(st.permutations([*needed, *more]))]
+
+    standing = find_standing(*matter(*SIDES[1:], *acts))
+
+    assert standing.adopted == (() if ranking[0] == PROPOSAL else (ranking[0],))
