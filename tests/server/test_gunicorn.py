@@ -68,7 +68,7 @@ def test_a_killed_web_process_is_replaced(server):
 
 
 def test_rule_k20_the_server_notes_the_board_also_when_it_cannot_reach_its_own_address(
-    app, db_session, clock
+    app, db_session, clock, public_address
 ):
     clock.stop(cycle.AFTERNOON)
     cycle.attested(db_session, create_world(db_session))

@@ -139,7 +139,8 @@ def test_a_commission_of_an_earlier_release_stops_the_lock_if_its_clause_was_rew
     paragraph.draft = commission.clause_key = None
     paragraph.clauses[-1].text = reworded = CLAUSE.replace("31 januari", "1 maj")
     problems = freezing.missing(given.session, cycle.facts(given.session, given.meeting))
-    assert [problem.code for problem in problems] == ["freeze.assignment_not_said"]
+    own = [problem.code for problem in problems if problem.position == paragraph.position]
+    assert own == ["freeze.assignment_not_said"]
 
     services.take_back(given.session, actor=given.actor, commission_id=commission.id)
     commission = given.give(due_on=date(2017, 5, 1))

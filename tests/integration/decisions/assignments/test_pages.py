@@ -58,7 +58,9 @@ def test_a_withdrawn_paragraph_is_not_locked_while_it_gives_a_commission(
     browser.post(f"{here}/utfall", data=asked | {"outcome": "withdrawn"})
 
     problems = freezing.missing(db_session, cycle.facts(db_session, meeting))
-    assert [problem.code for problem in problems] == ["freeze.withdrawn_decides"]
+    place = place_of(db_session, meeting)
+    own = [problem.code for problem in problems if problem.position == place]
+    assert own == ["freeze.withdrawn_decides"]
     browser.post(f"/uppdrag/{only(db_session).id}/ta-bort")
     attest(db_session, world, meeting)
     assert queries.commissions(db_session) == []

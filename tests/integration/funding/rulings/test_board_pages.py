@@ -209,13 +209,15 @@ def test_the_lock_page_names_a_paragraph_until_its_decision_is_stated(
     meeting = board.placed(db_session, world, application)
     item = agenda_queries.item_about(db_session, meeting_id=meeting.id, case_id=application.case_id)
     item.ruling = None  # as releases 1 and 2 placed it
+    item.clauses[0].text = "bevilja ansökan"
     board.opened(db_session, world, meeting)
     lock = f"/sammantraden/{meeting.held_on}/las"
     field = office.get(f"/ansokningar/{application.id}/beslut").location
     assert office.get(lock).tree.find(f".//a[@href='{field}']") is not None
 
     editor = field.partition("#")[0]
-    office.post(editor, data=office.get(editor).form(editor) | {"ruling_verdict": "adopt"})
+    stated = {"ruling_verdict": "adopt", "clauses-0": ""}
+    office.post(editor, data=office.get(editor).form(editor) | stated)
 
     assert editor not in office.get(lock).text
     assert len(board.clauses_of(db_session, meeting, application.case_id)) == 1
