@@ -114,7 +114,10 @@ class Paragraph:
                 if answer.winner != TODAY and self.motions[answer.winner].verdict:
                     postponing = answer.winner
             elif REJECTION not in sides:  # else an addition
-                holder = answer.winner
+                against_holder = last.get(frozenset((holder, answer.winner)))
+                has_lost = against_holder is not None and against_holder.winner == holder
+                if not has_lost or holder == REJECTION:
+                    holder = answer.winner
         return postponing or holder
 
     def enter(self, grant: Grant) -> None:
