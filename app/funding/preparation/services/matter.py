@@ -124,7 +124,7 @@ class ApplicationMatter(Matter):
 
     def lock(self) -> None:
         self.session.flush()
-        self.session.refresh(self.application, with_for_update=True)
+        self.session.refresh(self.application, with_for_update={"of": Application})
 
     def call_up(self, actor: Actor, meeting_id: int) -> None:
         session, application = self.session, self.application

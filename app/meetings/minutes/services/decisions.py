@@ -43,7 +43,7 @@ def open_decision(
     writable(session, meeting)
     row = open_paragraph(session, meeting, paragraph_id)
     session.flush()
-    session.refresh(row, with_for_update=True)
+    session.refresh(row, with_for_update={"of": Paragraph})
     return row, *read_paragraph(session, row)
 
 

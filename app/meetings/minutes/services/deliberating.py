@@ -225,7 +225,7 @@ def lock_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> Loc
     writable(session, meeting)
     paragraph = open_paragraph(session, meeting, paragraph_id)
     session.flush()
-    session.refresh(paragraph, with_for_update=True)
+    session.refresh(paragraph, with_for_update={"of": models.Paragraph})
     _forget(session)
     facts = queries.minutes_whole(session, meeting.id)
     return LockedParagraph(facts, facts.by_id(paragraph_id).place, paragraph)

@@ -73,7 +73,7 @@ class DocumentMatter(Matter):
 
     def lock(self) -> None:
         self.session.flush()
-        self.session.refresh(self.document, with_for_update=True)
+        self.session.refresh(self.document, with_for_update={"of": YearDocument})
 
     def call_up(self, actor: Actor, meeting_id: int) -> None:
         adopting.place(
