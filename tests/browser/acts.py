@@ -199,6 +199,8 @@ class House:
 def clauses(visitor: Visitor, texts: Iterable[str]) -> None:
     """Write att-satser, adding rows as they are needed."""
     page = visitor.page
+    for closed in page.locator("details:not([open])").get_by_text("Lägg till en egen att").all():
+        closed.click()
     for number, text in enumerate(texts, 1):
         row = page.get_by_role("textbox", name=f"Att-sats {number}", exact=True)
         if row.count() == 0:
