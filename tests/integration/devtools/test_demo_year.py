@@ -46,7 +46,7 @@ def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, 
     rows = [[plain(cell.text) for cell in row.cells] for one in file.tables for row in one.rows]
     assert ["Årets resultat", "", "423 486", "−725 256"] in rows
     assert ["Summa", "222", "130", "92", "92", "28", "130"] in rows
-    assert ["Ingrid Sandahl", "Ordförande, Skellefteå kommun"] in [row[:2] for row in rows]
+    assert ["Ingrid Sandahl", "Ordförande"] in [row[:2] for row in rows]
 
     pdf = files.read_content(queries.best_file(db_session, found))
     assert check_seal(pdf).valid
