@@ -195,7 +195,8 @@ class LockedParagraph:
     def turn_of(self, ballot: BallotFacts) -> int | None:
         """Return how many propositions come before a new ballot; None is all of them.
 
-        It follows the proposition on its question, but never goes ahead of an earlier ballot.
+        It follows the proposition on its question, and any earlier ballot that has no proposition,
+        such as a kontravotering.
         """
         paragraph, put = self.facts.at(self.place), self.happened.propositions
         question = question_of(paragraph, ballot)
@@ -204,7 +205,12 @@ class LockedParagraph:
             for number, each in enumerate(put, start=1)
             if question and question_of(paragraph, each) == question
         ]
-        earlier = [other.put_before or len(put) for other in self.happened.ballots]
+        asked = {question_of(paragraph, each) for each in put}
+        earlier = [
+            other.put_before or len(put)
+            for other in self.happened.ballots
+            if question_of(paragraph, other) not in asked
+        ]
         turn = max([*same, *earlier]) if same else len(put)
         return turn if turn < len(put) else None
 
