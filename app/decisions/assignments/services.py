@@ -218,17 +218,17 @@ def bring_up_due(session: Session) -> None:
 def report_treated(session: Session, _actor: Actor | None, attested: AttestedMinutes) -> None:
     """Count what came up at a meeting when it was due as reported there, once that is attested."""
     facts = minutes_queries.minutes_whole(session, attested.meeting_id)
-    for one in facts.paragraphs:
-        if attested.paragraph_id not in (None, one.id) or one.agenda_item_id is None:
+    for paragraph in facts.paragraphs:
+        if attested.paragraph_id not in (None, paragraph.id) or paragraph.agenda_item_id is None:
             continue
-        if not decide(facts, one).takes_note:
+        if not decide(facts, paragraph).takes_note:
             continue
-        for commission_id in _brought_up(session, one.agenda_item_id):
+        for commission_id in _brought_up(session, paragraph.agenda_item_id):
             made = queries.entity(session, commission_id)
             if made.reported_on is None:
                 day = format_day(attested.meeting_on)
                 made.reported_on, made.reported_by = attested.meeting_on, capfirst(made.to_words)
-                made.report = f"Redovisat på sammanträdet den {day}, {one.label}."
+                made.report = f"Redovisat på sammanträdet den {day}, {paragraph.label}."
                 _note(session, None, made, "reported", f"redovisade uppdraget att {made.what}")
     session.flush()
 

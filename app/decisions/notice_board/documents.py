@@ -77,12 +77,14 @@ def _appeal_day(day: date | None) -> str:
 def _introduction(posting: Posting, minutes: AttestedMinutes) -> str:
     member = posting.notice_board.member_organisation
     where = f"anslagstavlan hos {member.name}" if member else "förbundets anslagstavla"
-    told = f"Justeringen har tillkännagetts på {where}." if posting.reachable else _UNREACHABLE
+    announcement = (
+        f"Justeringen har tillkännagetts på {where}." if posting.reachable else _UNREACHABLE
+    )
     if minutes.paragraph_id is None:
-        return f"Protokollet är justerat. {told}"
+        return f"Protokollet är justerat. {announcement}"
     return (
         f"{minutes.paragraphs} i protokollet är omedelbart justerad, före resten av protokollet. "
-        f"{told}"
+        f"{announcement}"
     )
 
 

@@ -61,8 +61,8 @@ def _vote(cast: Cast, meeting: Meeting) -> None:
     rejection = MotionFacts(0, MotionKind.REJECTION, (goran,))
     deliberating.save_motion(motion=approval, **common)
     against = deliberating.save_motion(motion=rejection, **common)
-    asked = PropositionFacts(0, winner=PROPOSAL, loser=REJECTION)
-    deliberating.save_proposition(proposition=asked, **common)
+    proposition = PropositionFacts(0, winner=PROPOSAL, loser=REJECTION)
+    deliberating.save_proposition(proposition=proposition, **common)
     yes, no = Choice.YES, Choice.NO
     votes = ((ingrid, yes), (osten, Choice.ABSTAINS), (karin, yes), (goran, no), (anneli, yes))
     ballot = BallotFacts(0, yes=PROPOSAL, no=REJECTION, votes=votes)

@@ -58,8 +58,8 @@ def letter(found: Application, _: Access) -> ViewResponse:
         with db.transaction() as writing:
             letters.send_letter(writing, actor=require_actor(), application_id=found.id)
         outcome = " och skickat." if settings.settings().smtp_host else "."
-        told = routes.if_sent(found, f"Beslutsmeddelandet är registrerat{outcome}")
-        return routes.see_page("applications.letter", found.id, told)
+        message = routes.if_sent(found, f"Beslutsmeddelandet är registrerat{outcome}")
+        return routes.see_page("applications.letter", found.id, message)
     return render_template(
         "funding/agreements/letter.html",
         version=version,

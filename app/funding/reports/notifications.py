@@ -107,7 +107,7 @@ def awaited_of(session: Session, schedules: Iterable[Schedule], today: date) -> 
         returned_on = None if period.unsent else own.rows[period.number].returned_on
         due_on = period.deadline
         # The days of those that wait behind it count too, or one missing report would silence all.
-        marks = [one.deadline for one in own.periods if one.owed]
+        marks = [report.deadline for report in own.periods if report.owed]
         days = [(day - due_on).days + step for day in marks for step in (-before, 0, after)]
         if returned_on:
             days.append((returned_on + _TO_MEND - due_on).days)

@@ -75,8 +75,8 @@ def _missing(
     today = clock.today()
     members = queries.list_member_boards(session, today)
     lines = [
-        (found.text, places[found.place])
-        for found in _shortcomings(session, members, seated, today)
+        (shortcoming.text, places[shortcoming.place])
+        for shortcoming in _shortcomings(session, members, seated, today)
     ]
     if not queries.charter(session).data_protection_officer:
         settings = f"{url_for('association.settings')}#data_protection_officer"

@@ -156,10 +156,10 @@ class BudgetMatter(Matter):
         self.row.heard = {}
         if ruling.verdict is Verdict.REFER_BACK:
             self._reopen()
-        said = "; ".join(f"att {text}" for text in signed.clauses)
+        signed_text = "; ".join(f"att {text}" for text in signed.clauses)
         day = signed.meeting_on.isoformat()
-        sentence = f"tog emot {signed.paragraph_label}, {day}: {said}"
-        details = {"reference": signed.paragraph_label, "day": day, "said": said}
+        sentence = f"tog emot {signed.paragraph_label}, {day}: {signed_text}"
+        details = {"reference": signed.paragraph_label, "day": day, "said": signed_text}
         log(self.session, actor, self.year, "put_off", sentence, **details)
 
     def _reopen(self) -> None:

@@ -82,20 +82,31 @@ def _of_association(session: Session, actor: Actor) -> Iterator[tuple[int, Task]
 
 
 def _of_office(session: Session) -> Iterator[tuple[int, Task]]:
-    for found in queries.payments_missing(session):
-        href = url_for("money.earlier", initiative_id=found.id)
-        yield found.id, Task(f"Registrera vad som redan är utbetalt till {found.name}", href)
-    for found, _, settled in queries.ending(session):
+    for initiative in queries.payments_missing(session):
+        href = url_for("money.earlier", initiative_id=initiative.id)
+        yield (
+            initiative.id,
+            Task(f"Registrera vad som redan är utbetalt till {initiative.name}", href),
+        )
+    for initiative, _, settled in queries.ending(session):
         if not settled:
-            href = url_for("money.settle", initiative_id=found.id)
-            yield found.id, Task(f"Slutreglera {found.name}", href)
-        elif _squared(session, found):
-            href = url_for("followup.initiative", initiative_id=found.id)
-            yield found.id, Task(f"Avsluta {found.name}: allt är redovisat och betalt", href)
-    for found in dict.fromkeys([*queries.lowered(session), *queries.list_revised(session)]):
-        if (ore := queries.account(session, found).owed) and not queries.claims(session, found):
-            href = url_for("money.claim", initiative_id=found.id)
-            yield found.id, Task(f"Begär tillbaka {format_kronor(ore)} för {found.name}", href)
+            href = url_for("money.settle", initiative_id=initiative.id)
+            yield initiative.id, Task(f"Slutreglera {initiative.name}", href)
+        elif _squared(session, initiative):
+            href = url_for("followup.initiative", initiative_id=initiative.id)
+            yield (
+                initiative.id,
+                Task(f"Avsluta {initiative.name}: allt är redovisat och betalt", href),
+            )
+    for initiative in dict.fromkeys([*queries.lowered(session), *queries.list_revised(session)]):
+        if (ore := queries.account(session, initiative).owed) and not queries.claims(
+            session, initiative
+        ):
+            href = url_for("money.claim", initiative_id=initiative.id)
+            yield (
+                initiative.id,
+                Task(f"Begär tillbaka {format_kronor(ore)} för {initiative.name}", href),
+            )
     for claim in queries.claims(session):
         text = (
             f"Bevaka återbetalningen av {format_kronor(claim.outstanding)} "

@@ -304,8 +304,8 @@ def strike(session: Session, entry: Adjusting, *, row: Strikable) -> None:
 
 def follow_decision(session: Session, case_id: int) -> None:
     """Let a § that lowers a grant take the place of the office's entries that no longer fit."""
-    for found in queries.lowered(session, case_id):
-        give_way(session, None, found)  # not the doing of whoever attested last
+    for initiative in queries.lowered(session, case_id):
+        give_way(session, None, initiative)  # not the doing of whoever attested last
 
 
 def follow_agreement(session: Session, actor: Actor, signed: SignedAgreement) -> None:

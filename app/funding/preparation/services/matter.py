@@ -89,11 +89,11 @@ class ApplicationMatter(Matter):
 
     def check_ruling(self, ruling: MatterRuling) -> None:
         """Also refuse amounts for lines that are no longer applied for."""
-        wanted = self._read(ruling)
-        if not self._word(wanted).has_same_effect(ruling):
+        application_ruling = self._read(ruling)
+        if not self._word(application_ruling).has_same_effect(ruling):
             raise DomainError("matter.outdated")
         try:
-            checked = proposals.checked(self.session, self.application, wanted)
+            checked = proposals.checked(self.session, self.application, application_ruling)
         except DomainError as error:
             error.field = None if error.field == "kind" else error.field
             raise

@@ -32,16 +32,16 @@ def deliberation_data(facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any
     What was put after a ballot is told where that ballot ends, so that every template, of whatever
     age, keeps the order.
     """
-    told = iter(options.proposition_sentences(facts, one.place))
+    sentences = iter(options.proposition_sentences(facts, one.place))
     first: list[str] = []
     voted: list[dict[str, Any]] = []
     for each in one.deliberation.in_turn:
         if isinstance(each, BallotFacts):
             voted.append(_ballot_data(facts, one.place, each))
         elif voted:
-            voted[-1]["resultat"] += f"\n{next(told)}"
+            voted[-1]["resultat"] += f"\n{next(sentences)}"
         else:
-            first.append(next(told))
+            first.append(next(sentences))
     return {
         "yrkanden": [*_changed_proposal(one), *motions.motion_sentences(facts, one.place)],
         "propositionsordning": first,

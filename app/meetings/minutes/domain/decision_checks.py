@@ -178,9 +178,9 @@ def _outcome_conflicts(
         postponement = Postponement(motions.ending_of(motion), motion.keys)
         for answer in answers[won_at + 1 :]:
             if answer.question.first != TODAY and _contradicts(paragraph, answer, postponement):
-                asked = options.word_question(facts, paragraph, answer.question)
+                wording = options.word_question(facts, paragraph, answer.question)
                 sentence = (
-                    f"ärendet ska inte avgöras i dag, men därefter prövas {asked}. Ta bort den "
+                    f"ärendet ska inte avgöras i dag, men därefter prövas {wording}. Ta bort den "
                     "frågan, eller rätta den om bordläggning eller återremiss."
                 )
                 yield _at(paragraph, answer.act, "ballot_against", sentence)

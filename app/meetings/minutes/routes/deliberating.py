@@ -317,8 +317,8 @@ def _shown(at: Here, stored: BallotFacts | None) -> BallotFacts:
     question = asked if asked in at.facts.table.asked(at.one.place) else ""
     if stored is None:
         yes, no = _likely_question(at).sides
-        made = forms.new_ballot(way or forms.OPEN, BallotFacts(0, yes=yes, no=no))
-        return replace(made, question=question)
+        ballot = forms.new_ballot(way or forms.OPEN, BallotFacts(0, yes=yes, no=no))
+        return replace(ballot, question=question)
     if way not in forms.WAY_WORDS or way == forms.way_of(stored):
         return replace(stored, question=question)
     other = forms.new_ballot(way, stored)

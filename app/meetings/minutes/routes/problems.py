@@ -66,7 +66,7 @@ def listed(day: date, problems: Iterable[Problem], weight: Weight) -> list[dict[
     """Return the problems of a weight as lines that lead to their places (rule K6)."""
     kind = "missing" if weight is Weight.ERROR else "warning"
     return [
-        {"text": one.sentence, "href": place_of(day, one), "kind": kind}
-        for one in problems
-        if one.weight is weight
+        {"text": problem.sentence, "href": place_of(day, problem), "kind": kind}
+        for problem in problems
+        if problem.weight is weight
     ]

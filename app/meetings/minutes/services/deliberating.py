@@ -205,11 +205,11 @@ class LockedParagraph:
             for number, each in enumerate(put, start=1)
             if question and question_of(paragraph, each) == question
         ]
-        asked = {question_of(paragraph, each) for each in put}
+        put_questions = {question_of(paragraph, each) for each in put}
         earlier = [
             other.put_before or len(put)
             for other in self.happened.ballots
-            if question_of(paragraph, other) not in asked
+            if question_of(paragraph, other) not in put_questions
         ]
         turn = max([*same, *earlier]) if same else len(put)
         return turn if turn < len(put) else None

@@ -36,19 +36,19 @@ def _in(year: int, name: str, *states: DocumentState) -> YearDocument:
 @requires(WRITE_DOCUMENT)
 def freeze(year: int, name: str) -> ViewResponse:
     """Show what is left to do, and freeze the document."""
-    found = _in(year, name, DocumentState.DRAFTING)
-    draft = services.draft_of(db.session(), found)
+    document = _in(year, name, DocumentState.DRAFTING)
+    draft = services.draft_of(db.session(), document)
     form = forms.FreezeForm(version=editing.content_version(draft))
-    if form.run_on_submit(adopting.freeze, document_id=found.id):
-        renewed = _RENEWED if found.meeting_on else ""
-        return done(f"Dokumentet är låst.{renewed}", found)
+    if form.run_on_submit(adopting.freeze, document_id=document.id):
+        renewed = _RENEWED if document.meeting_on else ""
+        return done(f"Dokumentet är låst.{renewed}", document)
     flaws = draft.flaws
     return form.render(
         "reporting/annual_report/freeze.html",
-        found=found,
-        stopping=flaw_lines(found, [one for one in flaws if one.stops]),
-        warnings=flaw_lines(found, [one for one in flaws if not one.stops]),
-        finds=screening.list_unapproved_findings(db.session(), draft.finds(found.path)),
+        found=document,
+        stopping=flaw_lines(document, [one for one in flaws if one.stops]),
+        warnings=flaw_lines(document, [one for one in flaws if not one.stops]),
+        finds=screening.list_unapproved_findings(db.session(), draft.finds(document.path)),
     )
 
 
@@ -119,12 +119,12 @@ def _names(found: YearDocument) -> dict[str, str]:
 @requires(WRITE_DOCUMENT)
 def on_paper(year: int, name: str) -> ViewResponse:
     """Note signatures on paper."""
-    found = _in(year, name, DocumentState.ADOPTED)
-    form = forms.PaperForm(version=found.frozen_id)
-    form.person_ids.choices = _names(found)
-    if form.run_on_submit(signing.sign_on_paper, document_id=found.id):
-        return _after_signing(found, "Underskrifterna är införda.")
-    return form.render("reporting/annual_report/on_paper.html", found=found)
+    document = _in(year, name, DocumentState.ADOPTED)
+    form = forms.PaperForm(version=document.frozen_id)
+    form.person_ids.choices = _names(document)
+    if form.run_on_submit(signing.sign_on_paper, document_id=document.id):
+        return _after_signing(document, "Underskrifterna är införda.")
+    return form.render("reporting/annual_report/on_paper.html", found=document)
 
 
 @pages.route(f"{ONE}/skriver-inte-under", methods=GET_POST)
