@@ -24,8 +24,10 @@ from app.decisions.public_minutes import wiring as public_minutes
 from app.documents.files import wiring as files
 from app.documents.screening import wiring as screening
 from app.documents.sealing import wiring as sealing
+from app.finance.activities import wiring as activities
 from app.finance.books import wiring as books
 from app.finance.budget import wiring as budget
+from app.finance.ledger import wiring as ledger
 from app.finance.statements import wiring as statements
 from app.funding.agreements import wiring as agreements
 from app.funding.applications import wiring as applications
@@ -34,6 +36,7 @@ from app.funding.calls import wiring as calls
 from app.funding.casework import wiring as casework
 from app.funding.figures import wiring as figures
 from app.funding.initiatives import wiring as initiatives
+from app.funding.ledger import wiring as funding_ledger
 from app.funding.payments import wiring as payments
 from app.funding.preparation import wiring as preparation
 from app.funding.reports import wiring as reports
@@ -89,6 +92,7 @@ PACKAGES = (
     initiatives,
     reports,
     payments,
+    funding_ledger,
     packets,
     reader,
     assignments,
@@ -103,8 +107,10 @@ PACKAGES = (
     budget_meeting,
     extracts,
     public_minutes,
+    activities,
     books,
     budget,
+    ledger,
     statements,
     surveys,
     indicators,

@@ -42,6 +42,7 @@ ELSEWHERE = {
         "waiting_matter": "what waits here for a meeting of this association's",
     },
     APPLICATION: {
+        "activity": "what the budget and the books of this association point at",
         "initiative": "followed up where the money is paid",
         "initiative_extension": "followed up where the money is paid",
         "payment_part": "followed up where the money is paid",

@@ -6,20 +6,23 @@ from dataclasses import replace
 from datetime import date
 
 from app.finance.books.domain.lines import BookLine, StatementSection, all_lines, member_line
-from app.finance.books.domain.outcome import AccountPost, BookOutcome
+from app.finance.books.domain.outcome import AccountPost, BookOutcome, find_purpose
 from app.finance.statements.domain import accounts, operations
 from app.funding.figures.domain.exhibits import Chart, Table, Unit
+from app.funding.ledger.domain import Entry, Stage
+from app.funding.ledger.domain.activities import funded
 
 KR = 100
+NAMES = {1: "Växthuset", 2: "Samkraft"}
 MEMBERS = ("Region Norrbotten", "Luleå kommun", "Piteå kommun", "Bodens kommun", "Älvsbyns kommun")
 LINES = all_lines(
     [
         *(member_line(number, name) for number, name in enumerate(MEMBERS, 1)),
         BookLine("own-vat", "Momsfordran förra året", StatementSection.RECEIVABLES),
         BookLine("own-salaries", "Upplupna löner", StatementSection.LIABILITIES),
-        BookLine("own-10", "Arena Ungdom", StatementSection.COST),
-        BookLine("own-20", "Rehab Team 30+", StatementSection.COST),
-        BookLine("own-30", "På rätt väg", StatementSection.COST),
+        BookLine("own-10", "Arena Ungdom", StatementSection.COST, 10),
+        BookLine("own-20", "Rehab Team 30+", StatementSection.COST, 20),
+        BookLine("own-30", "På rätt väg", StatementSection.COST, 30),
     ]
 )
 
@@ -33,11 +36,25 @@ def booked(year, *posts, month=12, opening=None, **kronor) -> BookOutcome:
     return BookOutcome(year, date(year, month, 31), 1, False, (*own, *posts), opening)
 
 
+def initiative(number):
+    return funded(NAMES.get(number, f"Insats {number}"), initiative_id=number)
+
+
+def expected(heading, kronor) -> operations.Expected:
+    """Return a budget or a forecast from kronor by line, or by (line, activity)."""
+    entries = []
+    for key, value in kronor.items():
+        line, activity = key if isinstance(key, tuple) else (key, None)
+        purpose = find_purpose(LINES[line], activity)
+        entries.append(Entry(Stage.BUDGET, purpose, 0, value * KR, line=line))
+    return operations.Expected(heading, entries)
+
+
 def on_initiative(number, kronor) -> AccountPost:
-    return AccountPost("4010", "Insatser", LINES["individual"], kronor * KR, number)
+    return AccountPost("4010", "Insatser", LINES["individual"], kronor * KR, initiative(number))
 
 
-def tables(now, before=None, *, budget=None, forecast=None, years=(), names=None) -> list[Table]:
+def tables(now, before=None, *, budget=None, forecast=None, years=()) -> list[Table]:
     books = accounts.Books(now, before, LINES)
     parts = [
         *([operations.overview(years)] if years else []),
@@ -47,7 +64,7 @@ def tables(now, before=None, *, budget=None, forecast=None, years=(), names=None
         accounts.balance_sheet(books),
         accounts.cash_flow(books),
         *accounts.notes(books),
-        operations.costs(books, budget, forecast, names or {}),
+        operations.costs(books, budget, forecast),
     ]
     return [
         one.table if isinstance(one, Chart) else one for one in parts if not isinstance(one, str)

@@ -17,6 +17,7 @@ from app.finance.budget.services import adopting
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.initiatives import services as initiatives
 from app.funding.initiatives.models import Initiative
+from app.funding.ledger.queries import activity_of
 from app.funding.payments import queries as payments
 from app.funding.payments.services import adjusting
 from app.kernel.core.actor import Actor
@@ -71,7 +72,7 @@ def adopt_budget(session: Session, actor: Actor, year: int, found: list[Initiati
         return row.version_id if row else 0
 
     row = services.begin(session, actor=actor, year=year)
-    amounts = {BudgetItem("individual", one.name, one.id): (_GRANT * 100, 0, 0) for one in found}
+    amounts = {BudgetItem.of(activity_of(one)): (_GRANT * 100, 0, 0) for one in found}
     amounts[BudgetItem("state")] = (_FEES * 100, 0, 0)
     services.write(session, actor=actor, row=row, version=version(), amounts=amounts)
     day = date(year - 1, 11, 25)

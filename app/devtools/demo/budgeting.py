@@ -15,8 +15,9 @@ from app.finance.budget.domain.consulting import Answer, Stance
 from app.finance.budget.domain.plan import YEARS, Amounts, BudgetItem
 from app.finance.budget.domain.sharing import Basis, Request, read_key
 from app.finance.budget.models import Budget
-from app.finance.budget.queries import outlook
 from app.finance.budget.services import adopting, consulting, contributing
+from app.finance.ledger import queries as ledger_queries
+from app.funding.ledger.queries import activity_of
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import db
@@ -41,7 +42,9 @@ def keep_budgets(session: Session, actor: Actor, today: date) -> None:
     _go_on(_Desk(session, actor, today.year, today.year), today)
     with at(today - timedelta(days=16)):
         following = _Desk(session, actor, today.year + 1, today.year)
-        following.draft(outlook.granted(session, following.year), _WRITTEN["later"]["comment"])
+        following.draft(
+            ledger_queries.committed_by_item(session, following.year), _WRITTEN["later"]["comment"]
+        )
         following.consult()
 
 
@@ -52,7 +55,7 @@ def _granted_then(session: Session, year: int) -> Amounts:
         return {}
     first = earlier_years.YEARS.index(year)
     return {
-        BudgetItem(INDIVIDUAL, one["name"], known[one["name"]].id): tuple(
+        BudgetItem.of(activity_of(known[one["name"]])): tuple(
             100 * kronor for kronor in [*one["granted"][first:], 0, 0][: len(YEARS)]
         )
         for one in earlier_years.WRITTEN["initiatives"]
@@ -179,7 +182,8 @@ def _go_on(desk: _Desk, today: date) -> None:
             first, *planned = amounts[BudgetItem(INDIVIDUAL)]
             amounts[BudgetItem(INDIVIDUAL)] = (first + _RAISED, *planned)
             granted = {
-                item: (ore, 0, 0) for item, (ore, *_) in outlook.granted(session, desk.year).items()
+                item: (ore, 0, 0)
+                for item, (ore, *_) in ledger_queries.committed_by_item(session, desk.year).items()
             }
             amounts, comment = rules.with_granted(amounts, granted), desk.written["revised"]
             written = {"amounts": amounts, "comment": comment, "reserved": row.reserved}

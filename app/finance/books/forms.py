@@ -11,11 +11,12 @@ from wtforms.validators import Optional, ValidationError
 
 from app.finance.books.domain import CHART_WORDS, AccountChart, charts, checks
 from app.finance.books.domain.ledger import dimension_of
-from app.finance.books.domain.lines import NOTES, SECTION_WORDS, StatementSection
+from app.finance.books.domain.lines import NOTES, SECTION_WORDS, BookLine, StatementSection, as_read
 from app.finance.books.domain.outcome import Belonging
+from app.finance.books.domain.suggestions import name_project
 from app.finance.books.models import Book
-from app.finance.books.queries import PlaceNames
 from app.finance.books.services import NEW_LINE, TYPED_WORDS, Period
+from app.funding.ledger.domain.activities import Activity, project
 from app.kernel.http.forms import (
     DateField,
     EditForm,
@@ -25,10 +26,8 @@ from app.kernel.http.forms import (
     TextField,
     VersionForm,
     WholeNumberField,
-    coerce_id,
 )
 
-_PLANNED = "budget:"
 _ANY = [Optional()]
 
 
@@ -129,7 +128,7 @@ class PlacingForm(InlineConflictForm):
 
     everywhere = BooleanField("Gör samma ändringar i förbundets andra inlästa filer")
     rows: list[PlaceRow]
-    planned: Mapping[str, str]
+    activities: dict[str, Activity]  # by the value of their choice
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
@@ -142,47 +141,57 @@ class PlacingForm(InlineConflictForm):
         }
 
     def _place(self, row: PlaceRow) -> Belonging:
-        line, chosen = row.line.data or None, (row.initiative and row.initiative.data) or ""
-        if not chosen.startswith(_PLANNED):
-            return Belonging(line, coerce_id(chosen) or None)
-        name = chosen.removeprefix(_PLANNED)
-        return Belonging(self.planned.get(name, line), None, name)  # or the two would never meet
+        chosen = (row.initiative and row.initiative.data) or ""
+        return Belonging(row.line.data or None, self.activities.get(chosen))
+
+
+def _value_of(activity: Activity | None) -> str:
+    return str(activity.initiative_id or activity.key) if activity else ""
+
+
+def _offer_activities(
+    book: Book, key: str, place: Belonging, choices: Mapping[Activity, str]
+) -> dict[Activity, str]:
+    """Return the known activities, and a new project of the key's own name if there is none."""
+    offered = dict(choices)
+    name = name_project(book.ledger, key)
+    if place.activity and not (place.activity.is_funded or place.activity.project_id):
+        offered[place.activity] = f"Nytt eget projekt: {name}"
+    elif not any(as_read(activity.name) == as_read(name) for activity in choices):
+        offered[project(name)] = f"Nytt eget projekt: {name}"
+    return offered
 
 
 def placing_form(
     book: Book,
-    suggested: dict[str, Belonging],
-    names: PlaceNames,
-    near: dict[int, str],
-    planned: Mapping[str, str],
+    places: Mapping[str, Belonging],
+    lines: Mapping[str, BookLine],
+    activities: Mapping[Activity, str],
 ) -> PlacingForm:
-    """Return the form of one book, with ``suggested`` where nobody has answered."""
-    places, ledger = suggested | book.places, book.ledger
+    """Return the form of one book. ``places`` has suggestions where nobody has answered."""
+    ledger = book.ledger
+    by_value: dict[str, Activity] = {}
     fields: dict[str, Any] = {}
     for key in book.to_place:
         place, called = places[key], ledger.called(key)
-        choices = _line_choices(book, key, names)
+        choices = _line_choices(book, key, lines)
         fields[_field("rad", key)] = SelectField(
             f"Rad för {called}", [Optional()], choices=choices, default=place.line or ""
         )
-        section = names.lines[place.line].section if place.line else None
+        section = lines[place.line].section if place.line else None
         is_cost = StatementSection.COST in (section, charts.section_of(ledger, book.chart, key))
-        offered = {
-            str(one): name
-            for one, name in names.initiatives.items()
-            if (is_cost and one in near) or one == place.initiative_id
-        }
-        for name in filter(None, (*(planned if is_cost else ()), place.planned)):
-            offered[_PLANNED + name] = f"{name} (i budgeten)"
-        if offered:
+        if is_cost or place.activity:
+            offered = _offer_activities(book, key, place, activities)
+            by_value |= {_value_of(activity): activity for activity in offered}
             fields[_field("insats", key)] = SelectField(
                 f"Insats för {called}",
                 [Optional()],
-                choices={"": "Ingen"} | offered,
-                default=str(place.initiative_id or (place.planned and _PLANNED + place.planned)),
+                choices={"": "Ingen"}
+                | {_value_of(choice): text for choice, text in offered.items()},
+                default=_value_of(place.activity),
             )
     form = PlacingForm.with_fields(fields, version=book.version_id)
-    form.planned = planned
+    form.activities, new_keys = by_value, set(book.new)
     for field in form:
         field.flags.optional = False
     year = ledger.years[book.year_index]
@@ -192,7 +201,7 @@ def placing_form(
             key,
             ledger.called(key),
             amounts.get(key, 0),
-            key in suggested,
+            key in new_keys,
             form[_field("rad", key)],
             getattr(form, _field("insats", key), None),
         )
@@ -207,14 +216,14 @@ def _field(kind: str, key: str) -> str:
     return f"{kind}-{''.join(signs)}"
 
 
-def _line_choices(book: Book, key: str, names: PlaceNames) -> list[SelectChoice]:
+def _line_choices(book: Book, key: str, lines: Mapping[str, BookLine]) -> list[SelectChoice]:
     choices = [
         SelectChoice(line.key, line.name, optgroup=SECTION_WORDS[line.section])
-        for line in charts.fitting(book.ledger, key, names.lines)
+        for line in charts.fitting(book.ledger, key, lines)
     ]
     if dimension_of(key):
         choices.insert(0, SelectChoice("", "Samma rad som kontot"))
-    elif key not in book.places:
+    elif key not in book.placed_keys:
         choices.insert(0, SelectChoice("", "Välj en rad"))
     name = book.ledger.names.get(key, "")
     if book.own_line_section(key) and name not in {one.label for one in choices}:

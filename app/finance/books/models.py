@@ -18,7 +18,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 from app.finance.books.domain import STATE_TAGS, AccountChart, BookState, charts
 from app.finance.books.domain.ledger import Ledger, dimension_of
 from app.finance.books.domain.lines import NOTES, StatementSection, as_read
-from app.finance.books.domain.outcome import Belonging, period_words
+from app.finance.books.domain.outcome import period_words
 from app.kernel.database.db import Base, enum_check
 
 _IN_USE = text("state = 'in_use'")
@@ -63,11 +63,9 @@ class Book(Base):
         return Ledger.restored(self.content)
 
     @property
-    def places(self) -> dict[str, Belonging]:
-        """Return where its accounts and objects belong, by their keys."""
-        return {
-            one.key: Belonging(one.line, one.initiative_id, one.planned) for one in self.placements
-        }
+    def placed_keys(self) -> set[str]:
+        """Return the keys of the accounts and objects that somebody has answered for."""
+        return {placement.key for placement in self.placements}
 
     @property
     def to_place(self) -> list[str]:
@@ -77,8 +75,8 @@ class Book(Base):
     @property
     def new(self) -> list[str]:
         """Return those of them that nobody has answered for."""
-        places = self.places
-        return [key for key in self.to_place if key not in places]
+        placed = self.placed_keys
+        return [key for key in self.to_place if key not in placed]
 
     @property
     def unplaced(self) -> list[str]:
@@ -92,7 +90,7 @@ class Book(Base):
         """
         names = {as_read(one.ledger.names.get(key, "")) for one in (self, other)}
         same = len(names) == 1 or ("" in names and not dimension_of(key))
-        return same and self.chart is other.chart and key in self.places
+        return same and self.chart is other.chart and key in self.placed_keys
 
     def own_line_section(self, key: str) -> StatementSection | None:
         """Return where a line with the name of an account or object would stand, if anywhere."""
@@ -125,8 +123,7 @@ class Placement(Base):
     book_id: Mapped[int] = mapped_column(ForeignKey("book.id"))
     key: Mapped[str]
     line: Mapped[str | None]
-    initiative_id: Mapped[int | None] = mapped_column(ForeignKey("initiative.id"), index=True)
-    planned: Mapped[str] = mapped_column(default="")
+    activity_id: Mapped[int | None] = mapped_column(ForeignKey("activity.id"), index=True)
 
 
 class OwnLine(Base):
@@ -138,6 +135,7 @@ class OwnLine(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     name: Mapped[str]
     section: Mapped[StatementSection]
+    activity_id: Mapped[int | None] = mapped_column(ForeignKey("activity.id"))  # made for it
 
 
 class TypedYear(Base):

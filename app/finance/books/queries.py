@@ -1,13 +1,11 @@
 """What the books say: the lines, a year's öre on them, and the key figures of many years."""
 
 import re
-from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
 from functools import cache
 from itertools import product
-from typing import Self
 
 from sqlalchemy import (
     ColumnElement,
@@ -27,12 +25,11 @@ from sqlalchemy.orm import Session
 from app.association.organisation.domain import PartyType
 from app.association.organisation.models import MemberOrganisation
 from app.association.organisation.queries import get_association
-from app.finance.books.domain import WAITING, BookState, charts, checks
+from app.finance.activities.queries import list_initiatives, list_projects, read_activities
+from app.finance.books.domain import WAITING, BookState, checks
 from app.finance.books.domain.ledger import Balances
 from app.finance.books.domain.lines import (
-    INDIVIDUAL,
     MEMBER_PREFIX,
-    STRUCTURAL,
     BookLine,
     StatementSection,
     all_lines,
@@ -40,11 +37,10 @@ from app.finance.books.domain.lines import (
     own_key,
 )
 from app.finance.books.domain.outcome import Belonging, BookOutcome, KeyFigures, Placing
+from app.finance.books.domain.suggestions import suggest_place
 from app.finance.books.models import Book, OwnLine, Placement, TypedYear
 from app.finance.budget.models import BudgetLine, Consultation, OwnForecast
-from app.funding.applications.domain import InitiativeDirection
-from app.funding.initiatives.models import Initiative
-from app.funding.payments.models import Payment, PaymentPart
+from app.funding.ledger.domain.activities import Activity
 from app.kernel.database import db
 
 
@@ -53,7 +49,7 @@ def lines(session: Session) -> dict[str, BookLine]:
 
     def added() -> Iterator[BookLine]:
         for one in db.fetch_rows(session, _added_lines()):
-            own = one.section and BookLine(own_key(one.id), one.name, one.section)
+            own = one.section and BookLine(own_key(one.id), one.name, one.section, one.activity_id)
             yield own or member_line(one.id, one.name)
 
     return db.memoize(session, "book lines", lambda: all_lines(added()))
@@ -77,10 +73,11 @@ def _added_lines() -> db.Statement:
         OwnLine.id,
         OwnLine.name,
         OwnLine.section,
+        OwnLine.activity_id,
         literal(1).label("kind"),
         OwnLine.id.label("place"),
     )
-    members = select(member.id, member.name, null(), literal(0), member.position).where(
+    members = select(member.id, member.name, null(), null(), literal(0), member.position).where(
         member.party_type.in_([PartyType.REGION, PartyType.MUNICIPALITY])
         | _is_line_used(MEMBER_PREFIX + cast(member.id, Text))
     )
@@ -93,6 +90,7 @@ class _Placed:
 
     book: Book
     places: Mapping[str, Belonging]
+    activities: Mapping[int, Activity]
     outcomes: dict[bool, BookOutcome | None] = field(default_factory=dict)  # as read, by ``before``
 
 
@@ -104,8 +102,20 @@ def _used(*, first: date, last: date) -> Select[Book]:
 
 @db.prepared
 def _placements(*, book_ids: Sequence[int]) -> db.Statement:
-    said = Placement.book_id, Placement.key, Placement.line, Placement.initiative_id
-    return select(*said, Placement.planned).where(Placement.book_id.in_(book_ids))
+    columns = Placement.book_id, Placement.key, Placement.line, Placement.activity_id
+    return select(*columns).where(Placement.book_id.in_(book_ids))
+
+
+def _to_places(book: Book, activities: Mapping[int, Activity]) -> dict[str, Belonging]:
+    return {
+        row.key: Belonging(row.line, activities.get(row.activity_id or 0))
+        for row in book.placements
+    }
+
+
+def read_places(session: Session, book: Book) -> dict[str, Belonging]:
+    """Return where a book's accounts and objects belong, by their keys."""
+    return _to_places(book, read_activities(session))
 
 
 def _in_use(session: Session, first: int, last: int) -> list[_Placed]:
@@ -115,18 +125,25 @@ def _in_use(session: Session, first: int, last: int) -> list[_Placed]:
         asked = _used(first=date(unread[0], 1, 1), last=date(unread[-1], 12, 31))
         found = db.execute(session, asked).scalars().all()
         places: dict[int, dict[str, Belonging]] = {one.id: {} for one in found}
+        activities = read_activities(session) if found else {}
         place = cache(Belonging)  # most accounts stand on the same few lines
         for one in db.fetch_rows(session, _placements(book_ids=[*places])):
-            places[one.book_id][one.key] = place(one.line, one.initiative_id, one.planned)
+            places[one.book_id][one.key] = place(one.line, activities.get(one.activity_id))
         for year in unread:
             own = (book for book in found if book.ends_on.year == year)
-            read[year] = [_Placed(book, places[book.id]) for book in own]
+            read[year] = [_Placed(book, places[book.id], activities) for book in own]
     return [one for year in range(first, last + 1) for one in read[year]]
 
 
-def of_book(book: Book, known: dict[str, BookLine], *, before: bool = False) -> BookOutcome | None:
+def of_book(
+    book: Book,
+    known: dict[str, BookLine],
+    activities: Mapping[int, Activity],
+    *,
+    before: bool = False,
+) -> BookOutcome | None:
     """Return what a book says of its year, or of the year ``before``; None if it says nothing."""
-    return _outcome(_Placed(book, book.places), known, before=before)
+    return _outcome(_Placed(book, _to_places(book, activities), activities), known, before=before)
 
 
 def _outcome(
@@ -142,7 +159,7 @@ def _read(placed: _Placed, known: dict[str, BookLine], *, before: bool) -> BookO
     balances = book.ledger.years.get(book.year_index - before)
     if balances is None or book.ends_on is None:
         return None
-    placing = Placing(placed.places, known, book.ledger.names, book.dimension)
+    placing = Placing(placed.places, known, book.ledger.names, book.dimension, placed.activities)
     year = book.ends_on.year - before
     ends_on = date(year, 12, 31) if before else book.ends_on
     opening = None
@@ -268,111 +285,29 @@ def earlier_places(session: Session, found: Book) -> dict[str, Belonging]:
         key=lambda one: (one.state is not BookState.IN_USE, abs((one.ends_on or date.min) - day))
     )
     places: dict[str, Belonging] = {}
-    wanted = set(found.new)
+    wanted, activities = set(found.new), read_activities(session)
     for one in others:
-        for key, place in one.places.items():
+        for key, place in _to_places(one, activities).items():
             if key in wanted and key not in places and one.shares(found, key):
                 places[key] = place
     return places
 
 
-def line_of(direction: InitiativeDirection | None) -> str:
-    """Return the key of the line that an initiative's costs stand on."""
-    return STRUCTURAL if direction is InitiativeDirection.STRUCTURAL else INDIVIDUAL
+def list_choices(session: Session, book: Book) -> list[Activity]:
+    """Return the activities that a book's costs can be placed on."""
+    year = (book.ends_on or date.max).year
+    return [*list_initiatives(session, year), *list_projects(session)]
 
 
-def suggestions(
-    session: Session, found: Book, planned: Mapping[str, str] | None = None
-) -> dict[str, Belonging]:
-    """Return where what is new probably belongs; ``planned`` is the budget's lines by name."""
-    planned = planned or {}
-    known, ledger, near = lines(session), found.ledger, _near(session, found)
-    running = {one.id: one.name for one in near}
-    kinds = {one.id: line_of(one.direction) for one in near}
-    places = {}
-    for key in found.new:
-        is_cost = charts.section_of(ledger, found.chart, key) is StatementSection.COST
-        name = ledger.names.get(key, "") if is_cost else ""
-        initiative_id = charts.suggested_initiative(name, running)
-        line = charts.suggested_line(ledger, found.chart, key, known)
-        if initiative_id and not charts.names_direction(ledger, key):
-            line = kinds[initiative_id]
-        places[key] = Belonging(line, initiative_id)
-        row = charts.suggested_initiative(name, {one: one for one in planned})
-        if row and not initiative_id:
-            places[key] = Belonging(planned[row], None, row)
-    return places
+def suggestions(session: Session, book: Book) -> dict[str, Belonging]:
+    """Return where the new accounts and objects probably belong."""
+    known, choices = lines(session), list_choices(session, book)
+    return {key: suggest_place(book.ledger, book.chart, key, known, choices) for key in book.new}
 
 
-@dataclass(frozen=True, slots=True)
-class _InitiativeRow:
-    id: int
-    name: str
-    direction: InitiativeDirection
-    starts_on: date
-    ends_on: date
-
-
-def _initiatives(session: Session) -> list[_InitiativeRow]:
-    asked = select(
-        Initiative.id,
-        Initiative.name,
-        Initiative.direction,
-        Initiative.starts_on,
-        Initiative.ends_on,
-    )
-    return db.fetch_all(
-        session, _InitiativeRow, asked.order_by(Initiative.name, Initiative.starts_on)
-    )
-
-
-def initiatives_near(session: Session, found: Book) -> dict[int, str]:
-    """Return the initiatives that can have costs in a book's year or the one before, by id."""
-    return {one.id: one.name for one in _near(session, found)}
-
-
-def _near(session: Session, found: Book) -> list[_InitiativeRow]:
-    year = (found.ends_on or date.max).year
-    # The last bill comes the year after the end.
-    return [
-        one for one in _initiatives(session) if one.starts_on.year <= year <= one.ends_on.year + 2
-    ]
-
-
-def paid(session: Session, until: date) -> dict[int, int]:
-    """Return what Klubba has paid to each initiative in a year, up to a day (rule PAID)."""
-    asked = (
-        select(Payment.initiative_id, func.sum(PaymentPart.ore))
-        .join(PaymentPart)
-        .where(Payment.struck_on.is_(None), Payment.paid_on.between(date(until.year, 1, 1), until))
-        .group_by(Payment.initiative_id)
-    )
-    return {key: int(ore) for key, ore in session.execute(asked)}
-
-
-@dataclass(frozen=True, slots=True)
-class PlaceNames:
-    """What lines and initiatives are called; those of the same name are told apart by the start."""
-
-    lines: dict[str, BookLine]
-    initiatives: dict[int, str]
-
-    @classmethod
-    def of(cls, session: Session) -> Self:
-        """Return the names as they are now."""
-        rows = _initiatives(session)
-        times = Counter(one.name for one in rows)
-        names = {
-            one.id: f"{one.name} ({one.starts_on})" if times[one.name] > 1 else one.name
-            for one in rows
-        }
-        return cls(lines(session), names)
-
-    def __call__(self, place: Belonging) -> str:
-        """Return a place in words."""
-        line = self.lines[place.line].name if place.line else "Samma rad som kontot"
-        initiative = self.initiatives.get(place.initiative_id or 0, place.planned)
-        return ", ".join(filter(None, (line, initiative)))
+def describe_place(place: Belonging, known: Mapping[str, BookLine]) -> str:
+    line = known[place.line].name if place.line else "Samma rad som kontot"
+    return f"{line}, {place.activity.name}" if place.activity else line
 
 
 def own_lines(session: Session) -> Sequence[OwnLine]:
@@ -393,7 +328,8 @@ def breaks(session: Session, year: int) -> list[checks.OpeningGap]:
 
 def breaks_of(session: Session, found: Book) -> list[checks.OpeningGap]:
     """Return the same of one book (rule BOOKS); nothing when either side is unknown."""
-    return _breaks(session, _Placed(found, found.places))
+    activities = read_activities(session)
+    return _breaks(session, _Placed(found, _to_places(found, activities), activities))
 
 
 def _breaks(session: Session, placed: _Placed) -> list[checks.OpeningGap]:

@@ -8,6 +8,7 @@ from typing import Any
 from flask import Blueprint, flash, render_template, request, url_for
 
 from app.documents.files.domain import MAX_UPLOAD_SIZE
+from app.finance.activities.queries import label_activities, read_activities
 from app.finance.books import domain, forms, queries, services
 from app.finance.books.domain import (
     KEEP_BOOKS,
@@ -20,9 +21,11 @@ from app.finance.books.domain import (
 )
 from app.finance.books.domain.lines import EQUITY_BROUGHT, NOTES, SECTION_WORDS, StatementSection
 from app.finance.books.models import Book
-from app.finance.budget import queries as budget_queries
+from app.finance.ledger import queries as ledger_queries
 from app.funding.figures.domain.exhibits import Table
 from app.funding.figures.services import as_workbook
+from app.funding.initiatives import queries as initiative_queries
+from app.funding.ledger.queries import activity_of
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import audit_log, db
@@ -129,14 +132,11 @@ def place(book_id: int) -> ViewResponse:
     book = queries.book(session, book_id)
     if book.ends_on is None:
         return _onwards(book)
-    planned = budget_queries.planned_initiative_lines(session, book.ends_on.year)
-    form = forms.placing_form(
-        book,
-        queries.suggestions(session, book, planned),
-        queries.PlaceNames.of(session),
-        queries.initiatives_near(session, book),
-        planned,
-    )
+    stored = queries.read_places(session, book)
+    placed_on = (place.activity for place in stored.values() if place.activity)
+    choices = label_activities(session, [*queries.list_choices(session, book), *placed_on])
+    places = queries.suggestions(session, book) | stored
+    form = forms.placing_form(book, places, queries.lines(session), choices)
     sent = form.validate_on_submit()
     others = (
         form.run_for_result(services.place, actor=require_actor(), book=book, **form.service_kwargs)
@@ -161,9 +161,9 @@ def show(book_id: int) -> ViewResponse:
     """Show what a file gives, before it is used and after."""
     session = db.session()
     book, lines = queries.book(session, book_id), queries.lines(session)
-    years = [
-        one for before in (False, True) if (one := queries.of_book(book, lines, before=before))
-    ]
+    activities = read_activities(session)
+    both = (queries.of_book(book, lines, activities, before=before) for before in (False, True))
+    years = list(filter(None, both))
     former = queries.in_use_to(session, book.ends_on)
     return render_template(
         "finance/books/show.html",
@@ -258,15 +258,12 @@ def _path(endpoint: str, of: outcome.BookOutcome, **values: Any) -> str:
     return url_for(endpoint, year=of.year, till=None if of.whole_year else of.ends_on, **values)
 
 
-def _tables(shown: _Shown, names: queries.PlaceNames) -> list[Table]:
-    found = shown.years[0]
-    tables = showing.by_line(shown.years, names.lines, lambda of, key: _path(".line", of, key=key))
-    initiatives = showing.by_initiative(
-        found,
-        names.initiatives,
-        queries.paid(db.session(), found.ends_on),
-        lambda of, key: _path(".initiative", of, initiative_id=int(key)),
+def _tables(shown: _Shown) -> list[Table]:
+    session, booked = db.session(), shown.years[0]
+    tables = showing.by_line(
+        shown.years, queries.lines(session), lambda of, key: _path(".line", of, key=key)
     )
+    initiatives = ledger_queries.reconcile(session, booked).table()
     return [*tables, *filter(None, [initiatives])]
 
 
@@ -286,7 +283,7 @@ def year(year: int) -> ViewResponse:
         period=outcome.period_words(found.ends_on),
         book=book,
         waiting=waiting,
-        tables=_tables(shown, queries.PlaceNames.of(session)),
+        tables=_tables(shown),
         breaks=[] if found.compared else queries.breaks_of(session, book),
         periods=[
             {
@@ -304,10 +301,10 @@ def year(year: int) -> ViewResponse:
 @requires(SEE_BOOKS)
 def workbook(year: int) -> ViewResponse:
     """Give the year's tables, and every account with its place."""
-    shown, names = _Shown.of(year), queries.PlaceNames.of(db.session())
+    shown = _Shown.of(year)
     found = db.or_404(next(iter(shown.years), None))
     title = f"Bokföring {outcome.period_words(found.ends_on)}"
-    tables = [*_tables(shown, names), showing.every_account(found, names.initiatives)]
+    tables = [*_tables(shown), showing.every_account(found)]
     return download_xlsx(as_workbook(title, tables), title)
 
 
@@ -336,14 +333,16 @@ def line(year: int, key: str) -> ViewResponse:
 @requires(SEE_BOOKS)
 def initiative(year: int, initiative_id: int) -> ViewResponse:
     """Show the accounts behind what is booked on an initiative."""
-    name = db.or_404(queries.PlaceNames.of(db.session()).initiatives.get(initiative_id))
-    return _behind(
-        year,
-        name,
-        lambda one: (
-            one.initiative_id == initiative_id and one.line.section is StatementSection.COST
-        ),
-    )
+    activity = activity_of(initiative_queries.initiative(db.session(), initiative_id))
+    return _behind(year, activity.name, lambda post: post.purpose == activity)
+
+
+@pages.get(f"{_YEAR}/projekt/<int:project_id>")
+@requires(SEE_BOOKS)
+def project(year: int, project_id: int) -> ViewResponse:
+    """Show the accounts behind what is booked on an own project."""
+    activity = db.or_404(read_activities(db.session()).get(project_id))
+    return _behind(year, activity.name, lambda post: post.purpose == activity)
 
 
 def _behind(

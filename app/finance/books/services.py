@@ -6,11 +6,13 @@ import zlib
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from datetime import date
+from functools import partial
 
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.documents.files.domain import clean_filename
+from app.finance.activities.services import resolve_activity, set_direction, store_activity
 from app.finance.books import documents, domain, queries
 from app.finance.books.domain import AccountChart, BookEvent, BookState, charts, checks, outcome
 from app.finance.books.domain.ledger import Ledger, dimension_of
@@ -18,6 +20,7 @@ from app.finance.books.domain.lines import NOTES, StatementSection, as_read, own
 from app.finance.books.domain.sie import LOST
 from app.finance.books.models import Book, OwnLine, Placement, TypedYear
 from app.finance.budget import queries as budget_queries
+from app.funding.ledger.domain.activities import Activity
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -127,18 +130,19 @@ def confirm(session: Session, *, actor: Actor, book: Book, version: int, period:
     earlier = queries.earlier_places(session, book)
     for key in book.new:
         if key in earlier:
-            _put(book, key, earlier[key])
+            _put(session, book, key, earlier[key])
     _note(session, actor, book, "confirm", f"angav att filen är {book.called}")
     if book.state is BookState.PLACED and book.new:
         _advance(session, actor, book, BookEvent.REOPEN, "har fler konton eller objekt att placera")
     _placed_if_done(session, actor, book)
 
 
-def _put(book: Book, key: str, place: outcome.Belonging) -> None:
+def _put(session: Session, book: Book, key: str, place: outcome.Belonging) -> None:
+    activity_id = store_activity(session, place.activity)
     row = next((one for one in book.placements if one.key == key), None)
     if row is None:
         book.placements.append(row := Placement(key=key))
-    row.line, row.initiative_id, row.planned = place.line, place.initiative_id, place.planned
+    row.line, row.activity_id = place.line, activity_id
 
 
 def _placed_if_done(session: Session, actor: Actor, book: Book) -> None:
@@ -163,13 +167,13 @@ def place(
     _lock(session, book, version)
     if book.ends_on is None:
         raise DomainError("books.unconfirmed")
-    before, changed = book.places, {}
+    before, changed = queries.read_places(session, book), {}
     for key in book.to_place:
         wanted = places.get(key)
         if wanted is None or wanted == before.get(key):
             continue
         if wanted.line or dimension_of(key):
-            changed[key] = replace(wanted, line=_line(session, actor, book, key, wanted.line))
+            changed[key] = _resolve(session, actor, book, key, wanted)
         elif key in before:
             raise DomainError("books.needs_line", key=key)
     others = [one for one in queries.books(session) if one is not book] if everywhere else []
@@ -182,34 +186,54 @@ def place(
     ]
 
 
-def _line(session: Session, actor: Actor, book: Book, key: str, wanted: str | None) -> str | None:
-    """Return the key of the line that was asked for, which is made if it is a new one."""
-    lines = queries.lines(session)
-    if wanted == NEW_LINE and (section := book.own_line_section(key)):
+def _resolve(
+    session: Session, actor: Actor, book: Book, key: str, place: outcome.Belonging
+) -> outcome.Belonging:
+    """Return a chosen place, once a new project or a new line in it has been added."""
+    activity = resolve_activity(session, place.activity) if place.activity else None
+    line, lines = place.line, queries.lines(session)
+    if line == NEW_LINE and (section := book.own_line_section(key)):
         name = book.ledger.names[key]
-        there = _namesakes(session, name, section)
-        return there[0] if there else add_line(session, actor=actor, name=name, section=section)
-    if wanted and wanted not in {one.key for one in charts.fitting(book.ledger, key, lines)}:
+        owner = activity if section is StatementSection.COST else None
+        line = next(iter(_namesakes(session, name, section)), None) or add_line(
+            session, actor=actor, name=name, section=section, activity=owner
+        )
+    elif line and line not in {fit.key for fit in charts.fitting(book.ledger, key, lines)}:
         raise DomainError("books.wrong_line", key=book.ledger.called(key))
-    return wanted
+    set_direction(session, activity, line)
+    return outcome.Belonging(line, activity)
 
 
 def _move(
-    session: Session, actor: Actor, book: Book, places: Mapping[str, outcome.Belonging]
+    session: Session, actor: Actor | None, book: Book, places: Mapping[str, outcome.Belonging]
 ) -> bool:
-    before = book.places
+    before = queries.read_places(session, book)
     places = {key: to for key, to in places.items() if to != before.get(key)}
     if not places:
         return False
-    names = queries.PlaceNames.of(session)
+    names = partial(queries.describe_place, known=queries.lines(session))
     replaced = [(book.ledger.called(key), names(before[key])) for key in places if key in before]
     for key, to in places.items():
-        _put(book, key, to)
+        _put(session, book, key, to)
     flag_modified(book, "state")  # a page that shows the former places is out of date
     what = pluralize(len(places), book.ledger.called(next(iter(places))), "konton och objekt")
     now = {key: names(to) for key, to in places.items()}
     _note(session, actor, book, "placed", f"placerade {what}", replaced=replaced, now=now)
     return True
+
+
+def move_activity(
+    session: Session, *, actor: Actor | None, year: int, source: Activity, target: Activity
+) -> None:
+    """Place on one activity what a year's books have on another."""
+    _lock(session)
+    for book in queries.books(session):
+        if book.ends_on and book.ends_on.year == year:
+            places = queries.read_places(session, book).items()
+            moved = {
+                key: replace(at, activity=target) for key, at in places if at.activity == source
+            }
+            _move(session, actor, book, moved)
 
 
 def use(session: Session, *, actor: Actor, book: Book, version: int) -> None:
@@ -257,10 +281,18 @@ def _refuse_twice(session: Session, name: str, section: StatementSection, own: s
         raise DomainError("books.line_twice", field="name")
 
 
-def add_line(session: Session, *, actor: Actor, name: str, section: StatementSection) -> str:
+def add_line(
+    session: Session,
+    *,
+    actor: Actor,
+    name: str,
+    section: StatementSection,
+    activity: Activity | None = None,
+) -> str:
     """Add a line of the association's own to a note, and return its key."""
     _refuse_twice(session, name, section)
-    session.add(row := OwnLine(name=name, section=section))
+    row = OwnLine(name=name, section=section, activity_id=store_activity(session, activity))
+    session.add(row)
     _note(session, actor, row, "line_added", f"lade till raden {name} i not {NOTES[section]}")
     return own_key(row.id)
 

@@ -10,7 +10,7 @@ from app.documents.word import parse_prose
 from app.finance.budget import queries
 from app.finance.budget.domain.sharing import MemberShare, Request
 from app.finance.budget.models import Budget, BudgetYear, ContributionYear
-from app.finance.budget.queries import outlook
+from app.finance.ledger import queries as ledger_queries
 from app.funding.figures.domain.exhibits import Chapter, Table, WholeDocument
 from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
@@ -24,7 +24,7 @@ def _case_number(year: BudgetYear | None) -> str:
 def budget_paper(session: Session, row: Budget) -> WholeDocument:
     """Return a version with the members' contributions."""
     plan = queries.plan_of(session, row)
-    equity = None if plan.adopted else outlook.equity(session, plan)
+    equity = None if plan.adopted else ledger_queries.equity(session, plan)
     parts: list[str | Table | None] = [
         row.comment,
         queries.revision(session, plan),

@@ -78,7 +78,7 @@ class BudgetForm(EditForm):
                 name.errors = ["Skriv vad den nya raden heter."]
             elif not item.line:
                 line.errors = [SENTENCES["budget.no_line"].format(row=item.name)]
-            elif any(one == item or one.is_same(item) for one in found):
+            elif any(_look_alike(item, other) for other in found):
                 name.errors = [_TWICE.format(row=item.name)]
             else:
                 found[item] = years
@@ -113,6 +113,12 @@ class BudgetForm(EditForm):
                 sums[name] = sums.get(name, 0) + abs(ore)
                 typed[name] = money.format_kronor(sums[name], unit=False) if sums[name] else ""
         return typed
+
+
+def _look_alike(item: plan.BudgetItem, other: plan.BudgetItem) -> bool:
+    """Say whether a reader could not tell two rows apart."""
+    is_same_group = item.line == other.line or (item.is_initiative and other.is_initiative)
+    return is_same_group and plan.folded(item.name) == plan.folded(other.name)
 
 
 def _choice(item: plan.BudgetItem) -> str:
@@ -155,7 +161,7 @@ def budget_form(
         for at in plan.YEARS
     }
     choices = {"": "Välj rad"} | {key: one.name for key, one in lines.items()}
-    named = [item for item in amounts if item.name and item.line in plan.FRAME_LINES]
+    named = [item for item in amounts if item.is_initiative]
     choices |= {_choice(item): f"Insatsen {item.name}" for item in named}
     planned = [item for item in named if item.is_planned]
     for item in planned:

@@ -13,7 +13,7 @@ from app.association.register.domain import DecisionCited
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
 from app.finance.budget.domain.consulting import Answer, Stance
-from app.finance.budget.domain.plan import STATE_TAGS, BudgetItem, BudgetState
+from app.finance.budget.domain.plan import STATE_TAGS, BudgetState
 from app.finance.budget.domain.sharing import ENTRY_WORDS, Basis, EntryKind
 from app.kernel.database.append_only import DRIVERS, append_only, reject_when
 from app.kernel.database.db import Base, enum_check
@@ -89,19 +89,11 @@ class BudgetLine(Base):
     budget_id: Mapped[int] = mapped_column(ForeignKey("budget.id"), index=True)
     line: Mapped[str]
     name: Mapped[str]
-    # What was moved in by mistake can be taken back; the row then keeps its name.
-    initiative_id: Mapped[int | None] = mapped_column(
-        ForeignKey("initiative.id", ondelete="SET NULL"), index=True
-    )
-    same_as: Mapped[str] = mapped_column(default="")  # may change when the version is adopted
+    # It may change after the version is adopted, since no amount does.
+    activity_id: Mapped[int | None] = mapped_column(ForeignKey("activity.id"), index=True)
     ore: Mapped[int] = mapped_column(BigInteger)
     next_ore: Mapped[int] = mapped_column(BigInteger)
     last_ore: Mapped[int] = mapped_column(BigInteger)
-
-    @property
-    def item(self) -> BudgetItem:
-        """Return the row."""
-        return BudgetItem(self.line, self.name, self.initiative_id, self.same_as)
 
 
 class OwnForecast(Base):
@@ -113,18 +105,10 @@ class OwnForecast(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int] = mapped_column(index=True)
     line: Mapped[str]
-    name: Mapped[str]
-    initiative_id: Mapped[int | None] = mapped_column(
-        ForeignKey("initiative.id", ondelete="SET NULL"), index=True
-    )
+    activity_id: Mapped[int | None] = mapped_column(ForeignKey("activity.id"), index=True)
     ore: Mapped[int] = mapped_column(BigInteger)
     why: Mapped[str]
     made_on: Mapped[date]
-
-    @property
-    def item(self) -> BudgetItem:
-        """Return the row."""
-        return BudgetItem(self.line, self.name, self.initiative_id)
 
 
 class ContributionYear(Base):

@@ -1,19 +1,19 @@
 """Gathers what the tables of a year are made of, in as many statements whatever the years."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import date
 
-from sqlalchemy import func, select
+from sqlalchemy import select
 from sqlalchemy.orm import Session, selectinload
 
 from app.association.organisation import queries as organisation
 from app.finance.books import queries as books
 from app.finance.books.domain.outcome import BookOutcome
 from app.finance.budget import queries as budget
-from app.finance.budget.domain.outlook import OutlookColumn
 from app.finance.budget.domain.plan import BudgetPlan
-from app.finance.budget.queries.outlook import equity, outlook
+from app.finance.ledger import queries as ledger
+from app.finance.ledger.domain import budget_entries
 from app.finance.statements import domain
 from app.finance.statements.domain import accounts, checks, fields, operations
 from app.finance.statements.domain.accounts import Books
@@ -27,7 +27,7 @@ from app.finance.statements.domain.initiatives import (
 from app.finance.statements.domain.operations import OVERVIEW_YEARS, Expected
 from app.funding.figures.domain.exhibits import Chart, Table
 from app.funding.initiatives.models import Initiative
-from app.funding.payments.models import Payment, PaymentPart
+from app.funding.ledger.domain import Stage
 from app.funding.reports import queries as reports
 from app.funding.reports.queries import situation
 from app.kernel.core import clock
@@ -56,10 +56,13 @@ def statements(
     if kind is domain.PaperKind.PLAN:
         return _plan(session, year)
     made = of_money(session, kind, year, signed=signed, until=until)
-    found = _participation(session, year)
-    parts, money = annex(found), _books(session, year, until, whole=kind is domain.PaperKind.ANNUAL)
+    money = _books(session, year, until, whole=kind is domain.PaperKind.ANNUAL)
+    as_of = money.now.ends_on if money else date(year, 12, 31)
+    found = _participation(session, year, as_of)
+    parts = annex(found)
     return replace(
         made,
+        as_of=as_of,
         exhibits={**made.exhibits, "initiatives": parts} if parts else made.exhibits,
         fields={**made.fields, **_by_name(*fields.of_reports(found))},
         lacks=(*made.lacks, *(unsettled(found, money.now.ends_on) if money else ())),
@@ -94,12 +97,12 @@ def of_money(
 ) -> domain.Statements:
     """Return what the books and the budget give an årsredovisning or a delårsrapport."""
     whole = kind is domain.PaperKind.ANNUAL
-    found, plan = _books(session, year, until, whole=whole), budget.plan(session, year)
-    planned = _expected(plan, year) if plan and plan.adopted else None
+    found = _books(session, year, until, whole=whole)
+    plan = ledger.find_adopted_budget(session, year, found.now.ends_on if found else None)
+    planned = _expected(plan, year) if plan else None
     # Without a budget the forecast would only be what is booked so far.
-    forecast = _forecast(session, year, found) if planned and not whole else None
-    names = _names(session)
-    exhibits = _exhibits(found, planned, forecast, names) if found else {}
+    forecast = _forecast(session, plan, found) if plan and not whole else None
+    exhibits = _exhibits(found, planned, forecast) if found else {}
     if found and whole and overview:
         years = books.key_figures(session, range(year, year - OVERVIEW_YEARS, -1))
         exhibits["overview"] = (operations.overview([*years.values()]),)
@@ -115,7 +118,7 @@ def of_money(
         period = f"1 januari–{format_day(found.now.ends_on)}" if found else None
         own.append(domain.ProseField("period", "Tiden som rapporten gäller", period))
         own += fields.expected("Prognos", forecast.operations(lines) if forecast else {})
-    faults = _faults(session, found.now, made.tables, signed, names) if found else ()
+    faults = _faults(session, found.now, made.tables, signed) if found else ()
     return replace(
         made,
         exhibits={key: tuple(map(_printed, parts)) for key, parts in made.exhibits.items()},
@@ -135,15 +138,6 @@ def _printed(part: domain.Exhibit) -> domain.Exhibit:
 
 def _by_name(*every: domain.ProseField) -> dict[str, domain.ProseField]:
     return {one.name: one for one in every}
-
-
-def _names(session: Session) -> dict[int, str]:
-    return dict(db.fetch_rows(session, _named()).all())
-
-
-@db.prepared
-def _named() -> db.Statement:
-    return select(Initiative.id, Initiative.name).order_by(Initiative.name, Initiative.id)
 
 
 def _periods(session: Session, year: int) -> dict[date, BookOutcome]:
@@ -185,22 +179,24 @@ def ending_on(session: Session, year: int, day: str) -> Books | None:
 
 
 def _expected(plan: BudgetPlan, year: int) -> Expected:
-    ore = {item: years[year - plan.year] for item, years in plan.amounts.items()}
     word = "Budget" if year == plan.year else "Plan"
-    return Expected(f"{word} {year}", ore, f"/budget/{plan.year}/{plan.number}")
+    entries = list(budget_entries(plan, year))
+    return Expected(f"{word} {year}", entries, f"/budget/{plan.year}/{plan.number}")
 
 
-def _forecast(session: Session, year: int, found: Books | None) -> Expected:
-    foreseen = outlook(session, year, outcome=found.now if found else None)
-    ore = {one.item: one.sum(OutlookColumn.FORECAST) or 0 for one in foreseen.entries}
-    return Expected(f"Prognos {year}", ore, f"/ekonomi/{year}")
+def _forecast(session: Session, plan: BudgetPlan, books: Books | None) -> Expected:
+    sources, as_of = ledger.Sources.read(session, plan.year), books.now.ends_on if books else None
+    outlook = (sources.with_estimates_from(as_of) if as_of else sources).outlook(
+        plan.year, as_of, plan=plan
+    )
+    entries = [entry for entry in outlook.ledger.entries if entry.stage is Stage.FORECAST]
+    return Expected(f"Prognos {plan.year}", entries, f"/ekonomi/{plan.year}")
 
 
 def _exhibits(
     found: Books,
     planned: Expected | None,
     forecast: Expected | None,
-    names: Mapping[int, str],
 ) -> dict[str, tuple[domain.Exhibit, ...]]:
     return {
         "operating": (operations.operating(found, planned, forecast),),
@@ -209,7 +205,10 @@ def _exhibits(
         "balance_sheet": (accounts.balance_sheet(found),),
         "cash_flow": (accounts.cash_flow(found),),
         "notes": accounts.notes(found),
-        "costs": (operations.costs(found, planned, forecast, names),),
+        "costs": (
+            operations.costs(found, planned, forecast),
+            *filter(None, [operations.project_results(found)]),
+        ),
     }
 
 
@@ -218,7 +217,6 @@ def _faults(
     outcome: BookOutcome,
     tables: Sequence[Table],
     signed: Sequence[Table],
-    names: Mapping[int, str],
 ) -> Iterator[domain.FailedCheck]:
     year = outcome.year
     yield from checks.added(tables)
@@ -228,34 +226,11 @@ def _faults(
         yield from checks.broken(year, books.breaks(session, year))
     yield from checks.changed(tables, signed, year)
     if not outcome.compared:  # the comparison figures of a file seldom have projects
-        yield from checks.unbooked(outcome, _paid(session, outcome), names)
+        yield from checks.unbooked(ledger.reconcile(session, outcome))
         yield from checks.unsplit(tables, year)
     if outcome.whole_year:
         yield from checks.unreceived(outcome, budget.contributions(session, year))
         yield from checks.large_equity(tables, organisation.charter(session).equity_percent)
-
-
-def _paid(session: Session, outcome: BookOutcome) -> dict[int, int]:
-    """Return öre paid of the year's grants, by each initiative whose payments are known.
-
-    What is paid after the turn of the year belongs to the year's books all the same.
-    """
-    last = date.max if outcome.whole_year else outcome.ends_on
-    found = db.fetch_rows(session, _paid_until(year=outcome.year, last=last))
-    return {key: int(ore or 0) for key, ore in found.all()}
-
-
-@db.prepared
-def _paid_until(*, year: int, last: date) -> db.Statement:
-    paid = (
-        select(func.sum(PaymentPart.ore))
-        .join(Payment)
-        .where(Payment.initiative_id == Initiative.id, PaymentPart.year == year)
-        .where(Payment.paid_on <= last, Payment.struck_on.is_(None))
-    )
-    return select(Initiative.id, paid.scalar_subquery()).where(
-        Initiative.payments_missing.is_not(True)
-    )
 
 
 def _lacks(
@@ -278,19 +253,18 @@ def _lacks(
         yield domain.MissingInput(text, "/bokforing", stops=False)
 
 
-def _participation(session: Session, year: int) -> Participation:
+def _participation(session: Session, year: int, as_of: date) -> Participation:
     """Return what the reports say; a document is passed on, so small groups hide (rule SMALL)."""
     near = (
         select(Initiative)
-        .where(Initiative.starts_on <= date(year, 12, 31))
+        .where(Initiative.starts_on <= as_of)
         .where(Initiative.ends_on >= date(year - 1, 1, 1))
         .options(selectinload(Initiative.extensions))
     )
     found = sorted(session.scalars(near), key=lambda one: (one.name.casefold(), one.id))
     least = organisation.charter(session).smallest_group
-    said = situation(
-        session, reports.schedules(session, found), year=year, today=clock.today(), least=least
-    )
+    schedules = [schedule.until(as_of) for schedule in reports.schedules(session, found)]
+    said = situation(session, schedules, year=year, today=clock.today(), least=least)
     initiatives = [
         Reported(
             one.initiative.id,
@@ -317,10 +291,10 @@ def _plan(session: Session, year: int) -> domain.Statements:
         exhibits = {
             # The front page says whether it is adopted; the table stays as it was frozen.
             "budget": (plan.table if plan.adopted else replace(plan.table, remark=""),),
-            "planned": (operations.planned(years, _names(session)),),
+            "planned": (operations.planned(years),),
         }
         ore = years[0].operations(plan.lines)
-        if left := equity(session, plan):
+        if left := ledger.equity(session, plan):
             exhibits["budget"] += (left.words,)
             if left.warning:
                 lacks.append(domain.MissingInput(left.warning, f"/budget/{year}", stops=False))

@@ -3,6 +3,8 @@
 from flask import Blueprint, render_template, request
 
 from app.finance.budget.queries import known_year
+from app.finance.ledger.domain.year_end import accruals_table
+from app.finance.ledger.queries import list_accruals
 from app.finance.statements import queries
 from app.finance.statements.domain import SEE_STATEMENTS, PaperKind, Statements, operations
 from app.funding.figures.domain.exhibits import tables_in
@@ -50,3 +52,21 @@ def workbook(year: int) -> ViewResponse:
         raise NotFound("Det finns inga tabeller att hämta.")
     title = f"{chapters[0].heading} {year}" if wanted else _title(found)
     return download_xlsx(as_workbook(title, tables), title)
+
+
+@pages.get("/upplupet")
+@requires(SEE_STATEMENTS)
+def accruals(year: int) -> ViewResponse:
+    """Show what each initiative had used and not been paid when the year ended."""
+    rows = list_accruals(db.session(), known_year(year))
+    return render_template(
+        "finance/statements/accruals.html", year=year, accruals=accruals_table(year, rows)
+    )
+
+
+@pages.get("/upplupet.xlsx")
+@requires(SEE_STATEMENTS)
+def accruals_workbook(year: int) -> ViewResponse:
+    """Give the same list to whoever keeps the books."""
+    table = accruals_table(year, list_accruals(db.session(), known_year(year)))
+    return download_xlsx(as_workbook(table.caption, [table]), table.caption)

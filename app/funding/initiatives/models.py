@@ -24,7 +24,6 @@ class Initiative(Base):
         enum_check("state", InitiativeState),
         enum_check("direction", InitiativeDirection),
         CheckConstraint("ends_on >= starts_on", name="ends_after_start"),
-        CheckConstraint("granted_ore >= 0", name="granted_not_negative"),
         # Rule AGR: the database itself asks for a signed agreement; only those have a day.
         ForeignKeyConstraint(
             ["agreement_id", "agreement_signed_on"],
@@ -44,10 +43,7 @@ class Initiative(Base):
     direction: Mapped[InitiativeDirection]  # locked at start (rule TYPE)
     starts_on: Mapped[date]
     ends_on: Mapped[date]
-    granted_ore: Mapped[int] = mapped_column(BigInteger)
     goals: Mapped[list[Any]]  # as the application had them; reports are written against them
-    # Öre by calendar year that was granted and never used: the frame has it back (rule FRAME).
-    unused: Mapped[dict[str, Any]] = mapped_column(default=dict)
     # True: it was under way at the upgrade or the move, and what it had been paid is unknown.
     # False: the office has said what had been paid. None: nobody has been asked.
     payments_missing: Mapped[bool | None]

@@ -214,11 +214,6 @@ def application_ids(found: Initiative) -> list[int]:
     return [found.application_id, *(one.application_id for one in found.extensions)]
 
 
-def granted_by_year(session: Session, found: Initiative) -> dict[int, int]:
-    """Return what attested §§ have granted it in all, in öre by calendar year."""
-    return ruling_queries.granted_by_year(session, application_ids(found))
-
-
 def list_signed_agreements(session: Session, found: Initiative) -> Sequence[Agreement]:
     """Return its signed agreements that still say something, in the order they were signed."""
     ids = [found.agreement_id, *(one.agreement_id for one in found.extensions)]
@@ -284,12 +279,6 @@ def moves_signed_until(found: Initiative) -> date:
     """Return the last day whose moves have become part of an agreement."""
     signed = (one.added_at for one in found.extensions if one.application.topic)
     return max(map(clock.local_date, signed), default=date.min)
-
-
-def list_unused_amounts(session: Session) -> list[tuple[int, int]]:
-    """Return (calendar year, öre) of all that initiatives were granted and never used."""
-    kept = session.scalars(select(Initiative.unused).order_by(Initiative.id))
-    return [(int(year), ore) for years in kept for year, ore in years.items()]
 
 
 @dataclass(frozen=True, slots=True)

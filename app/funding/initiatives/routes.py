@@ -18,6 +18,8 @@ from app.funding.applications.domain import applicants_word
 from app.funding.initiatives import domain, forms, queries, services
 from app.funding.initiatives.domain import InitiativeEvent, InitiativePanel, InitiativeState
 from app.funding.initiatives.models import Initiative
+from app.funding.ledger.domain import Measure
+from app.funding.ledger.queries import read_grants, read_initiative, total_granted
 from app.funding.reports.routes import panels as report_panels
 from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.core import clock
@@ -53,12 +55,15 @@ def index() -> ViewResponse:
     actor = require_actor()
     everything = any(holds(actor, None) for holds in (is_office, is_board, is_auditor))
     found = queries.initiatives(db.session(), actor, everything=everything)
+    granted = read_grants(db.session()).by_initiative(Measure.GRANTED)
+    running = (initiative for initiative in found if initiative.state is not InitiativeState.ENDED)
     return render_template(
         "funding/initiatives/index.html",
         initiatives=found,
         word=_word,
         marks=STATE_MARKS,
-        granted=sum(one.granted_ore for one in found if one.state is not InitiativeState.ENDED),
+        granted=granted,
+        total=sum(granted.get(initiative.id, 0) for initiative in running),
     )
 
 
@@ -116,23 +121,25 @@ def public_initiative(initiative_id: int) -> ViewResponse:
     """Show everybody what holds of an initiative; one with a confidentiality mark has no page."""
     session = db.session()
     found = queries.initiative(session, initiative_id)
-    grants = open_data_queries.granted(session, among=queries.application_ids(found))
+    ids = queries.application_ids(found)
+    changes = agreement_queries.list_changes_under_way(session, ids)
+    unsigned = [change.id for change in changes if change.awaits_agreement]
+    grants = open_data_queries.granted(session, among=[*ids, *unsigned])
     if not grants or not all(one.open for one in grants):  # what is moved in is not published
         raise NotFound
     cited = {DecisionCited(one.record_id, one.paragraph_label) for one in grants}
     results = report_panels.public_panel(session, found)
     panels = [results] if results else []
     if open_data_queries.masked(session).isdisjoint(one.application_id for one in grants):
-        by_year = queries.granted_by_year(session, found)
-        panels.insert(
-            0, InitiativePanel(20, "funding/initiatives/_money.html", {"by_year": by_year})
-        )
+        money = {"ledger": read_initiative(session, found), "measures": Measure}
+        panels.insert(0, InitiativePanel(20, "funding/initiatives/_money.html", money))
     return render_template(
         "funding/initiatives/public.html",
         initiative=found,
         owner=mask_personal_numbers(found.owner),
         word=_word(found),
         grants=grants[::-1],
+        unsigned=[grant for grant in grants if grant.application_id in unsigned],
         pages={
             key: page for one in decisions_published(session, cited) for key, page in one.items()
         },
@@ -143,6 +150,7 @@ def public_initiative(initiative_id: int) -> ViewResponse:
 def public_addresses(session: Session) -> dict[int, PanelLink]:
     """Return the public page of each initiative that has one, by the ids of its applications."""
     every, masked = queries.open_initiatives(session), open_data_queries.masked(session)
+    granted = read_grants(session).by_initiative(Measure.GRANTED) if every else {}
     no_sum = {one.id for application_id, one in every.items() if application_id in masked}
     return {
         application_id: PanelLink(
@@ -150,8 +158,8 @@ def public_addresses(session: Session) -> dict[int, PanelLink]:
             url_for("initiatives.show", initiative_id=one.id),
             note=domain.STATE_WORDS[one.state]
             if one.state is InitiativeState.CANCELLED
-            else f"{'Medel' if one.id in no_sum else format_kronor(one.granted_ore)} till och med "
-            f"{one.ends_on}, med {mask_personal_numbers(one.owner)} som huvudman",
+            else f"{'Medel' if one.id in no_sum else format_kronor(granted.get(one.id, 0))} "
+            f"till och med {one.ends_on}, med {mask_personal_numbers(one.owner)} som huvudman",
         )
         for application_id, one in every.items()
     }
@@ -201,7 +209,7 @@ def initiative_link(session: Session, application_id: int, actor: Actor) -> Pane
     return PanelLink(
         found.name,
         url_for("followup.initiative", initiative_id=found.id),
-        note=f"{found.owner}, {format_kronor(found.granted_ore)}",
+        note=f"{found.owner}, {format_kronor(total_granted(session, found))}",
         state=_word(found),
         kind=STATE_MARKS[found.state],
     )

@@ -22,6 +22,7 @@ from app.funding.initiatives.domain import (
     InitiativeState,
 )
 from app.funding.initiatives.models import Initiative, InitiativeExtension
+from app.funding.ledger.queries import total_granted
 from app.funding.reports import queries as report_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -80,7 +81,6 @@ def _begin(
         direction=application.direction,
         starts_on=application.starts_on,
         ends_on=application.ends_on,
-        granted_ore=application.granted_ore or 0,
         goals=_goals(session, application),
         state=InitiativeState.AGREED,
     )
@@ -121,9 +121,8 @@ def _extend(
         )
     )
     found.ends_on, found.goals = ends_on, _goals(session, application)
-    found.granted_ore += granted
     did = f"förde in beslutet i {application.paragraph_label} om {application.kind_words.lower()}"
-    now = f"{format_kronor(found.granted_ore)} till och med {ends_on}"
+    now = f"{format_kronor(total_granted(session, found))} till och med {ends_on}"
     _note(session, actor, found, "extended", f"{did}: {now}")
     if application.topic is Topic.CANCEL:
         _step(session, actor, found.id, InitiativeEvent.CANCEL, "ställde in insatsen")
@@ -142,9 +141,8 @@ def _extended(session: Session, application: Application) -> Initiative:
 def follow_revision(
     session: Session, actor: Actor | None, initiative: Initiative, cause: str
 ) -> None:
-    """Recount the grant after a revision; revoking the first one ends the initiative."""
-    granted_ore = sum(queries.granted_by_year(session, initiative).values())
-    initiative.granted_ore = granted_ore
+    """Log the grant after a revision; revoking the first one ends the initiative."""
+    granted_ore = total_granted(session, initiative)
     sentence = f"registrerade ett ändrat beslut ({cause}): {format_kronor(granted_ore)} är beviljat"
     _note(session, actor, initiative, "revised", sentence)
     if initiative.application.outcome in GRANTED or initiative.state in domain.OVER:
@@ -172,7 +170,6 @@ def move_in(
         direction=grant.direction,
         starts_on=grant.starts_on,
         ends_on=grant.ends_on,
-        granted_ore=sum(grant.ore.values()),
         goals=[],
         payments_missing=True if grant.starts_on <= today else None,
         state=InitiativeState.ENDED if grant.terms.reports[-1].due_on < today else state,
@@ -180,7 +177,7 @@ def move_in(
     session.add(made)
     session.flush()
     # In the case's log: a row that is taken back may leave its id to another.
-    sentence = f"flyttade in insatsen {grant.name}, {format_kronor(made.granted_ore)}"
+    sentence = f"flyttade in insatsen {grant.name}, {format_kronor(total_granted(session, made))}"
     _note(session, actor, made.case, "moved_in", sentence)
     return made
 

@@ -14,6 +14,7 @@ from app.funding.initiatives import queries as initiatives
 from app.funding.payments import queries
 from app.funding.payments.domain import AMOUNT_WORDS, RequestState
 from app.funding.payments.domain.account import Account, Key, LineAccount, drawn
+from app.funding.payments.domain.years import YearAccount, list_columns
 from app.funding.payments.models import Payment, PaymentList, PaymentRequest
 from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
@@ -21,7 +22,6 @@ from app.kernel.text.table_writer import Cell, Ore, to_xlsx
 
 if TYPE_CHECKING:
     from app.funding.applications.models import Application
-    from app.funding.initiatives.models import Initiative
 
 ASSURANCE = (
     "Uppgifterna är riktiga, beloppet hör till insatsen och samma kostnader ersätts inte av "
@@ -119,16 +119,13 @@ _LIST_HEAD = (
 
 
 def _listed(session: Session, payment: Payment, row: PaymentRequest) -> list[Cell]:
-    found, years = payment.initiative, sorted({one.year for one in payment.parts})
+    found, years = payment.initiative, list(payment.by_year)
     remark = ""
     if payment.paid_on:
         remark = f"Redan betald {payment.paid_on}: {format_kronor(payment.ore)}"
     elif payment.struck_on or queries.faults(session, row):
         remark = f"Ska inte betalas: {format_kronor(payment.ore)}"
-    shares = [
-        f"{year}: {format_kronor(sum(one.ore for one in payment.parts if one.year == year))}"
-        for year in years
-    ]
+    shares = [f"{year}: {format_kronor(ore)}" for year, ore in payment.by_year.items()]
     return [
         row.payee,
         row.organisation_number,
@@ -187,31 +184,23 @@ def payments_as_xlsx(title: str, payments: Iterable[Payment]) -> bytes:
     return to_xlsx(title, _BOOK_HEAD, rows, made_on=clock.today())
 
 
-_YEAR_COLUMNS = {
-    "Beviljat, kr": "granted",
-    "Utbetalt, kr": "paid",
-    "På väg, kr": "approved",
-    "Återfört, kr": "released",
-    "Kvar, kr": "free",
-}
+def _amount(money: YearAccount, name: str) -> Cell:
+    return "Okänt" if name in {"paid", "free"} and money.unknown else Ore(getattr(money, name))
 
 
-def _sum(lines: Sequence[LineAccount], name: str) -> Cell:
-    if name in {"paid", "free"} and any(one.unknown for one in lines):
-        return "Okänt"
-    return Ore(sum(getattr(one, name) for one in lines))
-
-
-def year_as_xlsx(title: str, every: Iterable[tuple[Initiative, Sequence[LineAccount]]]) -> bytes:
+def year_as_xlsx(
+    title: str, year: int, activities: Iterable[tuple[Application, str, YearAccount]]
+) -> bytes:
     """Return a year's money, a row for each initiative."""
+    columns = list_columns(year)
     rows: list[list[Cell]] = [
         [
-            found.name,
-            found.owner,
-            found.case.number,
-            *(_sum(lines, name) for name in _YEAR_COLUMNS.values()),
+            money.activity.name,
+            owner,
+            application.case_number,
+            *(_amount(money, name) for _, name, _ in columns),
         ]
-        for found, lines in every
+        for application, owner, money in activities
     ]
-    head = ("Insats", "Huvudman", "Diarienummer", *_YEAR_COLUMNS)
+    head = ("Insats", "Huvudman", "Diarienummer", *(f"{heading}, kr" for heading, *_ in columns))
     return to_xlsx(title, head, rows, made_on=clock.today())

@@ -14,6 +14,7 @@ from app.funding.applications.models import Application
 from app.funding.initiatives.models import Initiative
 from app.funding.payments.domain import KIND_WORDS, STATE_TAGS, PaymentKind, RequestState
 from app.funding.payments.domain.account import Key
+from app.kernel.core.money import sum_by_key
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
 
@@ -190,6 +191,11 @@ class Payment(Base):
     def ore(self) -> int:
         """Return its amount."""
         return sum(one.ore for one in self.parts)
+
+    @property
+    def by_year(self) -> dict[int, int]:
+        """Return its amount by the year that it is for."""
+        return dict(sorted(sum_by_key((part.year, part.ore) for part in self.parts).items()))
 
     @property
     def name(self) -> str:

@@ -21,11 +21,14 @@ from app.funding.applications.models import Application
 from app.funding.figures import queries as figures
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import OVER
-from app.funding.initiatives.models import Initiative, InitiativeExtension
+from app.funding.initiatives.models import Initiative
+from app.funding.ledger.domain import Measure
+from app.funding.ledger.queries import activity_of, read_grants, read_initiative
 from app.funding.payments import domain, models
 from app.funding.payments.domain import Hands, PaymentKind, RequestState
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Due, GrantedPart, Key, LineAccount
+from app.funding.payments.domain.years import YearAccount, summarize_year
 from app.funding.payments.models import (
     LineChange,
     Payment,
@@ -55,7 +58,7 @@ def lock(session: Session, found: Initiative) -> None:
 
 
 def account(session: Session, found: Initiative) -> Account:
-    """Return an initiative's money line by line: the only place where it is added up."""
+    """Return an initiative's money cost by cost, which limits what can be paid."""
     sums: defaultdict[Key, Counter[str]] = defaultdict(Counter)
     for line in initiatives.granted_lines(session, found):
         sums[Key(line.text, line.year)]["agreed"] += line.ore
@@ -165,7 +168,7 @@ def already_returned_by_year(
     each line gets or gives up.
     """
     found = initiatives.initiative_of(session, application_id)
-    if found is None or not found.unused:
+    if found is None or not line_changes(session, found):
         return {}
     return rules.given_way(
         account(session, found), {Key(*line): ore for line, ore in change.items()}
@@ -249,17 +252,24 @@ def reported(session: Session, found: Initiative) -> dict[Key, int]:
     }
 
 
-def of_year(session: Session, year: int) -> list[tuple[Initiative, list[LineAccount]]]:
-    """Return every initiative that has money of one year, with that year's lines."""
-    # Superseded decisions count too: money may have been paid on a year that is revoked since.
-    granted = select(ApplicationDecision.application_id).join(GrantLine).filter_by(year=year)
-    extended = Initiative.extensions.any(InitiativeExtension.application_id.in_(granted))
-    found = session.scalars(
-        select(Initiative)
-        .where(Initiative.application_id.in_(granted) | extended)
-        .order_by(Initiative.name, Initiative.id)
-    ).all()
-    return [(one, lines) for one in found if (lines := account(session, one).of(year))]
+def list_years(session: Session, initiative: Initiative, money: Account) -> list[YearAccount]:
+    """Return an initiative's money year by year."""
+    ledger, activity = read_initiative(session, initiative), activity_of(initiative)
+    years = sorted({*money.years, *ledger.by_year(Measure.GRANTED)})
+    return [summarize_year(ledger, activity, year, money.of(year)) for year in years]
+
+
+def of_year(session: Session, year: int) -> list[tuple[Application, str, YearAccount]]:
+    """Return each activity with money for a year: its first application, its owner, its sums."""
+    ledger, rows = read_grants(session, [year]), []
+    for activity in ledger.list_activities(year, [Measure.GRANTED, Measure.PAID_FOR_YEAR]):
+        application = session.get_one(Application, activity.application_id)
+        initiative = session.get(Initiative, activity.initiative_id or 0)
+        lines = account(session, initiative).of(year) if initiative else []
+        owner = initiative.owner if initiative else application.organisation
+        if lines or ledger.total(Measure.GRANTED, year, activity):
+            rows.append((application, owner, summarize_year(ledger, activity, year, lines)))
+    return rows
 
 
 def marked() -> ColumnElement[bool]:
@@ -451,7 +461,8 @@ def _payments(session: Session, *where: ColumnElement[bool]) -> Sequence[Payment
         .order_by(func.coalesce(Payment.paid_on, Payment.made_on), Payment.id)
         .options(
             joinedload(Payment.initiative),
-            joinedload(Payment.request),
+            joinedload(Payment.request).joinedload(PaymentRequest.checked_by),
+            joinedload(Payment.request).joinedload(PaymentRequest.approved_by),
             selectinload(Payment.parts).joinedload(PaymentPart.application),
         )
     ).all()
@@ -466,6 +477,13 @@ def paid_in(session: Session, year: int) -> Sequence[Payment]:
     """Return what was paid or came back during a year, struck entries too."""
     during = Payment.paid_on.between(date(year, 1, 1), date(year, 12, 31))
     return _payments(session, during)
+
+
+def paid_in_or_for(session: Session, year: int) -> Sequence[Payment]:
+    """Return what was paid during a year, and what was paid at another time of its grants."""
+    during = Payment.paid_on.between(date(year, 1, 1), date(year, 12, 31))
+    of_grants = Payment.paid_on.is_not(None) & Payment.parts.any(PaymentPart.year == year)
+    return _payments(session, during | of_grants)
 
 
 def paid_by_case(session: Session, case_id: int) -> Sequence[Payment]:
@@ -553,5 +571,5 @@ def ending(session: Session) -> list[tuple[Initiative, int, bool]]:
 def years(session: Session) -> list[int]:
     """Return this year and those with something granted or paid, the latest first."""
     days = (clock.today(), *session.scalars(select(Payment.paid_on).distinct()))
-    granted = select(GrantLine.year).join(ApplicationDecision).where(IN_EFFECT).distinct()
+    granted = ruling_queries.select_granted_years().distinct()
     return sorted({*session.scalars(granted), *(day.year for day in days if day)}, reverse=True)

@@ -12,9 +12,12 @@ from app.funding.figures import domain
 from app.funding.figures.domain import BreakdownChoice, FigureCount, Listing, Measure
 from app.funding.figures.domain.goals import VERDICT_WORDS, GoalVerdict, JudgedGoal, summary
 from app.funding.figures.domain.showing import HIDDEN, number
+from app.funding.ledger.domain import Ledger
+from app.funding.ledger.domain import Measure as MoneyMeasure
+from app.funding.ledger.queries import activity_of
 from app.funding.reports.domain.results import COLUMNS, NOT_PERSONS, Counted
 from app.funding.reports.domain.sheet import Sheet, remarks
-from app.funding.reports.queries import Schedule, Situation
+from app.funding.reports.queries import InitiativeYear, Schedule, Situation
 from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
 from app.kernel.text.json_notation import unique_slugs
@@ -166,23 +169,26 @@ def _line(label: str, line: Counted) -> Context:
     return {"rad": label, **{field: number(line[name]) for field, name in _FIELDS.items()}}
 
 
+MEASURES = (MoneyMeasure.GRANTED, MoneyMeasure.USED, MoneyMeasure.FORECAST)
+
+
 def _amounts(*ore: int | None) -> Context:
     written = ("–" if one is None else format_kronor(one) for one in ore)
     return dict(zip(("beviljat", "anvant", "prognos"), written, strict=True))
 
 
-def _sums(found: Situation) -> tuple[int, int | None, int | None]:
-    """Return granted, used and forecast; a forecast that lacks an initiative is none."""
-    used = [one.used for one in found.standings if one.used is not None]
-    forecasts = [one.forecast for one in found.standings]
-    return (
-        sum(one.granted for one in found.standings),
-        sum(used) if used else None,
-        None if None in forecasts else sum(filter(None, forecasts)),
-    )
+def _measures(ledger: Ledger, year: int, standing: InitiativeYear) -> list[int | None]:
+    return [ledger.amount(measure, year, activity_of(standing.initiative)) for measure in MEASURES]
 
 
-def _deviations(found: Situation) -> Iterator[str]:
+def _sums(found: Situation, ledger: Ledger) -> list[int | None]:
+    """Return the sum of each measure over the initiatives that are listed."""
+    rows = [_measures(ledger, found.year, standing) for standing in found.standings]
+    known = ([ore for row in rows if (ore := row[at]) is not None] for at in range(len(MEASURES)))
+    return [sum(amounts) if amounts else None for amounts in known]
+
+
+def _deviations(found: Situation, ledger: Ledger) -> Iterator[str]:
     """Yield what the board may want to ask about."""
     if found.outside:
         yield (
@@ -194,16 +200,16 @@ def _deviations(found: Situation) -> Iterator[str]:
         for goal in one.goals:
             if goal.verdict is GoalVerdict.MISSED:
                 yield f"{name} har inte nått målet ”{goal.text.rstrip('.')}”."
-        for decision in one.unsigned:
-            yield f"Ändringen av {name} ({decision}) räknas här först när den är undertecknad."
-        if (over := (one.used or 0) - one.granted) > 0:
-            yield f"{name} har använt {format_kronor(over)} mer än beviljat."
-        elif (over := (one.forecast or 0) - one.granted) > 0:
+        activity = activity_of(one.initiative)
+        granted = ledger.total(MoneyMeasure.GRANTED, found.year, activity)
+        if (over := ledger.total(MoneyMeasure.USED, found.year, activity) - granted) > 0:
+            yield f"{name} har förbrukat {format_kronor(over)} mer än beviljat."
+        elif (over := (ledger.owner_estimate(found.year, activity) or 0) - granted) > 0:
             yield f"{name} räknar med att använda {format_kronor(over)} mer än beviljat."
 
 
 def situation_context(
-    found: Situation, association: Letterhead, *, body: str, today: date
+    found: Situation, ledger: Ledger, association: Letterhead, *, body: str, today: date
 ) -> Context:
     """Return the data in the vocabulary of LAGET."""
     results, standings = found.results, found.standings
@@ -234,12 +240,12 @@ def situation_context(
                 "rad": one.initiative.name,
                 "rapporterat": one.reporting,
                 "mal": summary(one.goals) or "–",
-                **_amounts(one.granted, one.used, one.forecast),
+                **_amounts(*_measures(ledger, found.year, one)),
             }
             for one in standings
         ],
-        "summa": _amounts(*_sums(found)),
-        "avvikelser": list(_deviations(found)),
+        "summa": _amounts(*_sums(found, ledger)),
+        "avvikelser": list(_deviations(found, ledger)),
         "deltagare": [
             _line(one.initiative.name, results.lines[one.initiative.id])
             for one in standings
@@ -265,7 +271,7 @@ def situation_context(
     }
 
 
-def situation_table(found: Situation) -> Iterator[Row]:
+def situation_table(found: Situation, ledger: Ledger) -> Iterator[Row]:
     """Yield the head, a row for each initiative, and the sums."""
     yield (
         "Insats",
@@ -274,9 +280,7 @@ def situation_table(found: Situation) -> Iterator[Row]:
         "Rapporterat",
         *COLUMNS.values(),
         "Mål",
-        "Beviljat",
-        "Använt",
-        "Prognos",
+        *(measure.heading(found.year) for measure in MEASURES),
     )
     for one in found.standings:
         line = found.results.lines.get(one.initiative.id)
@@ -287,9 +291,9 @@ def situation_table(found: Situation) -> Iterator[Row]:
             one.reporting,
             *(_cell(line[name]) if line else None for name in COLUMNS),
             summary(one.goals),
-            *(None if ore is None else Ore(ore) for ore in (one.granted, one.used, one.forecast)),
+            *(None if ore is None else Ore(ore) for ore in _measures(ledger, found.year, one)),
         )
-    money = (None if ore is None else Ore(ore) for ore in _sums(found))
+    money = (None if ore is None else Ore(ore) for ore in _sums(found, ledger))
     yield ("Summa", None, None, None, *map(_cell, found.results.whole.values()), None, *money)
 
 

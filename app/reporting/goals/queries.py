@@ -3,6 +3,7 @@
 import json
 from collections.abc import Collection, Sequence
 from dataclasses import asdict, replace
+from datetime import date
 from functools import cached_property
 from typing import Any
 
@@ -11,15 +12,15 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import PartyType
-from app.finance.books import queries as books
-from app.finance.books.domain.lines import INDIVIDUAL, STRUCTURAL, StatementSection
+from app.finance.books.domain.lines import INDIVIDUAL, StatementSection
 from app.finance.books.domain.outcome import whole_kronor
-from app.finance.budget import queries as budget
 from app.finance.budget.domain.plan import is_contribution
+from app.finance.ledger import queries as ledger_queries
 from app.funding.figures import queries as figures
 from app.funding.figures.domain import Gender, keeping, prose, showing
 from app.funding.figures.domain.exhibits import Chapter, Table, WholeDocument
 from app.funding.figures.domain.goals import GoalVerdict, JudgedGoal
+from app.funding.ledger.domain import Measure, Stage
 from app.funding.reports import queries as reports
 from app.funding.reports.queries import Schedule, awaited, reported
 from app.kernel.core import clock
@@ -37,8 +38,6 @@ from app.reporting.indicators import queries as indicators
 from app.reporting.indicators.domain import KeyFigure
 from app.reporting.surveys import queries as surveys
 from app.reporting.surveys.domain import catalogue
-
-_SPENT = (StatementSection.COST, StatementSection.DEPRECIATION)  # the costs of the driftredovisning
 
 
 def places(session: Session) -> list[str]:
@@ -79,17 +78,18 @@ def questions(session: Session, year: int, *, by_gender: bool = False) -> dict[s
 
 
 class Sources:
-    """What Klubba knows about a year."""
+    """What Klubba knows about a year, or with ``as_of`` about its first part."""
 
-    def __init__(self, session: Session, plan: GoalYear) -> None:
-        self.session, self.plan, self.year = session, plan, plan.year
+    def __init__(self, session: Session, plan: GoalYear, as_of: date | None = None) -> None:
+        self.session, self.plan, self.year, self.as_of = session, plan, plan.year, as_of
         self.least = organisation.charter(session).smallest_group
-        self.runs = self.year >= clock.today().year
+        self.runs = self.year >= clock.today().year or as_of is not None
 
     @cached_property
     def schedules(self) -> list[Schedule]:
         """Return the reports of all initiatives."""
-        return db.memoize(self.session, "schedules", lambda: reports.every_schedule(self.session))
+        every = db.memoize(self.session, "schedules", lambda: reports.every_schedule(self.session))
+        return [schedule.until(self.as_of) for schedule in every]
 
     @cached_property
     def awaited(self) -> list[str]:
@@ -174,10 +174,13 @@ class Sources:
         return {key: read(one) for key, one in self.key_figures.items()}
 
     def _of_books(self) -> dict[str, Reading]:
-        booked = books.outcome(self.session, self.year)
+        sources = ledger_queries.Sources.read(self.session, self.year)
+        booked = sources.find_books(self.year, self.as_of)
         if booked is None:
             return {}
-        lines, costs = booked.lines, sum(map(booked.total, _SPENT))
+        plan = ledger_queries.find_adopted_budget(self.session, self.year, booked.ends_on)
+        outlook = sources.outlook(self.year, self.as_of, plan=plan)
+        costs = outlook.total(StatementSection.COST, Stage.BOOKED)
 
         def of(part: int, whole: int, what: str) -> Reading:
             part, whole = whole_kronor(part), whole_kronor(whole)
@@ -185,16 +188,22 @@ class Sources:
                 return goals.NOTHING
             return Reading(showing.share(part, whole, f"kr i {what}"), part, whole)
 
-        individual = lines.get(INDIVIDUAL, 0)
-        contributed = sum(ore for key, ore in lines.items() if is_contribution(key))
+        individual = sum(
+            row.sum(Stage.BOOKED) or 0 for row in outlook.rows if row.line.key == INDIVIDUAL
+        )
+        contributed = sum(ore for key, ore in booked.lines.items() if is_contribution(key))
         found = {
             "individual": of(individual, costs, "kostnader"),
-            "initiatives": of(individual + lines.get(STRUCTURAL, 0), costs, "kostnader"),
+            "initiatives": of(
+                outlook.ledger.for_initiatives(Measure.BOOKED, self.year), costs, "kostnader"
+            ),
             "equity": of(booked.equity, contributed, "medlemsbidrag"),
         }
-        plan = budget.plan(self.session, self.year)
-        if plan and plan.adopted:
-            used, allowed = whole_kronor(costs), whole_kronor(sum(map(plan.total, _SPENT)))
+        if plan:
+            used, allowed = (
+                whole_kronor(outlook.ledger.total(measure, self.year))
+                for measure in (Measure.BOOKED, Measure.BUDGET)
+            )
             words = f"{showing.number(used)} kr mot budgetens {showing.number(allowed)} kr"
             words += (
                 ", avskrivningar inräknade" if booked.total(StatementSection.DEPRECIATION) else ""
@@ -250,11 +259,16 @@ def live_areas(sources: Sources) -> list[Area]:
     ]
 
 
-def areas(session: Session, year: int) -> list[Area]:
-    """Return a year's areas and goals without small groups; as they were frozen, if they are."""
+def areas(session: Session, year: int, as_of: date | None = None) -> list[Area]:
+    """Return a year's areas and goals without small groups; as they were frozen, if they are.
+
+    A day before the end of the year gives them as they stood then.
+    """
     found = plan(session, year)
     if found is None:
         return []
+    if as_of and as_of < date(year, 12, 31):
+        return live_areas(Sources(session, found, as_of))
     if found.final_at is None:
         return live_areas(Sources(session, found))
     return [
@@ -274,9 +288,11 @@ def measures(session: Session, found: GoalYear) -> list[gender.Compared]:
     return [gender.Compared(**one) for one in json.loads(found.frozen)["measures"]]
 
 
-def goals_table(session: Session, year: int, *, results: bool) -> Table | None:
+def goals_table(
+    session: Session, year: int, *, results: bool, as_of: date | None = None
+) -> Table | None:
     """Return the goals for a verksamhetsplan, or with ``results`` for an årsredovisning."""
-    found = areas(session, year)
+    found = areas(session, year, as_of)
     return telling.goals_table(found, year, results=results) if goals.goals_in(found) else None
 
 

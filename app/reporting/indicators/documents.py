@@ -13,6 +13,8 @@ from app.funding.figures.domain.exhibits import Cell, Chapter, Row, Table, count
 from app.funding.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS
 from app.funding.figures.domain.showing import number
 from app.funding.initiatives import queries as initiatives
+from app.funding.ledger.domain import Measure
+from app.funding.ledger.queries import read_initiative
 from app.funding.reports import queries as reports
 from app.funding.reports.domain.results import COLUMNS
 from app.funding.rulings.queries import open_data as open_data_queries
@@ -105,10 +107,11 @@ def initiative_offers(session: Session, year: int) -> list[Offer]:
 def _initiative(session: Session, found: Initiative, year: int) -> list[Chapter]:
     grants = open_data_queries.granted(session, among=initiatives.application_ids(found))
     purpose = next((one.summary for one in grants if one.open and one.summary), "")
-    of_year = initiatives.granted_by_year(session, found).get(year, 0)
+    ledger = read_initiative(session, found)
+    of_year = ledger.total(Measure.GRANTED, year)
     said = f"Huvudman är {found.owner}."
     if open_data_queries.masked(session).isdisjoint(one.application_id for one in grants):
-        whole = format_kronor(found.granted_ore)
+        whole = format_kronor(ledger.total(Measure.GRANTED))
         said += (
             f" Förbundet har beviljat {format_kronor(of_year)} för {year} och {whole} sammanlagt."
         )

@@ -79,9 +79,17 @@ class BookLine:
     key: str
     name: str
     section: StatementSection
+    activity_id: int | None = None  # of an own line that was made for one project
+
+    @property
+    def is_for_initiatives(self) -> bool:
+        """Say whether everything on it is money to initiatives."""
+        return self.key in FRAME_LINES or self.activity_id is not None
 
 
 STATE, INDIVIDUAL, STRUCTURAL = "state", "individual", "structural"
+FRAME_LINES = (INDIVIDUAL, STRUCTURAL)
+OTHER_COST = "other_cost"
 EQUITY_BROUGHT = "equity_brought"
 
 _FIRST = (

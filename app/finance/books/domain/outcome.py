@@ -6,7 +6,7 @@ Nothing is rounded here; a sum is rounded from its öre by ``whole_kronor``.
 
 from collections import Counter
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import date
 from functools import cached_property
 from typing import NamedTuple
@@ -16,10 +16,12 @@ from app.finance.books.domain.lines import (
     ASSETS,
     DEBTS,
     EQUITY_BROUGHT,
+    OTHER_COST,
     RESULTS,
     BookLine,
     StatementSection,
 )
+from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text.swedish import format_day
 
@@ -50,11 +52,20 @@ class Belonging:
     """Where an account or an object belongs; an object without a line follows its accounts."""
 
     line: str | None = None
-    initiative_id: int | None = None
-    planned: str = ""  # instead: the name of an initiative that only the budget has
+    activity: Activity | None = None
 
 
 _NOWHERE = Belonging()
+
+
+def find_purpose(line: BookLine, activity: Activity | None) -> Activity | None:
+    """Return the activity that an amount on a line is a cost of, in the books and in a budget.
+
+    Income and financial items are nobody's cost.
+    """
+    if line.section is StatementSection.COST:
+        return activity or (UNALLOCATED if line.is_for_initiatives else ADMINISTRATION)
+    return ADMINISTRATION if line.section is StatementSection.DEPRECIATION else None
 
 
 class AccountPost(NamedTuple):
@@ -64,8 +75,12 @@ class AccountPost(NamedTuple):
     name: str
     line: BookLine
     ore: int
-    initiative_id: int | None = None
+    activity: Activity | None = None  # that its object or account is placed on
     object_name: str = ""
+
+    @property
+    def purpose(self) -> Activity | None:
+        return find_purpose(self.line, self.activity)
 
     @property
     def account_words(self) -> str:
@@ -131,22 +146,6 @@ class BookOutcome:
         """Return eget kapital, with the year's result."""
         return self.assets - sum(self._booked[one] for one in DEBTS)
 
-    @property
-    def costs(self) -> list[AccountPost]:
-        """Return the posts of verksamhetens kostnader."""
-        return [one for one in self.posts if one.line.section is StatementSection.COST]
-
-    @cached_property
-    def initiatives(self) -> dict[int, int]:
-        """Return the costs that are booked on each initiative, by its id (rule PAID)."""
-        return sum_by_key((one.initiative_id, one.ore) for one in self.costs if one.initiative_id)
-
-    @property
-    def other_objects(self) -> dict[str, int]:
-        """Return the costs of objects that are no initiative in Klubba, by their names."""
-        apart = [one for one in self.costs if one.object_name and not one.initiative_id]
-        return sum_by_key((one.object_name, one.ore) for one in apart)
-
 
 @dataclass(frozen=True, slots=True)
 class Placing:
@@ -156,6 +155,7 @@ class Placing:
     lines: Mapping[str, BookLine]
     names: Mapping[str, str]
     dimension: str
+    activities: Mapping[int, Activity] = field(default_factory=dict)
 
     def posts(self, balances: Balances) -> tuple[AccountPost, ...]:
         """Return every öre of a year once, on one line; what has no place is left out."""
@@ -182,18 +182,32 @@ class Placing:
             if not (part := amounts.get(account)):
                 continue
             own = self.places.get(key, _NOWHERE)
-            wanted = self.lines.get(own.line or "", line)
+            own_line = self._line_of_object(own, line)
+            activity = own.activity or place.activity or self._activity_of(own_line)
+            object_name = self.names.get(key) or key.partition(":")[2]
             ore -= part
-            yield AccountPost(
-                account,
-                name,
-                # A project's line takes its costs and leaves its income, and the other way round.
-                wanted if wanted.section is line.section else line,
-                sign * part,
-                own.initiative_id or place.initiative_id,
-                own.planned or self.names.get(key) or key.partition(":")[2],
-            )
-        yield AccountPost(account, name, line, sign * ore, place.initiative_id, place.planned)
+            yield AccountPost(account, name, own_line, sign * part, activity, object_name)
+        yield AccountPost(
+            account, name, line, sign * ore, place.activity or self._activity_of(line)
+        )
+
+    def _activity_of(self, line: BookLine) -> Activity | None:
+        return self.activities.get(line.activity_id or 0)
+
+    def _line_of_object(self, place: Belonging, account_line: BookLine) -> BookLine:
+        """Return where an object's part of an account stands.
+
+        A project's salaries stay staff costs: its line takes only costs that have no other kind.
+        """
+        line = self.lines.get(place.line or "", account_line)
+        has_own_kind = (
+            account_line.section is StatementSection.COST
+            and not account_line.is_for_initiatives
+            and account_line.key != OTHER_COST
+        )
+        if line.section is not account_line.section or (place.activity and has_own_kind):
+            return account_line
+        return line
 
 
 @dataclass(frozen=True, slots=True)

@@ -90,28 +90,6 @@ def by_line(years: Sequence[BookOutcome], lines: Mapping[str, BookLine], way: Wa
     ]
 
 
-def by_initiative(
-    year: BookOutcome, names: Mapping[int, str], paid: Mapping[int, int], way: Way
-) -> Table | None:
-    """Return what is booked on each initiative beside what Klubba has paid it (rule PAID)."""
-    booked, rows = year.initiatives, []
-    for key, name in names.items():
-        if booked.get(key) or paid.get(key):
-            apart = booked.get(key, 0) - paid.get(key, 0)
-            verdict = Cell("Stämmer", mark="done")
-            if abs(apart) >= 100:  # noqa: PLR2004 -- less than a krona is rounding
-                told = f"{format_kronor(abs(apart))} {'mer' if apart > 0 else 'mindre'} bokfört"
-                verdict = Cell(told, mark="warning")
-            amounts = printed(booked.get(key, 0), way(year, str(key))), printed(paid.get(key, 0))
-            rows.append(Row(str(key), name, (*amounts, verdict)))
-    rows += [
-        Row(name, name, (printed(ore), Cell(""), Cell("Ingen insats i Klubba")))
-        for name, ore in year.other_objects.items()
-    ]
-    columns = ("Insats eller projekt", "Bokfört", "Utbetalt", "Jämförelse")
-    return Table("initiatives", "Insatser och projekt", columns, tuple(rows)) if rows else None
-
-
 def accounts(
     caption: str,
     years: Sequence[BookOutcome],
@@ -143,7 +121,7 @@ def accounts(
     return Table("accounts", caption, _columns("Konto", years), tuple(rows))
 
 
-def every_account(year: BookOutcome, initiatives: Mapping[int, str]) -> Table:
+def every_account(year: BookOutcome) -> Table:
     """Return every post with its place, signed as in the books: for whoever checks in Excel."""
     rows = (
         Row(
@@ -152,7 +130,7 @@ def every_account(year: BookOutcome, initiatives: Mapping[int, str]) -> Table:
             (
                 Cell(post.object_name),
                 Cell(post.line.name),
-                Cell(initiatives.get(post.initiative_id or 0, "")),
+                Cell(post.activity.name if post.activity else ""),
                 to_the_ore(post.ore * post.line.section.sign),
             ),
         )

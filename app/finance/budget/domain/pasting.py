@@ -10,7 +10,6 @@ from app.finance.books.domain import charts, outcome
 from app.finance.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, BookLine, StatementSection
 from app.finance.budget.domain import plan
 from app.finance.budget.domain.plan import (
-    FRAME_LINES,
     LUMP,
     MOST_ROWS,
     YEARS,
@@ -254,11 +253,7 @@ def likely(
         other = "other_cost" if _INCOME.search(row.under) else "other_income"
         interest = "fin_cost" if "kostnad" in name else "fin_income"
         return BudgetItem(interest if "ränt" in name else other)
-    near = [
-        one
-        for one in items
-        if one.name and one.line in FRAME_LINES and plan.are_alike(name, one.name)
-    ]
+    near = [one for one in items if one.is_initiative and plan.are_alike(name, one.name)]
     if len(near) == 1 and not _INCOME.search(row.under):
         return near[0]
     if "insats" in row.under:

@@ -5,28 +5,28 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import date
 from enum import StrEnum
 from typing import NamedTuple, TypeVar
 
 from app.finance.books.domain.lines import (
-    INDIVIDUAL,
+    FRAME_LINES,
     RESULTS,
     STATE,
-    STRUCTURAL,
     BookLine,
     StatementSection,
     is_member,
 )
+from app.finance.books.domain.outcome import find_purpose
 from app.finance.books.domain.showing import printed
 from app.funding.figures.domain.exhibits import Row, RowWeight, Table
+from app.funding.ledger.domain.activities import Activity
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor, sum_by_key
 
 K = TypeVar("K")
 YEARS = range(3)  # the year of the budget, and its two plan years
-FRAME_LINES = (INDIVIDUAL, STRUCTURAL)
 LUMP = "contributions"  # the line for contributions that are not told apart by member
 MOST_ROWS = 200
 NOTHING: tuple[int, ...] = (0, 0, 0)
@@ -67,7 +67,7 @@ GROUP_WORDS = {
 def group_of(line: BookLine) -> Group:
     """Return where a line of the resultaträkning stands."""
     if line.section is StatementSection.COST:
-        return Group.INITIATIVES if line.key in FRAME_LINES else Group.OWN
+        return Group.INITIATIVES if line.is_for_initiatives else Group.OWN
     return Group.INCOME if line.section is StatementSection.INCOME else Group.OTHER
 
 
@@ -99,20 +99,30 @@ def are_alike(name: str, other: str) -> bool:
 
 
 class BudgetItem(NamedTuple):
-    """A row of a budget: a whole line, or a named part of it, such as an initiative."""
+    """A row of a budget: a whole line, or a named part of it, such as an initiative.
+
+    A row keeps the name that the board adopted, also when it is joined with another activity.
+    """
 
     line: str
     name: str = ""
-    initiative_id: int | None = None
-    same_as: str = ""  # what a planned initiative has come to be called by a § or in the books
+    activity: Activity | None = None
+
+    @classmethod
+    def of(cls, activity: Activity) -> BudgetItem:
+        """Return an activity's own row."""
+        return cls(activity.direction.value, activity.name, activity)
 
     @property
     def key(self) -> str:
         """Return its name in a form or an address, which no change of the other rows can shift."""
         if not self.name:
             return self.line
-        part = self.initiative_id or hashlib.sha256(self.name.encode()).hexdigest()[:10]
-        return f"{self.line}-{part}"
+        if self.activity and self.activity.is_funded and self.activity.name == self.name:
+            return (
+                f"{self.line}-{self.activity.initiative_id or f'a{self.activity.application_id}'}"
+            )
+        return f"{self.line}-{hashlib.sha256(self.name.encode()).hexdigest()[:10]}"
 
     def field(self, at: int) -> str:
         """Return the name of its field for one of the three years."""
@@ -124,17 +134,17 @@ class BudgetItem(NamedTuple):
         return self.name or (f"{whole}, ej fördelat" if self.line in FRAME_LINES else whole)
 
     @property
+    def is_initiative(self) -> bool:
+        return self.line in FRAME_LINES and bool(self.name)
+
+    @property
     def is_planned(self) -> bool:
-        """Say whether it is an initiative that has a name, but no agreement in Klubba."""
-        return self.line in FRAME_LINES and bool(self.name) and not self.initiative_id
+        """Say whether it is an initiative that has a name, but no grant in Klubba."""
+        return self.is_initiative and not (self.activity and self.activity.is_funded)
 
     def is_same(self, other: BudgetItem) -> bool:
-        """Say whether two are one initiative; it is known by its name until it has been signed."""
-        if self.initiative_id and other.initiative_id:
-            return self.initiative_id == other.initiative_id
-        both = {self.line, other.line} <= set(FRAME_LINES)
-        own, others = (folded(one.same_as or one.name) for one in (self, other))
-        return both and bool(own) and (own == others or folded(self.name) == folded(other.name))
+        """Say whether two rows are for one activity."""
+        return self.activity is not None and self.activity == other.activity
 
 
 Amounts = Mapping[BudgetItem, tuple[int, ...]]
@@ -170,7 +180,7 @@ def sums(lines: Mapping[str, BookLine]) -> dict[str, dict[str, int]]:
             key: 1 for key, one in lines.items() if one.section is StatementSection.INCOME
         },
         "Kostnader": {key: 1 for key, one in lines.items() if one.section is StatementSection.COST},
-        "Varav insatser": dict.fromkeys(FRAME_LINES, 1),
+        "Varav insatser": {key: 1 for key, line in lines.items() if line.is_for_initiatives},
         "Resultat": {key: -one.section.sign for key, one in lines.items()},
     }
 
@@ -201,6 +211,12 @@ class BudgetPlan:
     amounts: Amounts
     lines: Mapping[str, BookLine]
     reserved: Collection[str] = ()  # the names of the planned initiatives that nobody applies for
+    activities: Mapping[int, Activity] = field(default_factory=dict)  # that own lines are made for
+
+    def purpose_of(self, item: BudgetItem) -> Activity | None:
+        """Return the activity that a row is a cost of."""
+        line = self.lines[item.line]
+        return find_purpose(line, item.activity or self.activities.get(line.activity_id or 0))
 
     @property
     def adopted(self) -> bool:
@@ -231,14 +247,6 @@ class BudgetPlan:
         """Return öre by the key of the line, in its own year or in a plan year."""
         return self._summed(year, lambda item: item.line)
 
-    def by_initiative(self, year: int | None = None) -> dict[int, int]:
-        """Return öre by the initiative's id."""
-        return self._summed(year, lambda item: item.initiative_id)
-
-    def by_name(self, year: int | None = None) -> dict[str, int]:
-        """Return öre of the initiatives that are only planned, or are not followed in Klubba."""
-        return self._summed(year, lambda one: one.name if one.is_planned else "")
-
     def total(self, section: StatementSection, year: int | None = None) -> int:
         """Return the sum of a row of the resultaträkning."""
         return self._summed(year, lambda item: self.lines[item.line].section).get(section, 0)
@@ -249,12 +257,12 @@ class BudgetPlan:
 
     def for_initiatives(self, year: int | None = None) -> int:
         """Return what all initiatives have together."""
-        return sum(ore for item, ore in self._of(year) if item.line in FRAME_LINES)
+        return sum(ore for item, ore in self._of(year) if self.lines[item.line].is_for_initiatives)
 
     def frame(self, year: int | None = None) -> int:
         """Return what of that can be granted to applications (rule FRAME)."""
-        own = self.by_name(year)
-        return self.for_initiatives(year) - sum(own.get(name, 0) for name in self.reserved)
+        rows = ((item, ore) for item, ore in self._of(year) if item.line in FRAME_LINES)
+        return sum(ore for item, ore in rows if item.name not in self.reserved)
 
     def contributions(self, year: int | None = None) -> int:
         """Return what it expects of the members."""

@@ -1,15 +1,16 @@
 """What the board should know of a version: what it changes, lacks and leaves. Pure, in öre."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from itertools import accumulate
 
 from app.finance.books.domain.lines import StatementSection
 from app.finance.books.domain.outcome import rounded, whole_kronor
 from app.finance.books.domain.showing import printed
-from app.finance.budget.domain.outlook import Outlook, OutlookColumn
 from app.finance.budget.domain.plan import NOTHING, Amounts, BudgetPlan, in_order
+from app.finance.ledger.domain import LedgerRow
 from app.funding.figures.domain.exhibits import Row, RowWeight, Table
+from app.funding.ledger.domain import Stage
 from app.kernel.core.money import format_kronor
 from app.kernel.text.swedish import join_words
 
@@ -23,7 +24,7 @@ def shortfalls(plan: BudgetPlan, granted: Amounts) -> Iterator[tuple[int, str]]:
     if plan.adopted:
         return
     awaited = (one for one in plan.amounts if one.is_planned and one.name not in plan.reserved)
-    if names := join_words(one.name for one in awaited if not any(map(one.is_same, granted))):
+    if names := join_words(one.name for one in awaited):
         how = "Det som ingen ska söka för kryssas i under Ändra beloppen."
         yield plan.year, f"Pengarna till {names} räknas som fria att söka. {how}"
     for item, (ore, *_) in granted.items():
@@ -36,16 +37,13 @@ def shortfalls(plan: BudgetPlan, granted: Amounts) -> Iterator[tuple[int, str]]:
             )
 
 
-def overspent(found: Outlook) -> Iterator[str]:
+def overspent(rows: Iterable[LedgerRow]) -> Iterator[str]:
     """Yield the costs of which more is booked than a budget has for them."""
-    for one in found.entries:
-        has, booked = (
-            one.sum(OutlookColumn.BUDGET) or 0,
-            whole_kronor(one.sum(OutlookColumn.BOOKED) or 0) * 100,
-        )
-        if one.line.section is StatementSection.COST and 0 < has < booked:
+    for row in rows:
+        budget, booked = row.budget or 0, whole_kronor(row.sum(Stage.BOOKED) or 0) * 100
+        if row.line.section is StatementSection.COST and 0 < budget < booked:
             spent = f"{format_kronor(booked)} är redan bokfört"
-            yield f"{one.label} har {format_kronor(has)} i budgeten, men {spent}."
+            yield f"{row.label} har {format_kronor(budget)} i budgeten, men {spent}."
 
 
 def changes(before: BudgetPlan, now: BudgetPlan) -> Table:

@@ -6,12 +6,15 @@ from typing import Any
 
 from flask import Blueprint, flash, render_template, request, url_for
 
-from app.finance.budget import queries, services
+from app.finance.activities.queries import label_activities
+from app.finance.budget import queries
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET
-from app.finance.budget.domain.outlook import COLUMN_WORDS, OutlookColumn
 from app.finance.budget.forms import ForecastForm, Sent, TieForm
-from app.finance.budget.queries import outlook
+from app.finance.budget.services import following_up
+from app.finance.ledger.queries import Sources, read_outlook
 from app.funding.figures.services import as_workbook
+from app.funding.ledger.domain import Stage
+from app.funding.ledger.domain.activities import Activity
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
@@ -54,15 +57,15 @@ def index() -> ViewResponse:
 def year(year: int) -> ViewResponse:
     """Show a year's money in one table."""
     session, around = db.session(), of_year("outlook.year", year)
-    money = outlook.KnownMoney.of(session, year - 1, year)
+    money = Sources.read(session, year - 1, year)
     found, rows = money.outlook(year), url_for("outlook.row", year=year, key="-").removesuffix("-")
-    shown = {one.item.initiative_id for one in found.entries}
+    activities = (row.item.activity for row in found.rows)
     return render_template(
         "finance/budget/outlook.html",
         found=found,
         money=found.table(lambda row, column: f"{rows}{row}#{column}"),
         hindsight=money.hindsight(year),
-        unknown=[one for one in money.known.paid_unknown if one.initiative_id in shown],
+        unknown=[activity for activity in activities if activity and activity.payments_missing],
         **around,
     )
 
@@ -79,10 +82,19 @@ def row(year: int, key: str) -> ViewResponse:
 def tie(year: int, key: str) -> ViewResponse:
     """Join a row of the budget with the initiative that it is, or part them again."""
     shown = _Row(year, key)
-    form, name = shown.tie_form(request.form), db.or_404(shown.row.planned).name
-    if form.run_on_submit(services.tie, year=year, name=name):
-        how = f"ihop med {form.same_as.data}" if form.same_as.data else "för sig"
-        return flash_and_redirect(f"{name} räknas {how}.", ".year", year=year)
+    form, item = shown.tie_form(request.form), db.or_404(shown.budgeted)
+    target = {activity.key: activity for activity in shown.targets}.get(form.same_as.data)
+    change: dict[str, Any] = {
+        "year": year,
+        "name": item.name,
+        "source": item.activity,
+        "target": target,
+    }
+    if form.validate_on_submit() and form.run_service(
+        following_up.join, actor=require_actor(), **change
+    ):
+        how = f"ihop med {target.name}" if target else "för sig"
+        return flash_and_redirect(f"{item.name} räknas {how}.", ".year", year=year)
     return shown.page(tie=form)
 
 
@@ -92,7 +104,7 @@ def expect(year: int, key: str) -> ViewResponse:
     """Give a row the office's own forecast, or take it away."""
     shown = _Row(year, key)
     entry, form = db.or_404(shown.row.entry), shown.forecast_form(request.form)
-    if form.run_on_submit(services.expect, year=year, entry=entry):
+    if form.run_on_submit(following_up.expect, year=year, row=entry):
         return flash_and_redirect(f"Prognosen för {entry.label} är sparad.", ".year", year=year)
     return shown.page(forecast=form)
 
@@ -101,23 +113,48 @@ class _Row:
     """One row of a year, and the two things that the office can say of it."""
 
     def __init__(self, year: int, key: str) -> None:
-        self.whole = outlook.outlook(db.session(), queries.known_year(year))
-        found = next((one for one in self.whole.rows if one.key == key and one.parts), None)
-        if found is None:
+        self.whole = read_outlook(db.session(), queries.known_year(year))
+        shown = next((row for row in self.whole.sums if row.key == key and row.parts), None)
+        if shown is None:
             raise NotFound("Raden har inga belopp det året.")
-        self.row = found
+        self.row = shown
+        items = self.whole.plan.amounts if self.whole.plan and shown.entry else ()
+        own = [item for item in items if shown.entry and item.is_same(shown.entry.item)]
+        # The budget's row that can be joined: first one that already is.
+        self.budgeted = max(own, key=lambda item: item.name != shown.label, default=None)
+
+    @property
+    def joined_with(self) -> Activity | None:
+        activity = self.budgeted.activity if self.budgeted else None
+        is_own = (
+            activity
+            and activity.project_id
+            and self.budgeted
+            and activity.name == self.budgeted.name
+        )
+        return None if is_own else activity
+
+    @property
+    def targets(self) -> list[Activity]:
+        return [*filter(None, [self.joined_with]), *self.whole.unbudgeted]
+
+    @property
+    def can_be_joined(self) -> bool:
+        """Say whether there is a choice to make."""
+        if self.budgeted is None:
+            return False
+        return self.budgeted.name != self.row.label or bool(self.whole.unbudgeted)
 
     def tie_form(self, sent: Sent = None) -> TieForm:
-        tied = self.row.planned.same_as if self.row.planned else ""
-        form, names = (
-            TieForm(sent, data={"same_as": tied}),
-            filter(None, (tied, *self.whole.unbudgeted)),
-        )
-        form.same_as.choices = {"": "Ingen annan"} | {one: one for one in names}
+        form = TieForm(sent, data={"same_as": self.joined_with.key if self.joined_with else ""})
+        labels = label_activities(db.session(), self.targets)
+        form.same_as.choices = {"": "Ingen annan"} | {
+            activity.key: text for activity, text in labels.items()
+        }
         return form
 
     def forecast_form(self, sent: Sent = None) -> ForecastForm:
-        judged = self.row.entry.of(OutlookColumn.JUDGED) if self.row.entry else ()
+        judged = self.row.entry.of(Stage.OFFICE_ESTIMATE) if self.row.entry else ()
         ore, why = (judged[-1].ore, judged[-1].text) if judged else (None, "")
         return ForecastForm(sent, data={"ore": ore, "why": why})
 
@@ -131,11 +168,9 @@ class _Row:
             "finance/budget/row.html",
             year=self.whole.year,
             row=self.row,
-            columns=COLUMN_WORDS,
-            ties=handles
-            and self.row.planned
-            and (self.row.planned.same_as or self.whole.unbudgeted)
-            and ties,
+            whole=self.whole,
+            budgeted=self.budgeted,
+            ties=handles and self.can_be_joined and ties,
             expects=handles and entry and not self.whole.closed and expects,
         )
 
@@ -144,7 +179,7 @@ class _Row:
 @requires(SEE_BUDGET)
 def workbook(year: int) -> ViewResponse:
     """Give the table, and on a second sheet all that it is made of."""
-    money = outlook.KnownMoney.of(db.session(), year - 1, queries.known_year(year))
+    money = Sources.read(db.session(), year - 1, queries.known_year(year))
     found = money.outlook(year)
     title, table = f"Budgetuppföljning {year}", found.table()
     remark = " ".join([found.sources, table.remark, money.hindsight(year)]).strip()

@@ -17,8 +17,8 @@ from app.finance.budget import documents, forms, queries, routes, services
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET, pasting, weighing
 from app.finance.budget.domain import plan as rules
 from app.finance.budget.models import Budget
-from app.finance.budget.queries import outlook
 from app.finance.budget.services import adopting
+from app.finance.ledger import queries as ledger_queries
 from app.funding.figures.services import as_word, as_workbook
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -118,7 +118,7 @@ def _page(year: int, row: Budget | None = None) -> ViewResponse:
 
 def _weighed(session: Session, plan: rules.BudgetPlan) -> dict[str, Any]:
     """Return what should be known of the latest version: its equity, and what speaks against it."""
-    equity = None if plan.adopted else outlook.equity(session, plan)
+    equity = None if plan.adopted else ledger_queries.equity(session, plan)
     cautions = [
         {"text": text, "href": url_for(endpoint, year=year), "kind": "warning"}
         for text, endpoint, year in _cautions(session, plan)
@@ -130,10 +130,14 @@ def _weighed(session: Session, plan: rules.BudgetPlan) -> dict[str, Any]:
 
 def _cautions(session: Session, plan: rules.BudgetPlan) -> Iterator[tuple[str, str, int]]:
     """Yield where a version differs from what is decided or booked, with the page that shows it."""
-    for year, text in weighing.shortfalls(plan, outlook.granted(session, plan.year)):
+    for year, text in weighing.shortfalls(
+        plan, ledger_queries.committed_by_item(session, plan.year)
+    ):
         yield text, "outlook.year", year
     if plan.number > 1 and not plan.adopted:
-        for text in weighing.overspent(outlook.outlook(session, plan.year, plan)):
+        for text in weighing.overspent(
+            ledger_queries.read_outlook(session, plan.year, plan=plan).rows
+        ):
             yield text, "outlook.year", plan.year
     decided = sum(queries.decided_by_line(session, plan.year).values())
     if decided != plan.contributions() and (decided or not plan.adopted):
@@ -166,7 +170,7 @@ def write(year: int, number: int) -> ViewResponse:
         return redirect_to(".show", year=year, number=number)
     if act == "save" and request.form.get("pasted", "").strip():  # to be seen before it is saved
         act = "paste"
-    plan, granted = queries.plan_of(session, row), outlook.granted(session, year)
+    plan, granted = queries.plan_of(session, row), ledger_queries.committed_by_item(session, year)
     lines = rules.budgeted(plan.lines)
     amounts = rules.to_write(plan.amounts, granted, lines)
 

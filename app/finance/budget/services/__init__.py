@@ -1,4 +1,4 @@
-"""What the office writes of a year's budget: its drafts, and what its rows will come to.
+"""What the office writes of a year's budget: its drafts.
 
 Every act waits for whoever else is at the year, and names the version that its page showed.
 """
@@ -8,15 +8,16 @@ from collections.abc import Collection
 from sqlalchemy.orm import Session
 
 from app.association.register import services as register
+from app.finance.activities.services import resolve_activity, set_direction, store_activity
 from app.finance.books import queries as books
-from app.finance.books.domain.lines import INDIVIDUAL
+from app.finance.books.domain.lines import FRAME_LINES, INDIVIDUAL
 from app.finance.books.domain.outcome import whole_kronor
 from app.finance.budget import queries
 from app.finance.budget.domain import plan as rules
-from app.finance.budget.domain.outlook import OutlookColumn, OutlookRow
 from app.finance.budget.domain.plan import NOTHING, YEARS, Amounts, BudgetItem, BudgetState
 from app.finance.budget.models import Budget, BudgetLine, BudgetYear, OwnForecast
-from app.finance.budget.queries import outlook
+from app.finance.ledger.queries import committed_by_item
+from app.funding.ledger.domain.activities import project
 from app.funding.payments.domain import refuse_personal_numbers
 from app.funding.rulings.queries import frame as frame_queries
 from app.kernel.core import clock
@@ -61,12 +62,33 @@ def case_of(session: Session, actor: Actor | None, year: BudgetYear) -> int:
     return year.case.id
 
 
-def _put(row: Budget, amounts: Amounts) -> None:
-    row.lines = [
-        BudgetLine(**item._asdict(), ore=ore, next_ore=next_ore, last_ore=last_ore)
+def _put(session: Session, row: Budget, amounts: Amounts) -> None:
+    lines = [
+        BudgetLine(
+            line=item.line,
+            name=item.name,
+            activity_id=store_activity(session, item.activity),
+            ore=ore,
+            next_ore=next_ore,
+            last_ore=last_ore,
+        )
         for item, (ore, next_ore, last_ore) in amounts.items()
         if ore or next_ore or last_ore
     ]
+    row.lines = lines
+
+
+def _with_projects(session: Session, amounts: Amounts) -> Amounts:
+    """Make an own project of each initiative that has been typed in by name."""
+
+    def resolve(item: BudgetItem) -> BudgetItem:
+        if item.activity or not item.is_initiative:
+            return item
+        activity = resolve_activity(session, project(item.name))
+        set_direction(session, activity, item.line)
+        return item._replace(activity=activity)
+
+    return {resolve(item): years for item, years in amounts.items()}
 
 
 def begin(session: Session, *, actor: Actor | None, year: int) -> Budget:
@@ -83,11 +105,11 @@ def begin(session: Session, *, actor: Actor | None, year: int) -> Budget:
         number, amounts = before.number + 1, queries.plan_of(session, before).amounts
     else:
         start = rules.rolled(queries.plan_of(session, before), year) if before else {}
-        start = rules.with_granted(start or _first(session, year), outlook.granted(session, year))
+        start = rules.with_granted(start or _first(session, year), committed_by_item(session, year))
         number, amounts = 1, rules.with_contributions(start, queries.decided_by_line(session, year))
     made = Budget(year=year, number=number, state=BudgetState.DRAFT)
     made.reserved = before.reserved if before else []
-    _put(made, amounts)
+    _put(session, made, amounts)
     session.add(made)
     log(session, actor, found, "begun", f"påbörjade version {number} av budgeten för {year}")
     return made
@@ -103,7 +125,7 @@ def _first(session: Session, year: int) -> Amounts:
     }
     frames = {one.year: whole_kronor(one.ore) * 100 for one in frame_queries.frames(session)}
     if year in frames:
-        found |= {BudgetItem(key): NOTHING for key in rules.FRAME_LINES}
+        found |= {BudgetItem(key): NOTHING for key in FRAME_LINES}
         found[BudgetItem(INDIVIDUAL)] = tuple(frames.get(year + at, frames[year]) for at in YEARS)
     return found
 
@@ -114,7 +136,7 @@ def follow_contributions(session: Session, actor: Actor | None, year: int) -> No
     if row is None or row.state is not BudgetState.DRAFT:
         return
     paid = queries.decided_by_line(session, year)
-    _put(row, rules.with_contributions(queries.plan_of(session, row).amounts, paid))
+    _put(session, row, rules.with_contributions(queries.plan_of(session, row).amounts, paid))
     did = f"förde in medlemmarnas bidrag i version {row.number}"
     log(session, actor, locked(session, year), "written", did)
 
@@ -145,6 +167,7 @@ def write(
     before = queries.plan_of(session, row)
     refuse_personal_numbers(comment=" ".join([comment, *(item.name for item in amounts)]))
     rules.check(amounts, rules.budgeted(before.lines))
+    amounts = _with_projects(session, amounts)
     changes = [
         (
             item.field(at),
@@ -163,7 +186,7 @@ def write(
         changes.append(("reserved", "Söks inte", join_words(outside), join_words(row.reserved)))
     if not editing.save(session, year, {}, version=version, texts=changes):
         return
-    _put(row, amounts)
+    _put(session, row, amounts)
     row.comment, row.reserved = comment, outside
     were = "\n".join(f"{label}: {old or '(tomt)'}" for _, label, _, old in changes)
     did = f"ändrade version {row.number} av budgeten för {row.year}"
@@ -179,54 +202,3 @@ def discard(session: Session, *, actor: Actor | None, row: Budget, version: int)
         raise DomainError("budget.consulted")
     session.delete(row)
     log(session, actor, year, "discarded", f"tog bort utkastet till version {row.number}")
-
-
-def expect(
-    session: Session,
-    *,
-    actor: Actor | None,
-    year: int,
-    entry: OutlookRow,
-    ore: int | None,
-    why: str,
-) -> None:
-    """Give a row the office's own forecast for the whole year; None lets Klubba reckon again.
-
-    Raises:
-        DomainError: on ``ore`` or ``why``.
-    """
-    found, item = locked(session, year), entry.item
-    had = [
-        one
-        for one in outlook.own_forecasts(session, year)
-        if one.item == item or one.item.is_same(item)
-    ]
-    if ore is None:
-        for one in had:
-            session.delete(one)
-        if had:
-            log(session, actor, found, "expected", f"tog bort sin prognos för {entry.label}")
-        return
-    if ore < (least := max(entry.sum(OutlookColumn.BOOKED) or 0, 0)):
-        raise DomainError("forecast.low", field="ore", least=format_kronor(least))
-    if not why:
-        raise DomainError("forecast.why", field="why")
-    refuse_personal_numbers(why=why)
-    if not had or (had[-1].ore, had[-1].why) != (ore, why):
-        row = {"line": item.line, "name": item.name, "initiative_id": item.initiative_id}
-        session.add(OwnForecast(year=year, **row, ore=ore, why=why, made_on=clock.today()))
-        did = f"bedömde att {entry.label} blir {format_kronor(ore)} under {year}: {why}"
-        log(session, actor, found, "expected", did)
-
-
-def tie(session: Session, *, actor: Actor | None, year: int, name: str, same_as: str) -> None:
-    """Say what a planned initiative is called elsewhere; no amount changes, so it needs no §."""
-    found = locked(session, year)
-    every = (line for one in queries.versions(session, year) for line in one.lines)
-    rows = [one for one in every if one.item.is_planned and one.name == name]
-    if all(one.same_as == same_as for one in rows):
-        return
-    for one in rows:
-        one.same_as = same_as
-    what = f"samma insats som {same_as}" if same_as else "en insats för sig"
-    log(session, actor, found, "tied", f"angav att budgetens rad {name} är {what}")

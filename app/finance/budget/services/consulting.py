@@ -77,7 +77,10 @@ def send_out(
     made = Consultation(
         year=year,
         budget_id=row.id,
-        amounts=[[*one.item[:3], one.ore, one.next_ore, one.last_ore] for one in row.lines],
+        amounts=[
+            [item.line, item.name, item.activity and item.activity.initiative_id, *years]
+            for item, years in queries.plan_of(session, row).amounts.items()
+        ],
         proposal=file,
         message=message,
         sent_on=clock.today(),

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from datetime import date
 from enum import StrEnum
 
 from app.finance.books.domain.showing import printed
@@ -93,6 +94,7 @@ class Statements:
     fields: Mapping[str, ProseField] = field(default_factory=dict)
     faults: tuple[FailedCheck, ...] = ()
     lacks: tuple[MissingInput, ...] = ()
+    as_of: date | None = None  # the last day that the document is about
 
     @property
     def remarks(self) -> tuple[FailedCheck | MissingInput, ...]:

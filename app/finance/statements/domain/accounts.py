@@ -7,6 +7,7 @@ from datetime import date, timedelta
 from app.finance.books.domain.lines import NOTES, RESULTS, SECTION_WORDS, BookLine, StatementSection
 from app.finance.books.domain.outcome import BookOutcome
 from app.finance.budget.domain.plan import LUMP, is_contribution
+from app.finance.ledger.domain import accounts_path
 from app.finance.statements.domain import HEADINGS, Column, Exhibit, Item, heading, table, total
 from app.funding.figures.domain.exhibits import Table
 from app.kernel.text.swedish import format_day
@@ -79,15 +80,11 @@ def links(booked: BookOutcome, behind: Mapping[str, str]) -> dict[str, str]:
     found[StatementSection.EQUITY] = f"/aret/{booked.year}/bokslut/eget-kapital"
     for row, key in behind.items():
         found[row] = found.get(key) or f"/aret/{booked.year}/bokslut/{key}"
-    found |= {initiative_key(one): f"{start}/insatser/{one}" for one in booked.initiatives}
+    for activity in {post.activity for post in booked.posts if post.activity}:
+        found[activity.key] = accounts_path(booked.year, activity) or found.get("total", "")
     if booked.whole_year:
         return found
     return {row: f"{path}?till={booked.ends_on}" for row, path in found.items()}
-
-
-def initiative_key(initiative_id: int) -> str:
-    """Return the key of an initiative's row."""
-    return f"initiative-{initiative_id}"
 
 
 def _section(section: StatementSection, *, rare: bool = False) -> Item:

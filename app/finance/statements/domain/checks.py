@@ -9,6 +9,7 @@ from app.finance.books.domain.checks import OpeningGap
 from app.finance.books.domain.outcome import BookOutcome, rounded, whole_kronor
 from app.finance.budget.domain.plan import LUMP, is_contribution
 from app.finance.budget.domain.sharing import MemberShare
+from app.finance.ledger.domain.year_end import Reconciliation
 from app.finance.statements.domain import FailedCheck, Frozen, operations
 from app.funding.figures.domain import keeping
 from app.funding.figures.domain.exhibits import RowWeight, Table
@@ -318,31 +319,31 @@ def without_books(frozen: Frozen) -> FailedCheck:
     return FailedCheck(OVERTAKEN, "LAST", text, frozen.path)
 
 
-def unbooked(
-    booked: BookOutcome, paid: Mapping[int, int], names: Mapping[int, str]
-) -> Iterator[FailedCheck]:
-    """Yield where what is paid in Klubba is not what is booked on the initiative (rule PAID).
-
-    ``paid`` leaves out the initiatives whose payments are not known.
-    """
-    ore = booked.initiatives
-    if not ore and any(paid.values()):
+def unbooked(compared: Reconciliation) -> Iterator[FailedCheck]:
+    """Yield where the books do not have what an initiative has used or been paid (rule PAID)."""
+    year, rows = compared.books.year, compared.comparisons
+    expected = sum(row.expected or 0 for row in rows)
+    if expected and not any(row.booked for row in rows if row.activity.is_funded):
         text = (
-            f"Förbundet har betalat ut {rounded(sum(paid.values()))} för {booked.year}, men i "
-            "bokföringen står ingenting på någon insats. Det kan därför inte stämmas av."
+            f"Insatserna har förbrukat eller fått {rounded(expected)} för {year}, men i "
+            "bokföringen står ingenting på någon av dem. Det kan därför inte stämmas av."
         )
-        yield FailedCheck(
-            f"PAID:all:{sum(paid.values())}", "PAID", text, f"/bokforing/{booked.year}"
-        )
+        yield FailedCheck(f"PAID:all:{expected}", "PAID", text, f"/bokforing/{year}")
         return
-    for key, name in names.items():
-        difference = ore.get(key, 0) - paid.get(key, 0)
-        if key in paid and abs(difference) > 2 * _HALF_A_KRONA:
+    for row in rows:
+        if row.difference:
+            initiative_id = row.activity.initiative_id
             text = (
-                f"{name}: {rounded(ore.get(key, 0))} är bokfört, men {rounded(paid[key])} är "
-                f"utbetalt för {booked.year}. Skillnaden är {rounded(abs(difference))}."
+                f"{row.activity.name}: {rounded(row.booked)} är bokfört, men "
+                f"{rounded(row.expected or 0)} är {row.basis} för {year}. Skillnaden är "
+                f"{rounded(abs(row.difference))}."
             )
-            yield FailedCheck(f"PAID:{key}:{difference}", "PAID", text, f"/insatser/{key}/pengar")
+            href = (
+                f"/insatser/{initiative_id}/pengar"
+                if row.cost is None
+                else f"/aret/{year}/upplupet"
+            )
+            yield FailedCheck(f"PAID:{initiative_id}:{row.difference}", "PAID", text, href)
 
 
 def unreceived(booked: BookOutcome, decided: Iterable[MemberShare]) -> Iterator[FailedCheck]:

@@ -1,23 +1,25 @@
 """The books beside budget, forecast and earlier years, and the accounts behind the sums. Pure."""
 
 from collections import Counter
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from app.finance.books.domain.lines import ASSETS, DEBTS, RESULTS, BookLine, StatementSection
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, KeyFigures
 from app.finance.budget.domain import plan
+from app.finance.ledger.domain import book_entries
 from app.finance.statements.domain import HEADINGS, UNKNOWN, Column, Item, table, total
-from app.finance.statements.domain.accounts import Books, initiative_key, period
+from app.finance.statements.domain.accounts import Books, period
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
 from app.funding.figures.domain.showing import number
+from app.funding.ledger.domain import Entry
+from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity
 from app.kernel.core.money import NBSP, sum_by_key
 from app.kernel.text.swedish import join_words
 
 OVERVIEW_YEARS = 5
 DEVIATION = "Avvikelse"
-_UNNAMED = "unnamed"
 _BEHIND = {
     "initiatives": "insatser",
     "administration": "ovriga-kostnader",
@@ -25,28 +27,22 @@ _BEHIND = {
     "fees": "bidrag",
 }
 _REST = (
-    Item(_UNNAMED, "Inte fördelat på någon insats", rare=True),
+    Item(UNALLOCATED.key, UNALLOCATED.name, rare=True),
     total("total", "Summa insatser"),
 )
 
 
 @dataclass(frozen=True, slots=True)
 class Expected:
-    """A whole year's budget or forecast; ``heading`` is "Budget 2026"."""
+    """The ledger's entries for a whole year's budget or forecast; ``heading`` is "Budget 2026"."""
 
     heading: str
-    ore: Mapping[plan.BudgetItem, int]
+    entries: Sequence[Entry]
     href: str = ""
-
-    @property
-    def initiatives(self) -> list[tuple[plan.BudgetItem, int]]:
-        """Return what goes to initiatives, named or not."""
-        return [(item, ore) for item, ore in self.ore.items() if item.line in plan.FRAME_LINES]
 
     def operations(self, lines: Mapping[str, BookLine]) -> dict[str, int]:
         """Return it on the rows of the driftredovisning."""
-        by_line = [(item.line, ore) for item, ore in self.ore.items()]
-        return _operations(lines, by_line, sum(ore for _, ore in self.initiatives))
+        return _operations(lines, self.entries)
 
 
 def _key_column(year: KeyFigures) -> Column:
@@ -87,26 +83,19 @@ def per_cent(value: int | None) -> Cell:
     return UNKNOWN if value is None else Cell(f"{number(value)}{NBSP}%", value, Unit.PER_CENT)
 
 
-def is_for_initiative(post: AccountPost) -> bool:
-    """Say whether a cost is an initiative's; so is that of a project with a line of its own."""
-    named = post.initiative_id is not None or post.object_name == post.line.name
-    return named or post.line.key in plan.FRAME_LINES
+def _for_initiatives(entries: Iterable[Entry]) -> Counter[Activity]:
+    return sum_by_key(
+        (entry.activity, entry.ore)
+        for entry in entries
+        if entry.activity and entry.activity.is_initiative
+    )
 
 
-def _spent(booked: BookOutcome) -> list[tuple[plan.BudgetItem, int]]:
-    """Return the costs of initiatives, as a budget would have them."""
-    return [
-        (plan.BudgetItem(post.line.key, post.object_name, post.initiative_id), post.ore)
-        for post in filter(is_for_initiative, booked.costs)
-    ]
-
-
-def _operations(
-    lines: Mapping[str, BookLine], ore: Collection[tuple[str, int]], initiatives: int
-) -> dict[str, int]:
+def _operations(lines: Mapping[str, BookLine], entries: Sequence[Entry]) -> dict[str, int]:
     """Return the rows of the driftredovisning; what is spent has a minus."""
-    sums = sum_by_key((lines[key].section, value) for key, value in ore)
-    fees = sum(value for key, value in ore if plan.is_contribution(key))
+    sums = sum_by_key((lines[entry.line].section, entry.ore) for entry in entries)
+    fees = sum(entry.ore for entry in entries if plan.is_contribution(entry.line))
+    initiatives = _for_initiatives(entries).total()
     spent = sums[StatementSection.COST] + sums[StatementSection.DEPRECIATION]
     net_cost = sums[StatementSection.INCOME] - fees - spent
     result = -sum(section.sign * sums[section] for section in RESULTS)
@@ -145,7 +134,7 @@ def operating(books: Books, budget: Expected | None, forecast: Expected | None) 
     """Return the driftredovisning."""
 
     def booked(one: BookOutcome) -> dict[str, int]:
-        ore = _operations(books.lines, one.lines.items(), sum(ore for _, ore in _spent(one)))
+        ore = _operations(books.lines, list(book_entries(one)))
         return ore | {"equity": one.equity, "cash": one.total(StatementSection.CASH)}
 
     def expected(one: Expected | None) -> Column | None:
@@ -171,80 +160,78 @@ def operating(books: Books, budget: Expected | None, forecast: Expected | None) 
     return table("operating", HEADINGS["operating"], items, columns, remark)
 
 
-class _Initiatives:
-    """The rows of a table of initiatives; one that Klubba does not follow is known by its name."""
-
-    def __init__(self, names: Mapping[int, str]) -> None:
-        self._labels = {initiative_key(key): name for key, name in names.items()}
-        self._keys = {plan.folded(name): key for key, name in self._labels.items()}
-        self._rows: set[str] = set()  # those that some column has
-
-    def key(self, item: plan.BudgetItem) -> str:
-        """Return the row that something stands on; a new name gets one."""
-        if item.initiative_id:
-            return initiative_key(item.initiative_id)
-        if not item.name:
-            return _UNNAMED
-        key = self._keys.setdefault(plan.folded(item.name), f"named-{plan.folded(item.name)}")
-        self._labels.setdefault(key, item.name)
-        return key
-
-    def summed(self, amounts: Iterable[tuple[plan.BudgetItem, int]]) -> Mapping[str, int]:
-        """Return öre by row, and their sum."""
-        found: Counter[str] = Counter()
-        for item, ore in amounts:
-            found[self.key(item)] += ore
-            found["total"] += ore
-        self._rows.update(found)
-        return found
-
-    def filled(self, column: Column) -> Column:
-        """Return a column with nought for each initiative that only the others have."""
-        return replace(column, ore={**dict.fromkeys((*self._rows, "total"), 0), **column.ore})
-
-    @property
-    def items(self) -> list[Item]:
-        """Return the rows, by name."""
-        used = (one for one in self._labels.items() if one[0] in self._rows)
-        named = sorted(used, key=lambda one: plan.folded(one[1]))
-        return [*(Item(key, label, rare=True) for key, label in named), *_REST]
+def _initiative_items(columns: Iterable[Mapping[Activity, int]]) -> list[Item]:
+    """Return a row for each initiative that some column has, by name."""
+    named = {activity for column in columns for activity in column if activity.is_named}
+    ordered = sorted(named, key=lambda activity: activity.sort_key)
+    return [*(Item(activity.key, activity.name, rare=True) for activity in ordered), *_REST]
 
 
-def costs(
-    books: Books, budget: Expected | None, forecast: Expected | None, names: Mapping[int, str]
-) -> Chart:
+def _by_row(amounts: Counter[Activity], items: Iterable[Item]) -> dict[str, int]:
+    """Return a column's öre, with nought for each initiative that only other columns have."""
+    ore = {activity.key: value for activity, value in amounts.items()}
+    return {item.key: ore.get(item.key, 0) for item in items} | {"total": amounts.total()}
+
+
+def costs(books: Books, budget: Expected | None, forecast: Expected | None) -> Chart:
     """Return what each initiative has cost, against its budget."""
-    rows = _Initiatives(names)
-    behind = {rows.key(item): "insatser" for item, _ in _spent(books.now)} | {"total": "insatser"}
-    now, before = books.columns(lambda one: rows.summed(_spent(one)), behind)
+    spent = {
+        booked.ends_on: _for_initiatives(book_entries(booked))
+        for booked in (books.now, books.before)
+        if booked
+    }
     expected = [
-        Column(one.heading, rows.summed(one.initiatives)) if one else None
-        for one in (budget, forecast)
+        _for_initiatives(source.entries) if source else None for source in (budget, forecast)
     ]
-    # Books without projects do not say that an initiative has cost nothing.
-    unsplit = [one.heading for one in (now, before) if one.ore.keys() == {_UNNAMED, "total"}]
-    own = [
-        replace(one, ore={"total": one.ore["total"]})
-        if one.heading in unsplit
-        else rows.filled(one)
-        for one in (now, before)
-    ]
-    own[1] = own[1] if books.before else before
-    budgeted, foreseen = (rows.filled(one) if one else None for one in expected)
+    items = _initiative_items([*spent.values(), *filter(None, expected)])
+
+    def amounts(booked: BookOutcome) -> dict[str, int]:
+        ore = spent[booked.ends_on]
+        # Books without projects do not say that an initiative has cost nothing.
+        return {"total": ore.total()} if ore.keys() == {UNALLOCATED} else _by_row(ore, items)
+
+    own = books.columns(amounts, {UNALLOCATED.key: "insatser", "total": "insatser"})
+    budgeted, foreseen = (
+        Column(source.heading, _by_row(ore, items)) if source and ore is not None else None
+        for source, ore in zip((budget, forecast), expected, strict=True)
+    )
     columns, remark = _beside(own, budgeted, foreseen, books, 1)
-    if unsplit:
+    if unsplit := [column.heading for column in own if column.ore.keys() == {"total"}]:
         remark += f" Bokföringen för {join_words(unsplit).lower()} är inte uppdelad på insatser."
-    made = table("costs", HEADINGS["costs"], rows.items, columns, remark.strip())
+    chart = table("costs", HEADINGS["costs"], items, columns, remark.strip())
     series = (0, 1) if budget else (0, len(columns) - 1) if books.before else (0,)
-    return Chart(made, series, f"Staplar för vad varje insats har kostat {period(books.now)}.")
+    return Chart(chart, series, f"Staplar för vad varje insats har kostat {period(books.now)}.")
 
 
-def planned(years: Sequence[Expected], names: Mapping[int, str]) -> Chart:
+def project_results(books: Books) -> Table | None:
+    """Return income against costs for the projects that have income of their own, as from ESF."""
+    income = sum_by_key(
+        (post.activity, post.ore)
+        for post in filter(_other_income, books.now.posts)
+        if post.activity
+    )
+    if not any(income.values()):
+        return None
+    spent = _for_initiatives(book_entries(books.now))
+    cost = Counter({activity: -spent[activity] for activity in income})
+    items = [*_initiative_items([income])[: -len(_REST)], total("total", "Summa")]
+    income_column, cost_column = _by_row(income, items), _by_row(cost, items)
+    net = {key: ore + cost_column[key] for key, ore in income_column.items()}
+    columns = [
+        Column("Intäkter", income_column),
+        Column("Kostnader", cost_column),
+        Column("Netto", net),
+    ]
+    return table("projects", f"Insatser med egna intäkter {period(books.now)}", items, columns)
+
+
+def planned(years: Sequence[Expected]) -> Chart:
     """Return what a budget and its plan years set aside for each initiative."""
-    rows = _Initiatives(names)
-    columns = [Column(one.heading, rows.summed(one.initiatives)) for one in years]
-    made = table("planned", HEADINGS["planned"], rows.items, [*map(rows.filled, columns)])
-    return Chart(made, (0,), "Staplar för vad budgeten avsätter till varje insats.")
+    amounts = {year.heading: _for_initiatives(year.entries) for year in years}
+    items = _initiative_items(amounts.values())
+    columns = [Column(heading, _by_row(ore, items)) for heading, ore in amounts.items()]
+    chart = table("planned", HEADINGS["planned"], items, columns)
+    return Chart(chart, (0,), "Staplar för vad budgeten avsätter till varje insats.")
 
 
 class Amount(NamedTuple):
@@ -261,14 +248,11 @@ def _of(section: StatementSection) -> Callable[[AccountPost], bool]:
 
 
 def _initiative(post: AccountPost) -> bool:
-    return post.line.section is StatementSection.COST and is_for_initiative(post)
+    return post.purpose is not None and post.purpose.is_initiative
 
 
 def _administration(post: AccountPost) -> bool:
-    return post.line.section in {
-        StatementSection.COST,
-        StatementSection.DEPRECIATION,
-    } and not _initiative(post)
+    return post.purpose == ADMINISTRATION
 
 
 def _fee(post: AccountPost) -> bool:

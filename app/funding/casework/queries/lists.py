@@ -20,8 +20,9 @@ from app.funding.applications.models import Application, AppliedYear, Call, Subm
 from app.funding.applications.queries import visible
 from app.funding.casework.domain.lists import COLUMNS, OUTCOMES_OF, STATES_OF, Listed, Wanted
 from app.funding.casework.models import SavedView
-from app.funding.rulings.models import ApplicationDecision, GrantLine
-from app.funding.rulings.queries.frame import standing_grants
+from app.funding.ledger.domain import Ledger, Measure
+from app.funding.ledger.queries import read_grants
+from app.funding.rulings.models import ApplicationDecision
 from app.kernel.core.actor import Actor
 from app.kernel.database import db, text_search
 from app.kernel.database.db import Statement, prepared
@@ -222,10 +223,13 @@ def applied_by_year(session: Session, first: int) -> dict[str, int]:
 
 
 def granted_by_year(session: Session, first: int) -> dict[str, int]:
-    """Return what attested decisions have granted, by the calendar year of the money, in öre."""
-    here = ApplicationDecision.record_id.is_not(None)
-    rows = session.execute(standing_grants().where(here, GrantLine.year >= first))
-    return {str(year): int(ore) for year, ore in sorted(rows)}
+    """Return what decisions made here have granted, by the calendar year of the money, in öre."""
+    moved_in = set(session.scalars(select(Application.id).filter_by(moved_in=True)))
+    entries = read_grants(session).entries
+    ledger = Ledger([entry for entry in entries if entry.application_id not in moved_in])
+    return {
+        str(year): ore for year, ore in ledger.by_year(Measure.GRANTED).items() if year >= first
+    }
 
 
 def _since(first: int) -> ColumnElement[bool]:

@@ -15,6 +15,7 @@ from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativePanel, owner
 from app.funding.payments import domain, queries
 from app.funding.payments.domain import APPROVE_REQUEST, HANDLE_MONEY, WRITE_REQUEST, RequestState
+from app.funding.payments.domain.years import list_columns
 from app.funding.payments.models import PaymentRequest
 from app.funding.reports import queries as reports
 from app.kernel.core.actor import Actor
@@ -197,9 +198,12 @@ def initiative_panel(session: Session, found: Initiative, actor: Actor) -> Initi
         *(task for of, task in _of_association(session, actor) if of == found.id),
         *_of_owner(session, actor, found),
     )
-    return InitiativePanel(
-        20, "funding/payments/_panel.html", summary(session, found, actor), to_do
-    )
+    values = summary(session, found, actor)
+    values |= {
+        "years": queries.list_years(session, found, values["money"]),
+        "columns": list_columns(),
+    }
+    return InitiativePanel(20, "funding/payments/_panel.html", values, to_do)
 
 
 def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:

@@ -10,6 +10,8 @@ from flask import Blueprint, abort, flash, render_template, request
 from app.association.organisation import queries as organisation
 from app.documents.files.domain import clean_filename_part
 from app.funding.initiatives import queries as initiatives
+from app.funding.ledger.domain import Measure
+from app.funding.ledger.queries import read_initiative
 from app.funding.payments import documents, forms, queries, routes
 from app.funding.payments.domain import APPROVE_REQUEST, HANDLE_MONEY, READ_MONEY, TIME_TO_REPAY
 from app.funding.payments.domain import account as rules
@@ -53,6 +55,7 @@ def show(initiative_id: int) -> ViewResponse:
         **summary,
         unrecorded=queries.unrecorded(session, found, summary["money"]),
         payments=queries.payments(session, found),
+        paid=read_initiative(session, found).total(Measure.PAID_FOR_YEAR),
         changes=queries.line_changes(session, found),
         strikable=queries.strikable(session, found),
         plan=initiatives.planned_payments(session, found),

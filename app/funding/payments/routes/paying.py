@@ -4,8 +4,11 @@ from collections.abc import Iterable
 
 from flask import Blueprint, flash, render_template, request
 
+from app.funding.ledger.domain import Measure
+from app.funding.ledger.queries import read_grants
 from app.funding.payments import documents, forms, queries, routes
 from app.funding.payments.domain import HANDLE_MONEY, SEE_PAYMENTS, WITH_ASSOCIATION, RequestState
+from app.funding.payments.domain.years import list_columns
 from app.funding.payments.models import PaymentList, PaymentRequest
 from app.funding.payments.services import requesting
 from app.kernel.core import clock
@@ -60,6 +63,8 @@ def index() -> ViewResponse:
         lists=queries.payment_lists(session, year),
         claims=queries.claims(session),
         payments=paid,
+        heading=Measure.PAID_IN_YEAR.heading(year),
+        total=read_grants(session, [year]).total(Measure.PAID_IN_YEAR, year),
         places=routes.places(grant for one in paid for grant in one.grants),
         year=year,
         years=[one for one in queries.years(session) if one <= clock.today().year],
@@ -82,7 +87,13 @@ def by_initiative() -> ViewResponse:
     """Show what has become of one year's grants."""
     session, year = db.session(), _year()
     every, years = queries.of_year(session, year), queries.years(session)
-    return render_template("funding/payments/year.html", every=every, year=year, years=years)
+    return render_template(
+        "funding/payments/year.html",
+        every=every,
+        year=year,
+        years=years,
+        columns=list_columns(year),
+    )
 
 
 @pages.get("/insatser.xlsx")
@@ -91,7 +102,7 @@ def year_workbook() -> ViewResponse:
     """Give the same for Excel."""
     year = _year()
     title = f"Beviljat och utbetalt {year}"
-    content = documents.year_as_xlsx(title, queries.of_year(db.session(), year))
+    content = documents.year_as_xlsx(title, year, queries.of_year(db.session(), year))
     return download_xlsx(content, title)
 
 

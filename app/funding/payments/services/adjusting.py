@@ -20,7 +20,7 @@ from app.funding.payments.models import LineChange, Payment, RepaymentClaim, Set
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.money import format_kronor, sum_by_key
+from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log
 
 if TYPE_CHECKING:
@@ -80,13 +80,6 @@ def _change(session: Session, entry: Adjusting, amounts: Mapping[Key, int], **mo
         for key, ore in amounts.items()
         if ore > 0
     )
-    return_to_frame(session, entry.found)
-
-
-def return_to_frame(session: Session, found: Initiative) -> None:
-    """Let the years' frames have the room that has been given back (rule FRAME)."""
-    back = (one for one in queries.line_changes(session, found) if one.target is None)
-    found.unused = dict(sum_by_key((str(one.year), one.ore) for one in back if not one.struck_on))
 
 
 def _refuse_while_signing(session: Session, found: Initiative) -> None:
@@ -296,7 +289,6 @@ def strike(session: Session, entry: Adjusting, *, row: Strikable) -> None:
             change.struck_on = change.struck_on or row.struck_on
     percent = organisation.charter(session).move_percent
     rules.check_struck(before, queries.account(session, found), percent)
-    return_to_frame(session, found)
     what = _named(row)
     _log(session, entry, "struck", f"strök posten {what}")
     _mail_owner(session, entry, "En post är struken", f"Posten {what} gäller inte längre.")
@@ -329,4 +321,3 @@ def give_way(session: Session, actor: Actor | None, found: Initiative) -> None:
             one.struck_on = clock.today()
             did = f"lät styrelsens beslut ersätta {one.name.lower()} på {format_kronor(one.ore)}"
             _note(session, actor, found, "struck", did)
-    return_to_frame(session, found)

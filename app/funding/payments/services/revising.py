@@ -71,7 +71,6 @@ def _reduce_releases(
             f"minskade återföringen till ramen med {format_kronor(overlap)}: beslutet är ändrat"
         )
         _log(session, actor, initiative, "struck", sentence)
-    adjusting.return_to_frame(session, initiative)
 
 
 def follow_revision(

@@ -43,6 +43,13 @@ class Schedule:
             raise NotFound
         return self.periods[number - 1]
 
+    def until(self, as_of: date | None) -> "Schedule":
+        """Return it without the reports whose periods end after a day."""
+        rows = {
+            number: row for number, row in self.rows.items() if row.ends_on <= (as_of or date.max)
+        }
+        return replace(self, rows=rows)
+
     @property
     def individual(self) -> bool:
         """Say whether the initiative has participants of its own."""
@@ -224,7 +231,7 @@ def marked() -> ColumnElement[bool]:
 
 @dataclass(frozen=True, slots=True)
 class InitiativeYear:
-    """One initiative in a year; money is öre, and None where no report says anything."""
+    """One initiative in a year. Its money is in the ledger."""
 
     initiative: Initiative
     latest: Period | None
@@ -232,10 +239,6 @@ class InitiativeYear:
     settled_to: date  # the last day that nothing is left to report or accept about
     goals: Sequence[JudgedGoal]
     attended: int
-    granted: int
-    used: int | None
-    forecast: int | None
-    unsigned: Sequence[str]  # §§ about changes that the frame counts already
 
 
 @dataclass(frozen=True, slots=True)
@@ -279,9 +282,6 @@ def situation(
         until = [
             c for one in own.sent.values() for c in counts[one.batch_id] if c.ends_on.year <= year
         ]
-        changes = agreement_queries.list_changes_under_way(
-            session, initiatives.application_ids(own.initiative)
-        )
         return InitiativeYear(
             initiative=own.initiative,
             latest=sent[-1] if sent else None,
@@ -289,12 +289,6 @@ def situation(
             settled_to=_settled_to(own, sent),
             goals=[recounted(one, until, choices) for one in said],
             attended=sum(total(one, Measure.ATTENDED) for one in reports),
-            granted=initiatives.granted_by_year(session, own.initiative).get(year, 0),
-            unsigned=[one.decision_words for one in changes if one.awaits_agreement],
-            used=_latest(reports, Measure.USED),
-            forecast=_latest(
-                reports, Measure.USED if sent and _closes_year(sent[-1]) else Measure.FORECAST
-            ),
         )
 
     found = of_year(year)
@@ -356,11 +350,6 @@ def _settled_to(own: Schedule, sent: Sequence[Period]) -> date:
 
 def _sent_about(own: Schedule, year: int) -> list[Period]:
     return [one for one in map(own.period, own.sent) if one.ends_on.year == year]
-
-
-def _latest(reports: Sequence[Sequence[FigureCount]], measure: Measure) -> int | None:
-    saying = [one for one in reports if any(count.measure is measure for count in one)]
-    return total(saying[-1], measure) if saying else None
 
 
 def _reporting(own: Schedule, year: int, today: date) -> Iterator[str]:

@@ -11,6 +11,7 @@ from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.documents.kinds.reports import LAGET
 from app.funding.figures import queries as figures
+from app.funding.ledger.queries import read_year
 from app.funding.reports import documents, queries
 from app.funding.reports.domain import HANDLE_REPORTS, SEE_ALL
 from app.funding.reports.notifications import awaited_of
@@ -123,7 +124,9 @@ def _situation(every: Sequence[queries.Schedule], *, exact: bool = False) -> que
 def _context(found: queries.Situation) -> documents.Context:
     session = db.session()
     head, body = organisation.get_association(session), organisation.board(session).name
-    return documents.situation_context(found, head, body=body, today=clock.today())
+    return documents.situation_context(
+        found, read_year(session, found.year), head, body=body, today=clock.today()
+    )
 
 
 @pages.get("/laget")
@@ -163,7 +166,10 @@ def _workbook(title: str, table: Iterable[Row]) -> ViewResponse:
 def excel() -> ViewResponse:
     """Give a row for each initiative."""
     found = _situation(queries.every_schedule(db.session()))
-    return _workbook(f"Läget i insatserna {found.year}", documents.situation_table(found))
+    return _workbook(
+        f"Läget i insatserna {found.year}",
+        documents.situation_table(found, read_year(db.session(), found.year)),
+    )
 
 
 @pages.get("/diagram.xlsx")

@@ -296,6 +296,10 @@ def granted_lines() -> Select[*tuple[Any, ...]]:
     )
 
 
+def select_granted_years() -> Select[*tuple[int]]:
+    return select(models.GrantLine.year).join(ApplicationDecision).where(IN_EFFECT)
+
+
 def by_year(session: Session, statement: Select[*tuple[Any, ...]]) -> dict[int, int]:
     """Return the öre of each year in a statement; years without money are left out."""
     return {year: int(ore) for year, ore in session.execute(statement) if ore}

@@ -1,20 +1,21 @@
 """The year's frame, and what is decided and reserved against it (rule FRAME)."""
 
 from collections import Counter
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from sqlalchemy import BigInteger, Select, cast, func, select
+from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session
 
 from app.funding.applications import domain, models
 from app.funding.applications.models import Application
-from app.funding.initiatives import queries as initiative_queries
+from app.funding.ledger.domain import Measure
+from app.funding.ledger.queries import read_grants
 from app.funding.payments import queries as payment_queries
 from app.funding.rulings import queries
 from app.funding.rulings.domain import Ruling, Stage
-from app.funding.rulings.domain.frame import FrameFacts, FrameYear, frame_years
+from app.funding.rulings.domain.frame import YEARS_SHOWN, FrameFacts, FrameYear, frame_years
 from app.funding.rulings.models import ApplicationDecision, FundFrame, GrantLine
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
@@ -45,9 +46,10 @@ def room(
     An ``application`` that is on an agenda is counted by its proposal there; ``ruling`` is what
     its page is about to say.
     """
-    facts = frame_facts(session, application=application, ruling=ruling)
-    years = set(ruling.by_year) if ruling else set()
-    return frame_years(facts, first=clock.today().year, years={*years, *also})
+    first = clock.today().year
+    years = {*range(first, first + YEARS_SHOWN), *(ruling.by_year if ruling else ()), *also}
+    facts = frame_facts(session, years, application=application, ruling=ruling)
+    return frame_years(facts, first=first, years=years)
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,25 +63,14 @@ class DecidedRow:
 
 def decided_for(session: Session, years: Sequence[int]) -> list[DecidedRow]:
     """Return the §§ that the decided sums of some years are made of, the oldest first."""
-    ore = cast(func.sum(GrantLine.ore), BigInteger)
-    statement = (
-        standing_grants()
-        .with_only_columns(GrantLine.year, Application, ore)
-        .where(GrantLine.year.in_(years))
-        .group_by(Application.id)
-        .having(ore != 0)
-        .order_by(GrantLine.year, Application.decided_on, Application.id)
-    )
-    return [DecidedRow(year, one, ore) for year, one, ore in session.execute(statement)]
-
-
-def standing_grants() -> Select[*tuple[Any, ...]]:
-    """Return the statement of what is granted and not declined, by year (rule FRAME)."""
-    return (
-        queries.granted_lines()
-        .join(Application, Application.id == ApplicationDecision.application_id)
-        .where(queries.IN_EFFECT, Application.declined_on.is_(None))
-    )
+    entries = read_grants(session, years).list_entries(Measure.GRANTED)
+    ids = {entry.application_id for entry in entries}
+    rows = session.scalars(select(Application).where(Application.id.in_(ids)))
+    applications = {application.id: application for application in rows}
+    return [
+        DecidedRow(entry.year, applications[entry.application_id or 0], entry.ore)
+        for entry in sorted(entries, key=lambda entry: entry.year)
+    ]
 
 
 def takes(session: Session, application: Application, ruling: Ruling) -> dict[int, int]:
@@ -107,13 +98,17 @@ def _on_agendas(session: Session) -> dict[int, int]:
 
 
 def frame_facts(
-    session: Session, *, application: Application | None = None, ruling: Ruling | None = None
+    session: Session,
+    years: Collection[int] | None = None,
+    *,
+    application: Application | None = None,
+    ruling: Ruling | None = None,
 ) -> FrameFacts:
-    """Return the sums, in five statements however many applications there are.
+    """Return the sums of some years or of all, in four statements however many there are.
 
-    A sixth asks for what is reserved for the application on the page.
+    A fifth asks for what is reserved for the application on the page.
     """
-    reserved = _reserved(session)
+    reserved, ledger = _reserved(session), read_grants(session, years)
     here: dict[int, int] = {}
     here_reserved: dict[int, int] = {}
     if application and ruling and application.state in domain.PENDING:
@@ -124,21 +119,13 @@ def frame_facts(
             )
     return FrameFacts(
         frames={one.year: one.ore for one in frames(session)},
-        decided=_decided(session),
+        decided={year: ledger.committed(year) for year in ledger.by_year(Measure.GRANTED)},
         reserved=reserved[False],
         reserved_on_agenda=reserved[True],
         on_agenda=_on_agendas(session),
         here=here,
         here_reserved=here_reserved,
     )
-
-
-def _decided(session: Session) -> dict[int, int]:
-    """Return what §§ have granted, less what has been declined or never used (rule FRAME)."""
-    found = queries.by_year(session, standing_grants())
-    for year, ore in initiative_queries.list_unused_amounts(session):
-        found[year] = found.get(year, 0) - ore
-    return found
 
 
 def _reserved(session: Session) -> dict[bool, dict[int, int]]:

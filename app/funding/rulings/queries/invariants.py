@@ -18,8 +18,8 @@ from app.kernel.core.money import format_kronor
 def list_money_violations(session: Session, application: Application) -> list[tuple[str, str]]:
     """Return (invariant, Swedish sentence) for each amount that disagrees with another.
 
-    I1: what is granted is the sum of the grant lines in effect, for the application and for its
-    initiative. I2: in each year, approved payments ≤ agreement in force ≤ grant, unless an open
+    I1: what is granted is the sum of the grant lines in effect.
+    I2: in each year, approved payments ≤ agreement in force ≤ grant, unless an open
     claim covers the excess. An initiative's findings are listed for each of its applications.
     """
     violations = list(_check_application(session, application))
@@ -43,9 +43,7 @@ def _check_application(session: Session, application: Application) -> Iterator[t
 
 
 def _check_initiative(session: Session, initiative: Initiative) -> Iterator[tuple[str, str]]:
-    granted = initiative_queries.granted_by_year(session, initiative)
-    if initiative.granted_ore != sum(granted.values()):
-        yield "I1", _describe_sums("Insatsen", initiative.granted_ore, sum(granted.values()))
+    granted = queries.granted_by_year(session, initiative_queries.application_ids(initiative))
     account = payment_queries.account(session, initiative)
     excess = 0
     for year in account.years:

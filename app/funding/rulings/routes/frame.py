@@ -7,6 +7,7 @@ from app.funding.applications.policies import MANAGE_FRAME, SEE_MONEY
 from app.funding.applications.routes import pages
 from app.funding.rulings.forms import FrameForm
 from app.funding.rulings.queries import frame as frame_queries
+from app.funding.rulings.queries import select_granted_years
 from app.funding.rulings.services import frame as frame_services
 from app.kernel.core import clock
 from app.kernel.database import db
@@ -37,7 +38,7 @@ def _page(form: FrameForm) -> ViewResponse:
     session = db.session()
     frames = frame_queries.frames(session)
     looked_at = {clock.today().year - 1, request.args.get("ar", type=int)}
-    known = {*(one.year for one in frames), *frame_queries.frame_facts(session).decided}
+    known = {*(one.year for one in frames), *session.scalars(select_granted_years().distinct())}
     years = frame_queries.room(session, also=known & looked_at)
     decided = frame_queries.decided_for(session, [one.year for one in years])
     return form.render(

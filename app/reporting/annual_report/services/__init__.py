@@ -117,7 +117,9 @@ def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> 
     """Return the text with today's figures; a page about one section does without ``annexes``."""
     signed = queries.signed_tables(session, found.year - 1)
     computed = statements(session, found.kind, found.year, signed=signed, until=found.until)
-    goals = goal_queries.goals_table(session, found.year, results=found.kind is not PaperKind.PLAN)
+    goals = goal_queries.goals_table(
+        session, found.year, results=found.kind is not PaperKind.PLAN, as_of=computed.as_of
+    )
     annual = goals and found.kind is PaperKind.ANNUAL
     if annual and (text := _goals_lack(session, found, whole=annexes)):
         open_goals = MissingInput(text, f"/mal/{found.year}", stops=False)

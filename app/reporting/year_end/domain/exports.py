@@ -11,11 +11,14 @@ from enum import StrEnum
 from fractions import Fraction
 
 from app.association.organisation.domain import PartyType
-from app.finance.books.domain.lines import STATE, StatementSection
+from app.finance.books.domain.lines import OTHER_COST, STATE, StatementSection
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, whole_kronor
-from app.finance.budget.domain.plan import FRAME_LINES, BudgetPlan, is_contribution
+from app.finance.budget.domain.plan import is_contribution
+from app.finance.ledger.domain.outlook import Outlook
 from app.funding.figures.domain.exhibits import Cell, Row, Table
 from app.funding.figures.domain.showing import number
+from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.activities import ADMINISTRATION
 from app.kernel.core.actor import is_office, permission
 from app.kernel.core.money import NBSP
 from app.kernel.text.swedish import join_words
@@ -204,19 +207,15 @@ def of_books(books: BookOutcome) -> str:
     return "Bokföringen." if books.whole_year else f"Bokföringen till och med {books.ends_on}."
 
 
-def is_effort(post: AccountPost) -> bool:
-    """Say whether a cost is an initiative's, and not the administration's."""
-    return post.line.key in FRAME_LINES or post.initiative_id is not None
-
-
 def association_facts(
+    outlook: Outlook,
     books: BookOutcome | None,
-    plan: BudgetPlan | None,
     decided: Mapping[str, int],
     parties: Mapping[str, PartyType],
 ) -> Facts:
     """Return what Uppföljning Finsam asks of the association; ``decided`` is öre by line."""
     found: Facts = {}
+    ledger, year, plan = outlook.ledger, outlook.year, outlook.plan
     booked = {key: ore for key, ore in books.lines.items() if is_contribution(key)} if books else {}
     if allotted := decided or booked:
         source = "Medlemmarnas beslutade bidrag." if decided or not books else of_books(books)
@@ -225,13 +224,13 @@ def association_facts(
             key = f"from_{_party(line, parties)}"
             found[key] = Fact(int(found.get(key, Fact(0)).value) + ore, source)
     if books:
-        own = sum(one.ore for one in books.costs if not is_effort(one))
+        own = ledger.total(Measure.BOOKED, year, ADMINISTRATION)
         found["administration_outcome"] = Fact(own, of_books(books))
         found["equity_opening"] = Fact(books.equity - books.result, "Bokföringen.")
     if books and books.whole_year:
         found["equity_closing"] = Fact(books.equity, of_books(books))
-    if plan:
-        own = plan.total(StatementSection.COST) - plan.for_initiatives()
+    if plan and plan.adopted:
+        own = ledger.total(Measure.BUDGET, year, ADMINISTRATION)
         found["administration_budget"] = Fact(own, f"Budgeten, {plan.words}.")
     return found
 
@@ -265,7 +264,8 @@ def _rows(post: AccountPost, parties: Mapping[str, PartyType]) -> list[str]:
     if section is StatementSection.COST:
         paid_out = line == "board" and post.account.startswith("5")  # arvoden, not meetings
         kind = "personnel" if paid_out else _BY_LINE.get(line, "other_costs")
-        return [section, "efforts" if is_effort(post) else kind]
+        is_grant = line == OTHER_COST and post.activity is not None and post.activity.is_funded
+        return [section, "efforts" if post.line.is_for_initiatives or is_grant else kind]
     if section is StatementSection.INCOME:
         other = _party(line, parties) if is_contribution(line) else "other_income"
         return [section, _BY_LINE.get(line, other)]

@@ -14,7 +14,6 @@ from app.finance.books.models import Book
 from app.finance.budget import queries as budget
 from app.finance.budget.models import Budget, BudgetYear, Consultation, ContributionYear
 from app.finance.statements.domain import PaperKind
-from app.funding.payments.models import Payment, PaymentPart, PaymentRequest
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
@@ -114,29 +113,6 @@ def _events(*, year: int, before: int, after: int, first: date, last: date) -> d
     )
     asked = select(AuditEntry).where(or_(*about))
     return asked.order_by(AuditEntry.at.desc(), AuditEntry.id.desc()).limit(_EVENTS)
-
-
-def payments(session: Session, year: int) -> Sequence[Payment]:
-    """Return what was paid during a year, and what was paid at another time of its grants."""
-    asked = _payments(year=year, first=date(year, 1, 1), last=date(year, 12, 31))
-    return db.execute(session, asked).scalars().all()
-
-
-@db.prepared
-def _payments(*, year: int, first: date, last: date) -> db.Statement:
-    of_grants = Payment.paid_on.is_not(None) & Payment.parts.any(PaymentPart.year == year)
-    request = joinedload(Payment.request)
-    return (
-        select(Payment)
-        .where(Payment.paid_on.between(first, last) | of_grants)
-        .order_by(Payment.paid_on, Payment.id)
-        .options(
-            joinedload(Payment.initiative),
-            request.joinedload(PaymentRequest.checked_by),
-            request.joinedload(PaymentRequest.approved_by),
-            selectinload(Payment.parts).joinedload(PaymentPart.application),
-        )
-    )
 
 
 def meetings_of(session: Session, year: int, *, also: date | None) -> Sequence[Meeting]:

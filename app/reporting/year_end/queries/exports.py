@@ -14,17 +14,20 @@ from app.finance.books import queries as books
 from app.finance.books.domain.lines import member_key
 from app.finance.books.domain.outcome import BookOutcome
 from app.finance.budget import queries as budget
-from app.finance.budget.domain.plan import BudgetPlan
+from app.finance.ledger.domain.outlook import Outlook
+from app.finance.ledger.queries import read_outlook
 from app.finance.statements import queries as statements
 from app.finance.statements.domain.checks import OVERTAKEN
 from app.funding.applications.domain import DIRECTION_WORDS, ApplicationKind, InitiativeDirection
 from app.funding.applications.queries import answers as application_answers
-from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.models import Initiative
+from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.activities import UNALLOCATED, Activity
+from app.funding.ledger.queries import activity_of
 from app.funding.reports import queries as reports
 from app.kernel.core import clock
-from app.kernel.core.money import format_kronor, sum_by_key
+from app.kernel.core.money import format_kronor
 from app.kernel.database import db
 from app.reporting.year_end.domain import exports
 from app.reporting.year_end.domain.exports import INITIATIVE, TOOLS, Fact, Facts, Layout, of_books
@@ -77,10 +80,10 @@ def export(session: Session, name: str, year: int) -> Export:
     parties = {member_key(one.id): one.party_type for one in members}
     lacks, initiatives = list(_lacks_of_books(outcome)), []
     if INITIATIVE in tool.blocks:
-        plan, decided = budget.plan(session, year), budget.decided_by_line(session, year)
-        facts = exports.association_facts(outcome, plan, decided, parties)
-        initiatives = [*_initiatives(session, year, outcome, plan), *_projects(outcome, plan)]
-        lacks += _lacks_of_efforts(outcome, plan)
+        outlook, decided = read_outlook(session, year), budget.decided_by_line(session, year)
+        facts = exports.association_facts(outlook, outcome, decided, parties)
+        initiatives = [*_initiatives(session, outlook, outcome), *_projects(outlook, outcome)]
+        lacks += _lacks_of_efforts(outlook)
     else:
         facts = exports.scb_facts(outcome, parties) if outcome else {}
     faults = statements.closing(session, year, overview=False).faults if outcome else ()
@@ -97,60 +100,58 @@ def _lacks_of_books(outcome: BookOutcome | None) -> Iterator[tuple[str, str]]:
         yield f"Bokföringen går bara till och med {outcome.ends_on}.", "books.year"
 
 
-def _lacks_of_efforts(
-    outcome: BookOutcome | None, plan: BudgetPlan | None
-) -> Iterator[tuple[str, str]]:
-    if plan is None or not plan.adopted:
+def _lacks_of_efforts(outlook: Outlook) -> Iterator[tuple[str, str]]:
+    if outlook.plan is None or not outlook.plan.adopted:
         yield "Året har ingen fastställd budget.", "budget.year"
-    efforts = filter(exports.is_effort, outcome.costs if outcome else ())
-    if loose := sum(one.ore for one in efforts if not (one.initiative_id or one.object_name)):
+    if loose := outlook.ledger.total(Measure.BOOKED, outlook.year, UNALLOCATED):
         yield (
             f"{format_kronor(loose)} i insatskostnader är inte bokfört på någon enskild insats.",
             "books.year",
         )
 
 
+def _amounts(outlook: Outlook, outcome: BookOutcome | None, activity: Activity) -> Facts:
+    """Return an activity's budget and outcome. Without a row in the budget, its grant stands in."""
+    ledger, year, facts = outlook.ledger, outlook.year, {}
+    if outlook.plan and (budgeted := ledger.total(Measure.BUDGET, year, activity)):
+        facts["budget"] = Fact(budgeted, f"Budgeten, {outlook.plan.words}.")
+    elif activity.is_funded:
+        facts["budget"] = Fact(ledger.total(Measure.GRANTED, year, activity), "Beviljat för året.")
+    if outcome and ledger.list_entries(Measure.BOOKED, year, activity):
+        facts["outcome"] = Fact(ledger.total(Measure.BOOKED, year, activity), of_books(outcome))
+    return facts
+
+
 def _initiatives(
-    session: Session, year: int, outcome: BookOutcome | None, plan: BudgetPlan | None
+    session: Session, outlook: Outlook, outcome: BookOutcome | None
 ) -> Iterator[exports.InitiativeValues]:
-    every = reports.every_schedule(session)
+    year, every = outlook.year, reports.every_schedule(session)
     reported = reports.situation(session, every, year=year, today=clock.today(), least=0)
-    booked, budgeted = outcome.initiatives if outcome else {}, plan.by_initiative() if plan else {}
     for found in (one.initiative for one in every):
+        amounts = _amounts(outlook, outcome, activity_of(found))
         runs = found.starts_on.year <= year <= found.ends_on.year
-        if found.id not in booked and (not runs or found.state is InitiativeState.CANCELLED):
+        if "outcome" not in amounts and (not runs or found.state is InitiativeState.CANCELLED):
             continue
-        granted = initiatives.granted_by_year(session, found).get(year, 0)
-        facts = _described(session, found) | _participants(reported, found)
-        facts["budget"] = Fact(granted, "Beviljat för året.")
-        if plan and found.id in budgeted:
-            facts["budget"] = Fact(budgeted[found.id], f"Budgeten, {plan.words}.")
-        if outcome and found.id in booked:
-            facts["outcome"] = Fact(booked[found.id], of_books(outcome))
+        facts = _described(session, found) | _participants(reported, found) | amounts
         without = frozenset() if found.direction is InitiativeDirection.INDIVIDUAL else _BY_GENDER
         yield exports.InitiativeValues(str(found.id), found.name, facts, without)
 
 
-def _projects(
-    outcome: BookOutcome | None, plan: BudgetPlan | None
-) -> Iterator[exports.InitiativeValues]:
-    """Yield what only the books know of: efforts that nobody has applied for in Klubba."""
-    if outcome is None:
-        return
-    efforts = filter(exports.is_effort, outcome.costs)
-    booked = sum_by_key((one.object_name, one.ore) for one in efforts if not one.initiative_id)
-    loose = booked.pop("", 0)
-    for name, ore in sorted(booked.items()):
-        facts = {"name": Fact(name, "Bokföringen."), "outcome": Fact(ore, of_books(outcome))}
-        if plan and name in plan.by_name():
-            facts["budget"] = Fact(plan.by_name()[name], f"Budgeten, {plan.words}.")
-        yield exports.InitiativeValues(f"p{crc32(name.encode())}", name, facts)
-    if loose:  # or the parts would not add up to the year's costs
+def _projects(outlook: Outlook, outcome: BookOutcome | None) -> Iterator[exports.InitiativeValues]:
+    """Yield what is booked on anything but an initiative with an agreement in Klubba."""
+    for activity in outlook.ledger.list_activities(outlook.year, [Measure.BOOKED]):
+        if activity.is_named and not activity.initiative_id:
+            facts = {"name": Fact(activity.name, "Bokföringen.")} | _amounts(
+                outlook, outcome, activity
+            )
+            # Values that the office has typed or ticked are stored under this key.
+            yield exports.InitiativeValues(
+                f"p{crc32(activity.name.encode())}", activity.name, facts
+            )
+    if loose := outlook.ledger.total(Measure.BOOKED, outlook.year, UNALLOCATED):
         others = frozenset(TOOLS["finsam"].blocks[INITIATIVE].fields) - {"outcome"}
         fact = Fact(loose, "Bokfört utan insats. Fördela det på insatsernas utfall med Ändra.")
-        yield exports.InitiativeValues(
-            "rest", "Inte fördelat på någon insats", {"outcome": fact}, others
-        )
+        yield exports.InitiativeValues("rest", UNALLOCATED.name, {"outcome": fact}, others)
 
 
 def _described(session: Session, found: Initiative) -> Facts:

@@ -12,6 +12,9 @@ from app.finance.budget.queries import known_year
 from app.finance.statements import queries as statements
 from app.finance.statements.domain import PaperKind
 from app.funding.figures.services import as_workbook
+from app.funding.ledger.domain import Ledger, Measure
+from app.funding.ledger.queries import read_entries
+from app.funding.payments.queries import paid_in_or_for
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires, url_if_allowed
@@ -23,6 +26,7 @@ from app.reporting.annual_report.domain import DocumentState
 from app.reporting.year_end import domain, queries, routes
 
 pages = Blueprint("audit", __name__, url_prefix="/aret/<int:year>/revision")
+_PAID = (Measure.PAID_IN_YEAR, Measure.PAID_FOR_YEAR)
 
 
 def _minutes(year: int, adopted_on: date | None) -> Iterator[tuple[date, str, str]]:
@@ -42,7 +46,8 @@ def show(year: int) -> ViewResponse:
     written = annual_report_queries.of_year(session, known_year(year))
     frozen = {kind: one for kind, one in written.items() if one.state is not DocumentState.DRAFTING}
     report = frozen.get(PaperKind.ANNUAL)
-    booked, payments = statements.booked(session, year), queries.payments(session, year)
+    booked, payments = statements.booked(session, year), paid_in_or_for(session, year)
+    ledger = Ledger.on(read_entries(session, [year]), None)
     cited = {grant.id: grant.decision_cited for one in payments for grant in one.grants}
     places = places_of(session, require_actor(), set(cited.values()))
     return render_template(
@@ -54,7 +59,13 @@ def show(year: int) -> ViewResponse:
         papers=[routes.document_link(frozen[kind]) for kind in PaperKind if kind in frozen],
         found=statements.closing(session, year, overview=False) if booked or report else None,
         balances=showing.balances(booked) if booked else None,
-        payments=payments,
+        paid_in_year=[
+            payment for payment in payments if payment.paid_on and payment.paid_on.year == year
+        ],
+        paid_otherwise=[
+            payment for payment in payments if payment.paid_on and payment.paid_on.year != year
+        ],
+        totals=[(measure.heading(year), ledger.total(measure, year)) for measure in _PAID],
         places={key: places.get(one, "") for key, one in cited.items()},
         minutes=[
             {"text": f"{body} den {format_day(day)}", "href": href}

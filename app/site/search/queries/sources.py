@@ -20,6 +20,7 @@ from app.documents.files.models import FileVersion
 from app.funding.applications.domain.differences import shown
 from app.funding.applications.models import Application, Call, Submission
 from app.funding.initiatives.models import Initiative
+from app.funding.ledger.queries import total_granted
 from app.funding.payments.models import PaymentRequest
 from app.funding.reports.domain.sheet import is_prose
 from app.funding.reports.models import ProgressReport, ReportVersion
@@ -230,7 +231,7 @@ def _answers(sent: Submission) -> Iterator[str]:
 def _initiatives(session: Session, ids: Ids) -> Iterator[Told]:
     rows = select(Initiative, Case.number).join(Initiative.case).where(Initiative.id.in_(ids))
     for one, number in session.execute(rows):
-        text = _texts(*_strings(one.goals), format_kronor(one.granted_ore))
+        text = _texts(*_strings(one.goals), format_kronor(total_granted(session, one)))
         yield Told(one.id, one.name, one.starts_on, number, one.owner, text)
 
 

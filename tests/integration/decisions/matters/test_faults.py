@@ -12,6 +12,7 @@ from app.funding.agreements import services as agreements
 from app.funding.agreements.domain import SignedBy
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
 from app.funding.initiatives.models import Initiative
+from app.funding.ledger.queries import total_granted
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import Asked
 from app.funding.payments.services import requesting
@@ -67,7 +68,7 @@ def test_an_added_clause_stops_the_lock_until_its_amount_is_in_the_ruling(
     assert application.granted_ore == 200_000 * KR
     clock.stop("2017-03-10T12:00")
     initiative = sign_agreement(db_session, world, application)
-    assert initiative.granted_ore == 200_000 * KR
+    assert total_granted(db_session, initiative) == 200_000 * KR
     lines = payments.account(db_session, initiative).lines
     assert [line.left for line in lines] == [50_000 * KR] * 4
     giro = payments.payee(db_session, initiative).giros[0].split()

@@ -13,6 +13,7 @@ import pytest
 from werkzeug.datastructures import FileStorage
 from werkzeug.test import encode_multipart
 
+from app.finance.activities.queries import list_projects
 from app.finance.books import queries, services
 from app.finance.books.domain.outcome import Belonging
 from app.finance.budget import services as drafting
@@ -240,7 +241,8 @@ def test_the_year_before_and_another_dimension_can_be_chosen(office):
     office.press(1, "anvand")
 
     assert queries.outcomes(office.session, [2015, 2016]).keys() == {2015}
-    assert queries.outcome(office.session, 2015).other_objects == {"b": 700}
+    posts = queries.outcome(office.session, 2015).posts
+    assert {post.object_name: post.ore for post in posts if post.object_name} == {"b": 700}
     assert office.bring(sie(NEXT + before + objects)).value("dimension") is not None
     assert queries.books(office.session)[0].dimension == "1"
 
@@ -411,7 +413,7 @@ def test_ten_years_are_asked_for_in_as_many_statements_as_one(office, counting):
         found = queries.key_figures(office.session, range(2009, 2019))
 
     assert [one.result for one in found.values()] == [30_000] * 10
-    assert len(asked) == 4
+    assert len(asked) == 5
 
 
 def test_the_office_and_the_auditor_fetch_the_file_until_it_is_weeded_out(
@@ -437,14 +439,20 @@ def test_a_project_is_placed_on_a_row_of_the_budget_and_takes_its_name(office):
     row = drafting.begin(session, actor=None, year=2016)
     amounts = {BudgetItem("structural", name): (500_00, 0, 0) for name in names}
     drafting.write(session, actor=None, row=row, version=1, amounts=amounts)
+    projects_by_name = {project.name: project for project in list_projects(session)}
     projects = """#OBJEKT 6 1 "Samordnare 50 %"
 #OBJEKT 6 2 "P-17"
 #PSALDO 0 201606 4010 {6 1} 100
 #PSALDO 0 201606 4010 {6 2} 200
 """
 
-    office.use(sie(OPEN + projects), insats_6_58_2="budget:Lotsen")
+    office.use(
+        sie(OPEN + projects), insats_6_58_2=projects_by_name["Lotsen"].key, rad_6_58_2="structural"
+    )
 
     booked = queries.outcome(session, 2016)
-    assert booked.other_objects == {"Samordnare": 100_00, "Lotsen": 200_00}
-    assert booked.lines["structural"] == 300_00
+    assert {post.activity: post.ore for post in booked.posts if post.activity} == {
+        projects_by_name["Samordnare"]: 100_00,
+        projects_by_name["Lotsen"]: 200_00,
+    }
+    assert booked.lines["structural"] == 200_00  # the account calls the other one individinriktad

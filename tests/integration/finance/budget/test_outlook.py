@@ -9,10 +9,9 @@ import pytest
 from app.finance.books import queries as books
 from app.finance.books import services as bookkeeping
 from app.finance.books.domain import AccountChart
-from app.finance.books.domain.lines import StatementSection
 from app.finance.budget import queries
-from app.finance.budget.domain.outlook import OutlookColumn
-from app.finance.budget.queries import outlook
+from app.finance.ledger.queries import read_ledger
+from app.funding.ledger.domain import Measure
 from app.funding.payments import queries as payments
 from app.funding.payments.services import adjusting
 from app.funding.rulings.queries import frame as frame_queries
@@ -81,15 +80,19 @@ def test_every_amount_is_counted_once_and_opens_the_rows_that_it_is_the_sum_of(d
 
     page = desk.client.get("/ekonomi")
 
-    assert cells(page, "Vägen vidare") == ["95 000", "95 000", "50 000", "42 000", "95 000", "0"]
-    assert cells(page, "Lokalhyra") == ["12 000", "–", "–", "5 000", "12 000", "7 000"]
-    assert cells(page, "Summa insatser")[0::5] == ["300 000", "200 000"]
-    assert cells(page, "Resultat")[3] == "48 000"
-    whole = outlook.outlook(desk.session, 2017)
-    assert (
-        whole.total(StatementSection.COST, OutlookColumn.GRANTED)
-        == frame_queries.frame_facts(desk.session).decided[2017]
-    )
+    assert cells(page, "Vägen vidare") == [
+        "95 000",
+        "100 000",
+        "5 000",
+        "50 000",
+        "42 000",
+        "95 000",
+        "0",
+    ]
+    assert cells(page, "Lokalhyra") == ["12 000", "–", "–", "–", "5 000", "12 000", "7 000"]
+    assert cells(page, "Summa insatser")[0::6] == ["300 000", "200 000"]
+    assert cells(page, "Resultat")[4] == "48 000"
+    assert frame_queries.frame_facts(desk.session).decided[2017] == 95_000 * KR
     opened = {}
     for link in page.tree.iterfind(".//td//a"):
         path, _, column = link.get("href").partition("#")
@@ -100,8 +103,8 @@ def test_every_amount_is_counted_once_and_opens_the_rows_that_it_is_the_sum_of(d
     assert len(opened) > 10
     content = desk.client.get("/ekonomi/2017/budgetuppfoljning.xlsx").data
     table, grounds = (list(one.values) for one in openpyxl.load_workbook(io.BytesIO(content)))
-    assert ("Vägen vidare", 95_000, 95_000, 50_000, 42_000, 95_000, 0) in table
-    assert ("Vägen vidare", "Beviljat", "Återföring till ramen", "2017-08-10", -5_000) in grounds
+    assert ("Vägen vidare", 95_000, 100_000, 5_000, 50_000, 42_000, 95_000, 0) in table
+    assert ("Vägen vidare", "Återfört", "Återföring till ramen", "2017-08-10", 5_000) in grounds
     assert desk.client.get("/ekonomi/2017/rader/audit").status_code == 404
 
 
@@ -109,10 +112,8 @@ def test_the_forecast_follows_the_reports_and_is_judged_a_year_later(desk, found
     send_report(desk.session, desk.actor, found, {STAFF: 30_000 * KR}, accept=True)
     clock.stop("2018-02-20T12:00")
     send_report(desk.session, desk.actor, found, {STAFF: 40_000 * KR, RENT: 10_000 * KR})
-    own = [one for one in outlook.outlook(desk.session, 2017).entries if one.item.initiative_id]
-    assert [(one.item.initiative_id, one.sum(OutlookColumn.FORECAST)) for one in own] == [
-        (found.id, 50_000 * KR)
-    ]
+    forecast = read_ledger(desk.session, 2017).by_initiative(Measure.FORECAST, 2017)
+    assert forecast == {found.id: 50_000 * KR}
     book(desk, date(2017, 12, 31))
     clock.stop("2018-08-20T12:00")
     sign_in(desk.client, desk.world.director)
@@ -167,16 +168,24 @@ def test_a_planned_row_is_joined_with_the_initiative_that_it_became_without_a_ne
     desk.fill("/budget/2017/1/andra", planned | {f"individual-{found.id}-0": ""})
     desk.enter(2017)
     page = desk.client.get("/ekonomi")
-    assert cells(page, "Summa insatser")[4] == "185 000"
+    assert cells(page, "Summa insatser")[5] == "185 000"
     (link,) = page.tree.xpath("//a[.='Lägg ihop raderna']/@href")
 
-    page = desk.send(link.partition("#")[0], {"same_as": "Vägen vidare"})
+    page = desk.send(link.partition("#")[0], {"same_as": f"initiative-{found.id}"})
 
-    assert cells(page, "Summa insatser") == ["90 000", "95 000", "50 000", "–", "95 000", "−5 000"]
+    assert cells(page, "Summa insatser") == [
+        "90 000",
+        "100 000",
+        "5 000",
+        "50 000",
+        "–",
+        "95 000",
+        "−5 000",
+    ]
     row = f"/ekonomi/2017/rader/individual-{found.id}"
     desk.send(row, desk.sent)
     assert desk.send(row, {"same_as": "Något annat"}).request.path == row
-    assert cells(desk.send(row, {"same_as": ""}), "Summa insatser")[4] == "185 000"
+    assert cells(desk.send(row, {"same_as": ""}), "Summa insatser")[5] == "185 000"
 
 
 def test_a_revision_tells_what_it_changes_and_what_is_already_spent(desk, found):
@@ -214,7 +223,7 @@ def test_a_forecast_from_an_older_page_is_told_of_the_one_that_was_saved(desk, f
     desk.send(address, older | {"ore": "80 000", "why": "Ny lokal"})
     page = desk.send(address, older | {"ore": "90 000", "why": "Höjd hyra"})
     assert "”Prognos för hela året” har ändrats till ”80 000”" in page.words
-    assert cells(desk.send(address, page.form(address)), "Lokalhyra")[4] == "90 000"
+    assert cells(desk.send(address, page.form(address)), "Lokalhyra")[5] == "90 000"
 
 
 def test_the_office_gives_a_row_a_forecast_of_its_own_and_takes_it_away(desk, found):
@@ -225,9 +234,9 @@ def test_the_office_gives_a_row_a_forecast_of_its_own_and_takes_it_away(desk, fo
 
     desk.send(address, {"ore": "10 000", "why": why})
 
-    assert cells(desk.send(address, desk.sent), "Lokalhyra")[3:5] == ["5 000", "10 000"]
-    assert len(outlook.own_forecasts(desk.session, 2017)) == 1
+    assert cells(desk.send(address, desk.sent), "Lokalhyra")[4:6] == ["5 000", "10 000"]
+    assert len(queries.own_forecasts(desk.session, 2017)) == 1
     assert f"bedömning 2017-08-10: {why}" in desk.client.get("/ekonomi/2017/rader/rent").words
     desk.send(address, {})
-    assert cells(desk.send(address, {}), "Lokalhyra")[4] == "5 000"
+    assert cells(desk.send(address, {}), "Lokalhyra")[5] == "5 000"
     assert desk.send("/ekonomi/2017/rader/kostnader/prognos", {}).status_code == 404

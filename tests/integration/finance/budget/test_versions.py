@@ -8,6 +8,7 @@ from app.association.register import services as register
 from app.finance.budget import queries
 from app.finance.budget.domain.plan import BudgetItem
 from app.finance.budget.services import adopting
+from app.funding.ledger.domain.activities import project
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from tests.factories import board, decisions, earlier_release
@@ -152,7 +153,7 @@ def test_a_table_from_excel_fills_known_rows_and_asks_where_the_others_belong(de
     assert desk.plan().amounts == {
         BudgetItem("state"): (4_000_000_00, 4_100_000_00, 0),
         BudgetItem("rent"): (75_000_00, 0, 0),
-        BudgetItem("structural", "Växtplats"): (300_000_00, 1_000_00, 0),
+        BudgetItem("structural", "Växtplats", project("Växtplats", 1)): (300_000_00, 1_000_00, 0),
     }
     new = {"new-0-0": "1", "new-0-line": "individual"}
     assert "vad den nya raden heter" in desk.fill(WRITE, new).words
@@ -160,7 +161,7 @@ def test_a_table_from_excel_fills_known_rows_and_asks_where_the_others_belong(de
     assert "personnummer" in desk.fill(WRITE, comment="Lön till 19121212-1212").words
     assert "Lokalhyra 2019: Skriv hela" in desk.fill(WRITE, {"rent-1": "-1"}).words
     desk.send(WRITE, desk.fill(WRITE, do="paste", pasted="Växtplats Nord\t7", whole="").form())
-    assert (desk.plan().by_name(), desk.plan().frame()) == ({"Växtplats": 300_007_00}, 0)
+    assert (desk.plan().for_initiatives(), desk.plan().frame()) == (300_007_00, 0)
     assert desk.fill(WRITE, do="add").value("new-3-name") is not None
     for kind in ("xlsx", "docx"):
         assert desk.client.get(f"/budget/2018/1/budget.{kind}").data.startswith(b"PK")

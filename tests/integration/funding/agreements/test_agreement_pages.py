@@ -13,6 +13,7 @@ from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.services import terms_of, usual_terms
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.initiatives.models import Initiative
+from app.funding.ledger.queries import total_granted
 from tests.factories import board, decisions, earlier_release
 from tests.factories.meetings import PDF
 from tests.factories.people import create_person, create_world
@@ -105,7 +106,7 @@ def test_rule_agr_the_agreement_from_draft_to_initiative(
     db_session.expire_all()
     assert (row.state, application.state) == (AgreementState.SIGNED, ApplicationState.CLOSED)
     (made,) = db_session.scalars(select(Initiative)).all()
-    assert (made.agreement_id, made.granted_ore) == (row.id, 60_000_000)
+    assert (made.agreement_id, total_granted(db_session, made)) == (row.id, 60_000_000)
     assert "De undertecknade sidorna" in office.get(address).text
     assert office.get(f"{address}/undertecknad").data == PDF
     assert office.get(f"{address}/word").data[:2] == b"PK"

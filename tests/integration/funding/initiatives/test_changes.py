@@ -32,8 +32,12 @@ from app.funding.casework import exchange
 from app.funding.casework.queries import after_decision
 from app.funding.initiatives import queries, services
 from app.funding.initiatives.models import Initiative
+from app.funding.ledger.domain import Measure
+from app.funding.ledger.queries import read_initiative, total_granted
+from app.funding.payments import queries as payment_queries
 from app.funding.payments import queries as payments
 from app.funding.payments.models import LineChange
+from app.funding.payments.services.adjusting import Adjusting, release
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.queries import open_data as open_data_queries
 from app.funding.rulings.services import letters
@@ -179,9 +183,9 @@ class Story:
         """Every place that counts the money has the same sums."""
         found, total = self.initiative, sum(kronor.values()) * KR
         assert self.frame == kronor
-        by_year = queries.granted_by_year(self.session, found)
+        by_year = read_initiative(self.session, found).by_year(Measure.GRANTED)
         assert by_year == {year: amount * KR for year, amount in kronor.items()}
-        assert found.granted_ore == total
+        assert total_granted(self.session, found) == total
         assert sum(one.ore for one in queries.granted_lines(self.session, found)) == total
         assert sum(one.ore for one in queries.planned_payments(self.session, found)) == total
         assert sum(one.granted_ore for one in open_data_queries.granted(self.session)) == total
@@ -496,7 +500,12 @@ def test_a_change_that_is_refused_or_declined_leaves_all_as_it_was(story, outbox
     story.holds(FIRST)
     assert any("Insatsen fortsätter som förut" in one.body for one in outbox())
 
-    story.initiative.unused = {"2017": 10_000 * KR}
+    initiative = story.initiative
+    line = payment_queries.account(story.session, initiative).of(2017)[0]
+    entry = Adjusting(
+        story.actor, initiative, payment_queries.version(story.session, initiative), ""
+    )
+    release(story.session, entry, amounts={line.key: 10_000 * KR})
     assert story.frame == FIRST | {2017: 140_000}
     rows = rows_of(story.office.get("/ansokningar/ram"))
     assert "Oanvänt och återfört till ramen −10 000 kr" in rows

@@ -22,6 +22,8 @@ from app.funding.applications.models import Application
 from app.funding.initiatives import queries, services
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.models import Initiative
+from app.funding.ledger.domain import Measure
+from app.funding.ledger.queries import read_initiative, total_granted
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import Meeting
@@ -90,11 +92,11 @@ def _extension(session, world, initiative, **changes: Any) -> Application:
     return board.ready(session, world, answers=answers, extends_id=initiative.application_id)
 
 
-def test_rule_agr_a_signed_agreement_begins_the_initiative(initiative):
+def test_rule_agr_a_signed_agreement_begins_the_initiative(db_session, initiative):
     """Rule AGR."""
     assert initiative.state is InitiativeState.AGREED
     assert (initiative.name, initiative.owner) == ("Vägen vidare", "Medlefors folkhögskola")
-    assert initiative.granted_ore == 60_000_000
+    assert total_granted(db_session, initiative) == 60_000_000
     assert initiative.ends_on == date(2020, 3, 31)
     assert initiative.goals[0]["target"] == "40 procent"
 
@@ -117,7 +119,6 @@ def test_rule_agr_the_database_asks_for_a_signed_agreement(db_session, world):
             direction=InitiativeDirection.INDIVIDUAL,
             starts_on=date(2017, 4, 3),
             ends_on=date(2020, 3, 31),
-            granted_ore=1,
             goals=[],
         )
     )
@@ -180,8 +181,11 @@ def test_a_granted_extension_adds_to_the_same_initiative(db_session, world, init
     board.attested(db_session, world, meeting)
     agreed(db_session, world, clock, application)
     assert len(db_session.scalars(select(Initiative)).all()) == 1
-    assert (initiative.ends_on, initiative.granted_ore) == (date(2021, 3, 31), 70_000_000)
-    assert queries.granted_by_year(db_session, initiative) == {
+    assert (initiative.ends_on, total_granted(db_session, initiative)) == (
+        date(2021, 3, 31),
+        70_000_000,
+    )
+    assert read_initiative(db_session, initiative).by_year(Measure.GRANTED) == {
         2017: 15_000_000,
         2018: 15_000_000,
         2019: 15_000_000,
@@ -223,7 +227,10 @@ def test_more_time_without_money_goes_all_the_way(
     board.attested(db_session, world, meeting)
     agreement = agreed(db_session, world, clock, application)
 
-    assert (initiative.ends_on, initiative.granted_ore) == (date(2021, 3, 31), 60_000_000)
+    assert (initiative.ends_on, total_granted(db_session, initiative)) == (
+        date(2021, 3, 31),
+        60_000_000,
+    )
     added = [report.due_on for report in agreement.reports]
     assert added == [date(2020, 8, 15), date(2021, 1, 15), date(2021, 5, 30)]
     assert not set(added) & set(before)

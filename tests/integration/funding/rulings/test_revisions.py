@@ -26,6 +26,7 @@ from app.funding.casework.queries import after_decision
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives import services as initiative_services
 from app.funding.initiatives.domain import InitiativeState
+from app.funding.ledger.queries import total_granted
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import Asked, RequestState
 from app.funding.payments.domain.account import Key
@@ -294,7 +295,7 @@ def test_a_cut_limits_payments_and_leaves_the_signed_agreement_as_it_is(db_sessi
     assert (fitting.state, excessive.state) == (RequestState.APPROVED, RequestState.REFUSED)
     with pytest.raises(DomainError, match="over_line"):
         ledger.approve(pending)
-    assert ledger.initiative.granted_ore == 70_000 * KR
+    assert total_granted(db_session, ledger.initiative) == 70_000 * KR
     assert {line.key: line.left // KR for line in ledger.account.lines} == {
         STAFF: 20_000,
         RENT: 20_000,
@@ -349,7 +350,7 @@ def test_revoking_a_signed_grant_claims_what_is_paid(db_session, ledger, new_cli
 
     revise(db_session, ledger.application, REJECTION)
 
-    assert (ledger.initiative.state, ledger.initiative.granted_ore) == (
+    assert (ledger.initiative.state, total_granted(db_session, ledger.initiative)) == (
         InitiativeState.CANCELLED,
         0,
     )

@@ -44,7 +44,7 @@ def test_every_krona_of_the_books_is_on_one_row_of_each_part_for_scb(db_session,
     assert ore("state region municipalities unparted other_income") == ore("income")
     assert values["assets"].figure == round(outcome.assets / 100_000)
     projects = [one.heading for one in queries.export(db_session, "finsam", 2016).parts[2:]]
-    assert projects == sorted(outcome.other_objects) != []
+    assert projects == sorted({post.activity.name for post in outcome.posts if post.activity}) != []
     assert "Bokföringen går bara till och med 2017-07-31" in client.get(FINSAM).words
 
 

@@ -15,10 +15,13 @@ from app.finance.books.domain.outcome import (
     Placing,
     whole_kronor,
 )
+from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, funded
+from app.kernel.core.money import sum_by_key
 from tests.factories.books import BUREAU, DATA, OPEN, printed_rows, rows_of, sie
 
 MEMBERS = ("Region Norrbotten", "Luleå kommun", "Piteå kommun", "Boden kommun", "Älvsbyns kommun")
 LINES = all_lines(member_line(number, name) for number, name in enumerate(MEMBERS))
+STEPS = funded("Stegen", initiative_id=7)
 
 
 def outcome(
@@ -83,14 +86,31 @@ def test_an_object_takes_its_costs_to_its_line_and_initiative_and_leaves_its_inc
     parts = (
         "#OUB 0 4010 {6 a} 500\n#OUB 0 3980 {6 a} -80\n#OUB 0 4010 {6 b} 50\n#OUB 0 4010 {1 c} 9"
     )
-    found = outcome(sie(OPEN + parts), chosen={"6:a": Belonging("structural", 7)})
+    found = outcome(sie(OPEN + parts), chosen={"6:a": Belonging("structural", STEPS)})
 
     assert [found.lines[key] for key in ("state", "structural", "individual")] == [
         100_000,
         50_000,
         20_000,
     ]
-    assert (found.initiatives, found.other_objects) == ({7: 50_000}, {"b": 5_000})
+    assert sum_by_key((post.purpose, post.ore) for post in found.posts if post.purpose) == {
+        STEPS: 50_000,
+        UNALLOCATED: 20_000,
+    }
+
+
+def test_a_projects_salaries_are_both_staff_costs_and_its_cost():
+    records = OPEN.replace("4010 700.00", "4010 200\n#RES 0 7010 500")
+    parts = "#OUB 0 4010 {6 a} 200\n#OUB 0 7010 {6 a} 300\n#OUB 0 7010 {6 b} 40"
+    chosen = {"6:a": Belonging("structural", STEPS), "6:b": Belonging("board")}
+
+    books = outcome(sie(records + parts), chosen=chosen)
+
+    assert [books.lines[key] for key in ("structural", "staff", "board")] == [200_00, 460_00, 40_00]
+    assert sum_by_key((post.purpose, post.ore) for post in books.posts if post.purpose) == {
+        STEPS: 500_00,
+        ADMINISTRATION: 200_00,
+    }
 
 
 def test_rule_place_an_account_without_a_place_meets_no_line():
@@ -134,16 +154,6 @@ def test_kronor_are_rounded_from_ore_away_from_nothing():
     assert [whole_kronor(ore) for ore in (149, 150, -150, 138_795_970)] == [1, 2, -2, 1_387_960]
     assert KeyFigures(2018, equity=102_460_170, assets=152_625_390).solidity == 67
     assert KeyFigures(2018, equity=5).solidity is None
-
-
-def test_initiatives_with_nothing_booked_or_paid_are_left_out_and_a_payment_alone_is_shown():
-    table = showing.by_initiative(
-        outcome(sie()), {1: "Vilar", 2: "Betald"}, {2: 500}, lambda *_: ""
-    )
-
-    assert [(row.label, row.cells[-1].text) for row in table.rows] == [
-        ("Betald", "5\u00a0kr mindre bokfört")
-    ]
 
 
 def test_a_kommuns_koncernkonto_is_suggested_as_cash():

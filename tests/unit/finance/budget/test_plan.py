@@ -10,10 +10,11 @@ from app.finance.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, all_li
 from app.finance.budget.domain import pasting, weighing
 from app.finance.budget.domain import plan as rules
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
+from app.funding.ledger.domain.activities import funded
 from app.kernel.core.errors import DomainError
 
 LINES = all_lines([member_line(4, "Älvby kommun")])
-STEPS, FREE = BudgetItem(INDIVIDUAL, "Stegen", 7), BudgetItem(INDIVIDUAL)
+STEPS, FREE = BudgetItem.of(funded("Stegen", initiative_id=7)), BudgetItem(INDIVIDUAL)
 
 
 def plan(amounts):
@@ -36,7 +37,7 @@ def test_the_table_adds_up_with_financial_costs_taken_off():
     assert rows["Summa kostnader"] == ["550", "150", "0"]
     assert rows["Finansiella kostnader"] == ["−10", "0", "0"]
     assert rows["Resultat"] == ["340", "650", "0"]
-    assert (made.by_initiative(), made.by_name(2027)) == ({7: 300_00}, {"Kartläggning": 100_00})
+    assert (made.for_initiatives(), made.for_initiatives(2027)) == (500_00, 100_00)
     assert (made.frame(2027), made.by_line(2029)) == (100_00, {})
 
 
@@ -55,7 +56,7 @@ def test_next_year_begins_as_its_plan_and_an_initiative_ends_with_it():
 
 def test_what_is_granted_is_taken_from_what_was_not_shared_out_and_counted_once():
     planned = {
-        BudgetItem(STRUCTURAL, " stegen"): (100_00, 0, 50_00),
+        BudgetItem(STRUCTURAL, "Planerad", STEPS.activity): (100_00, 0, 50_00),
         FREE: (100_00, 100_00, 100_00),
     }
     planned[BudgetItem(STRUCTURAL)] = (500_00, 0, 0)

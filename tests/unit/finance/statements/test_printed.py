@@ -14,11 +14,10 @@ from app.finance.books.domain.lines import StatementSection
 from app.finance.books.domain.outcome import KeyFigures, whole_kronor
 from app.finance.books.models import Book, Placement
 from app.finance.books.queries import of_book
-from app.finance.budget.domain.plan import BudgetItem
 from app.finance.statements.domain import checks
-from app.finance.statements.domain.operations import Expected
 from app.funding.figures.domain.exhibits import Unit
-from tests.factories.statements import KR, LINES, plain, put_in, tables
+from app.funding.ledger.domain.activities import project
+from tests.factories.statements import KR, LINES, expected, plain, put_in, tables
 
 DATA = Path(__file__).parents[3] / "data" / "books"
 REPORTS = json.loads((DATA / "printed.json").read_text(encoding="utf-8"))
@@ -35,19 +34,28 @@ PLACES = {
     2018: (
         "14711 own-vat, 14712 vat, 1951 cash, 2011 equity_brought, 251 suppliers, "
         "2991 other_accrued, 2992 own-salaries, 3511 state, 3512 member-1, 3513 member-2, "
-        "4631 structural, 20:10 own-10, 20:20 own-20, 20:30 own-30, 5011 staff, 7052 education, "
+        "4631 structural, 20:10 own-10, 20:20 own-20, 20:30 own-30, 20:90 structural, 5011 staff, 7052 education, "
         "7421 audit, 7699 administration"
     ),
 }
+PROJECTS = {
+    number: project(name, number)
+    for number, name in {
+        10: "Arena Ungdom",
+        20: "Rehab Team 30+",
+        30: "På rätt väg",
+        90: "Strukturella insatser",
+    }.items()
+}
 BUDGETS = {
-    2024: {BudgetItem("state"): 7_500_352, BudgetItem("individual"): 7_020_988},
+    2024: {"state": 7_500_352, "individual": 7_020_988},
     2018: {
-        BudgetItem("state"): 1_600_000,
-        BudgetItem("individual", "Arena Ungdom"): 462_100,
-        BudgetItem("individual", "Rehab Team 30+"): 141_800,
-        BudgetItem("individual", "På rätt väg"): 456_000,
-        BudgetItem("structural", "Strukturella insatser"): 441_650,
-        BudgetItem("administration"): 526_350,
+        "state": 1_600_000,
+        ("individual", PROJECTS[10]): 462_100,
+        ("individual", PROJECTS[20]): 141_800,
+        ("individual", PROJECTS[30]): 456_000,
+        ("structural", PROJECTS[90]): 441_650,
+        "administration": 526_350,
     },
 }
 # Typed from the print: income, cost, result, equity, and assets as its soliditet gives them.
@@ -107,9 +115,12 @@ def computed(year):
         ends_on=date(year, 12, 31),
         year_index=0,
         dimension=dimension,
-        placements=[Placement(key=key, line=line) for key, line in places],
+        placements=[
+            Placement(key=key, line=line, activity_id=int(key[3:]) if ":" in key else None)
+            for key, line in places
+        ],
     )
-    both = of_book(book, LINES), of_book(book, LINES, before=True)
+    both = of_book(book, LINES, PROJECTS), of_book(book, LINES, PROJECTS, before=True)
     years = [
         KeyFigures(
             one.year,
@@ -126,7 +137,7 @@ def computed(year):
     years += [
         KeyFigures(one, *(kronor * KR for kronor in TYPED[one]), 0) for one in TYPED if one < year
     ]
-    budget = Expected(f"Budget {year}", {item: ore * KR for item, ore in BUDGETS[year].items()})
+    budget = expected(f"Budget {year}", BUDGETS[year])
     return tables(*both, budget=budget, years=years)
 
 

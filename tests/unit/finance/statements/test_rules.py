@@ -9,8 +9,8 @@ import pytest
 
 from app.finance.books.domain.checks import OpeningGap
 from app.finance.books.domain.outcome import KeyFigures
-from app.finance.budget.domain.plan import BudgetItem
 from app.finance.budget.domain.sharing import MemberShare
+from app.finance.ledger.domain.year_end import reconcile
 from app.finance.statements.domain import (
     Frozen,
     PaperKind,
@@ -27,21 +27,33 @@ from app.finance.statements.domain.initiatives import (
     annex,
     unsettled,
 )
-from app.finance.statements.domain.operations import Expected
 from app.funding.figures.domain import FigureCount, Gender, Measure, with_usual
 from app.funding.figures.domain.goals import GoalVerdict
 from app.funding.figures.domain.goals import JudgedGoal as Goal
+from app.funding.ledger.domain import Entry, Stage
+from app.funding.ledger.domain.activities import project
 from app.funding.reports.domain.results import results
-from tests.factories.statements import KR, LINES, booked, on_initiative, plain, printed, tables
+from tests.factories import statements
+from tests.factories.statements import (
+    KR,
+    LINES,
+    NAMES,
+    booked,
+    initiative,
+    on_initiative,
+    plain,
+    printed,
+    tables,
+)
 
 LAST = booked(2023, state=900, rent=800, cash=500)
 NOW = booked(2024, on_initiative(1, 600), state=1000, rent=100, cash=900, suppliers=100)
-NAMES = {1: "Växthuset", 2: "Samkraft"}
+ACTIVITIES = {"Växthuset": initiative(1), "Samkraft": initiative(2), "Ny": project("Ny", 3)}
 
 
 def expected(heading, **named):
-    ore = {BudgetItem("individual", name): kronor * KR for name, kronor in named.items()}
-    return Expected(heading, {BudgetItem("state"): 1000 * KR, **ore})
+    kronor = {("individual", ACTIVITIES[name]): value for name, value in named.items()}
+    return statements.expected(heading, {"state": 1000, **kronor})
 
 
 def texts(faults):
@@ -77,7 +89,7 @@ def test_without_investments_there_is_one_sentence():
 
 
 def test_a_first_year_has_dashes_for_last_year_and_says_what_cannot_be_counted():
-    made = tables(NOW, names=NAMES)
+    made = tables(NOW)
     assert printed(made, "income_statement.result") == ["300", "–"]
     assert printed(made, "costs.initiative-1") == ["600", "–"]
     assert "ingående balanser saknas" in checks.Cells(made).tables["cash_flow"].remark
@@ -87,10 +99,10 @@ def test_a_first_year_has_dashes_for_last_year_and_says_what_cannot_be_counted()
 def test_a_part_of_a_year_is_set_against_the_budget_by_its_forecast():
     part = booked(2024, on_initiative(1, 300), month=8, state=500, cash=700)
     budget, forecast = (
-        expected("Budget 2024", växthuset=650, Ny=50),
+        expected("Budget 2024", Växthuset=650, Ny=50),
         expected("Prognos 2024", Växthuset=690),
     )
-    made = tables(part, LAST, budget=budget, forecast=forecast, names=NAMES)
+    made = tables(part, LAST, budget=budget, forecast=forecast)
     assert made[0].columns[1:] == (
         "Utfall jan–aug 2024",
         "Budget 2024",
@@ -100,13 +112,13 @@ def test_a_part_of_a_year_is_set_against_the_budget_by_its_forecast():
     )
     assert printed(made, "operating.result") == ["200", "300", "310", "10", "100"]
     assert printed(made, "costs.initiative-1") == ["300", "650", "690", "−40", "0"]
-    assert printed(made, "costs.named-ny") == ["0", "50", "0", "50", "0"]
+    assert printed(made, "costs.project-3") == ["0", "50", "0", "50", "0"]
     assert printed(made, "costs.initiative-2") == []
     assert checks.added(made) == []
 
 
 def test_amounts_lead_to_their_accounts():
-    cells = checks.Cells(tables(NOW, LAST, names=NAMES))
+    cells = checks.Cells(tables(NOW, LAST))
     assert cells.at("note_2.rent", 1).href == "/bokforing/2023/rader/rent"
     assert cells.at("income_statement.cost").href == "/bokforing/2024/rader/cost"
     assert cells.at("costs.initiative-1").href == "/bokforing/2024/insatser/1"
@@ -132,24 +144,26 @@ def test_typed_equity_that_does_not_follow_from_the_year_before_is_a_warning():
 
 def test_rule_last_tells_each_change_from_the_signed_report_once():
     signed = tables(booked(2023, state=900, audit=40, rent=760, cash=500))
-    assert texts(checks.changed(tables(NOW, LAST, names=NAMES), signed, 2024)) == [
+    assert texts(checks.changed(tables(NOW, LAST), signed, 2024)) == [
         f"”{row}” (Not 2. Verksamhetens kostnader, 2023) är nu {now} kr, men i den underskrivna "
         f"årsredovisningen för 2023 står {then} kr. Skillnaden är 40 kr."
         for row, now, then in (("Lokalhyra", 800, 760), ("Revisionsarvoden", 0, 40))
     ]
-    assert not [*checks.changed(tables(NOW, LAST, names=NAMES), tables(LAST), 2024)]
-    assert not [*checks.changed(tables(NOW, LAST, names=NAMES), [], 2024)]
-    assert not [*checks.changed(tables(NOW, names=NAMES), signed, 2024)]
+    assert not [*checks.changed(tables(NOW, LAST), tables(LAST), 2024)]
+    assert not [*checks.changed(tables(NOW, LAST), [], 2024)]
+    assert not [*checks.changed(tables(NOW), signed, 2024)]
 
 
 def test_rule_paid_sets_what_is_paid_against_what_is_booked():
-    assert not [*checks.unbooked(NOW, {1: 600 * KR + 40, 2: 0}, NAMES)]
-    assert not [*checks.unbooked(NOW, {2: 0}, NAMES)]  # nobody knows what the first was paid
-    assert texts(checks.unbooked(NOW, {1: 600 * KR, 2: 75 * KR}, NAMES)) == [
+    def faults(books, ore):
+        paid = [Entry(Stage.PAID, initiative(key), books.year, value) for key, value in ore.items()]
+        return [*checks.unbooked(reconcile(books, paid))]
+
+    assert not faults(NOW, {1: 600 * KR + 40, 2: 0})
+    assert texts(faults(NOW, {1: 600 * KR, 2: 75 * KR})) == [
         "Samkraft: 0 kr är bokfört, men 75 kr är utbetalt för 2024. Skillnaden är 75 kr."
     ]
-    (fault,) = checks.unbooked(LAST, {1: KR, 2: KR}, NAMES)
-    assert "kan därför inte stämmas av" in fault.text
+    assert [fault.key for fault in faults(LAST, {1: KR, 2: KR})] == ["PAID:all:200"]
 
 
 def test_rule_books_and_rule_place_name_the_accounts():
@@ -162,14 +176,14 @@ def test_rule_books_and_rule_place_name_the_accounts():
 
 
 def test_rule_eq_points_out_equity_over_its_share_of_the_contributions():
-    made = tables(NOW, LAST, names=NAMES)
+    made = tables(NOW, LAST)
     assert not [*checks.large_equity(made, 80)]
     assert texts(checks.large_equity(made, 20))[0].endswith("600 kr över förbundets gräns på 20 %.")
     assert not [*checks.large_equity(tables(booked(2024, cash=5)), 20)]
 
 
 def test_fields_say_what_the_tables_say():
-    made = tables(NOW, LAST, budget=expected("Budget 2024", Växthuset=650), names=NAMES)
+    made = tables(NOW, LAST, budget=expected("Budget 2024", Växthuset=650))
     said = values([*fields.of_books(made), *fields.of_whole_year(made), *fields.of_year(2024)])
     assert (
         said.items()
@@ -252,7 +266,7 @@ def test_an_amount_that_is_no_line_leads_to_accounts_whose_sum_it_is(row):
     more = {"other_income": 7, "depreciation": 3, "other_receivables": 40, "long_debt": 9}
     more |= {"administration": 11}
     now = booked(2024, on_initiative(1, 600), state=1000, rent=100, suppliers=100, **more)
-    cell = checks.Cells(tables(now, LAST, names=NAMES)).at(row)
+    cell = checks.Cells(tables(now, LAST)).at(row)
     amount = operations.AMOUNTS[cell.href.removeprefix("/aret/2024/bokslut/")]
     shown = operations.accounts(accounts.Books(now, LAST, LINES), amount).rows[-1].cells[-1].value
     assert shown == (-cell.value if row == "costs.total" else cell.value)
@@ -274,7 +288,7 @@ def test_without_last_years_books_the_balances_are_those_that_the_year_began_wit
 
 
 def test_books_without_projects_do_not_say_that_an_initiative_cost_nothing():
-    made = tables(NOW, booked(2023, individual=450), names=NAMES)
+    made = tables(NOW, booked(2023, individual=450))
     assert printed(made, "costs.initiative-1") == ["600", "–"]
     assert printed(made, "costs.total") == ["600", "450"]
     assert made[-1].remark == "Bokföringen för 2023 är inte uppdelad på insatser."
@@ -287,7 +301,7 @@ def test_costs_on_no_initiative_are_pointed_out_when_a_budgeted_one_has_none():
             booked(2024, on_initiative(1, 600), individual=70),
             expected("Budget", **named),
         )
-        return texts(checks.unsplit(tables(now, budget=budget, names=NAMES), 2024))
+        return texts(checks.unsplit(tables(now, budget=budget), 2024))
 
     assert said(Växthuset=650) == []
     assert "70 kr av" in said(Växthuset=650, Samkraft=80)[0]
@@ -367,7 +381,7 @@ def test_contributions_that_are_booked_together_leave_each_members_unknown():
 
 def test_rule_last_tells_first_that_the_result_is_another():
     signed = tables(booked(2023, state=900, rent=760, cash=540))
-    said = texts(checks.changed(tables(NOW, LAST, names=NAMES), signed, 2024))
+    said = texts(checks.changed(tables(NOW, LAST), signed, 2024))
     assert [one.partition(" (")[0] for one in said[:2]] == [
         "”Årets resultat”",
         "”Summa eget kapital”",

@@ -6,6 +6,9 @@ from app.association.organisation.domain import PartyType
 from app.finance.books.domain.lines import all_lines, member_line
 from app.finance.books.domain.outcome import AccountPost, BookOutcome
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
+from app.finance.ledger.domain import book_entries, budget_entries
+from app.finance.ledger.domain.outlook import build_outlook
+from app.funding.ledger.domain import Ledger
 from app.reporting.year_end.domain.exports import association_facts, scb_facts
 
 LINES = all_lines([member_line(1, "Regionen"), member_line(2, "Norsjö"), member_line(3, "Malå")])
@@ -19,6 +22,11 @@ def books(*posts):
     return BookOutcome(2024, date(2024, 12, 31), 1, compared=False, posts=booked)
 
 
+def outlook(outcome, plan=None):
+    entries = [*book_entries(outcome), *(budget_entries(plan, 2024) if plan else ())]
+    return build_outlook(2024, Ledger(entries), LINES, outcome.ends_on, plan)
+
+
 def values(facts):
     return {key: one.value for key, one in facts.items() if one.value}
 
@@ -29,10 +37,10 @@ def test_funds_are_those_decided_and_administration_is_all_but_the_initiatives()
         BudgetItem("individual", "A", None): (70, 0, 0),
         BudgetItem("rent", "", None): (8, 0, 0),
     }
-    plan = BudgetPlan(1, 2024, 1, BudgetState.DRAFT, "", None, amounts, LINES)
+    plan = BudgetPlan(1, 2024, 1, BudgetState.ADOPTED, "§ 1", None, amounts, LINES)
     decided = {"state": 100, "member-1": 50, "member-2": 30, "member-3": 20}
 
-    found = values(association_facts(outcome, plan, decided, PARTIES))
+    found = values(association_facts(outlook(outcome, plan), outcome, decided, PARTIES))
 
     assert [found[f"from_{one}"] for one in ("state", "region", "municipalities")] == [100, 50, 50]
     assert (found["administration_budget"], found["administration_outcome"]) == (8, 7)
@@ -40,7 +48,7 @@ def test_funds_are_those_decided_and_administration_is_all_but_the_initiatives()
 
 def test_funds_that_are_booked_in_one_sum_are_given_to_no_member():
     outcome = books(("3510", "state", 90), ("3520", "contributions", 10), ("1930", "cash", 130))
-    assert values(association_facts(outcome, None, {}, PARTIES)) == {
+    assert values(association_facts(outlook(outcome), outcome, {}, PARTIES)) == {
         "allotted": 100,
         "equity_opening": 30,
         "equity_closing": 130,

@@ -1,6 +1,6 @@
-"""Questions about budgets, contributions and samråd; the table of the year is in ``outlook``."""
+"""Questions about budgets, contributions and samråd."""
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 from typing import Any, TypeVar
@@ -12,8 +12,8 @@ from app.association.accounts.domain import hash_token
 from app.association.organisation import queries as organisation
 from app.association.organisation.models import MemberOrganisation
 from app.association.register.domain import MeetingAhead
+from app.finance.activities.queries import read_activities
 from app.finance.books import queries as books
-from app.finance.books.domain.lines import BookLine
 from app.finance.books.models import Book
 from app.finance.budget import models
 from app.finance.budget.domain import FIRST_YEAR, YEARS_AHEAD, consulting, sharing, weighing
@@ -27,8 +27,8 @@ from app.finance.budget.models import (
     ContributionYear,
 )
 from app.funding.figures.domain.exhibits import Chapter, Table
-from app.funding.rulings.models import ApplicationDecision, GrantLine
-from app.funding.rulings.queries import IN_EFFECT
+from app.funding.ledger.domain.activities import funded
+from app.funding.rulings.queries import select_granted_years
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.core.money import sum_by_key
@@ -54,7 +54,7 @@ def years(session: Session, *also: int) -> list[int]:
 
 @db.prepared
 def _years() -> db.Statement:
-    granted = select(GrantLine.year).join(ApplicationDecision).where(IN_EFFECT)
+    granted = select_granted_years()
     booked = select(cast(extract("year", Book.ends_on), Integer)).where(Book.ends_on.is_not(None))
     return union(select(Budget.year), select(ContributionYear.year), granted, booked)
 
@@ -124,16 +124,25 @@ def latest_until(session: Session, year: int) -> Budget | None:
     return session.scalar(asked.order_by(Budget.year.desc(), Budget.number.desc()).limit(1))
 
 
-def as_plan(row: Budget, lines: Mapping[str, BookLine]) -> BudgetPlan:
-    """Return a version as the rules read it."""
-    amounts = {one.item: (one.ore, one.next_ore, one.last_ore) for one in row.lines}
-    decided = row.state, row.reference, row.decided_on
-    return BudgetPlan(row.id, row.year, row.number, *decided, amounts, lines, row.reserved)
-
-
 def plan_of(session: Session, row: Budget) -> BudgetPlan:
-    """Return a version with the lines of the books."""
-    return as_plan(row, books.lines(session))
+    """Return a version as the rules read it."""
+    activities, amounts = read_activities(session), {}
+    for line in row.lines:
+        item = BudgetItem(line.line, line.name, activities.get(line.activity_id or 0))
+        amounts[item] = (line.ore, line.next_ore, line.last_ore)
+    head = row.id, row.year, row.number, row.state, row.reference, row.decided_on
+    return BudgetPlan(*head, amounts, books.lines(session), row.reserved, activities)
+
+
+@db.prepared
+def _own_forecasts(*, years: Sequence[int]) -> db.Statement:
+    forecast = models.OwnForecast
+    return select(forecast).where(forecast.year.in_(years)).order_by(forecast.id)
+
+
+def own_forecasts(session: Session, *years: int) -> Sequence[models.OwnForecast]:
+    """Return what the office has expected of some years, the latest last."""
+    return db.execute(session, _own_forecasts(years=years)).scalars().all()
 
 
 def plan(session: Session, year: int, *, newest: bool = False) -> BudgetPlan | None:
@@ -164,12 +173,6 @@ def name_budget_using_line(session: Session, key: str) -> str:
         default=0,
     )
     return f"budgeten för {year}" if year else ""
-
-
-def planned_initiative_lines(session: Session, year: int) -> dict[str, str]:
-    """Return the line of each initiative that a year's latest budget has only by its name."""
-    found = plan(session, year, newest=True)
-    return {one.name: one.line for one in (found.amounts if found else ()) if one.is_planned}
 
 
 def board_meetings(session: Session) -> list[MeetingAhead]:
@@ -296,7 +299,8 @@ def consultation(session: Session, year: int) -> Consultation | None:
 def consulted_plan(session: Session, found: Consultation) -> BudgetPlan:
     """Return the proposal as the members got it."""
     amounts = {
-        BudgetItem(line, name, key): tuple(years) for line, name, key, *years in found.amounts
+        BudgetItem(line, name, funded(name, initiative_id=key) if key else None): tuple(years)
+        for line, name, key, *years in found.amounts
     }
     row, lines = session.get_one(Budget, found.budget_id), books.lines(session)
     return BudgetPlan(row.id, row.year, row.number, BudgetState.DRAFT, "", None, amounts, lines)

@@ -12,34 +12,42 @@ from app.finance.books.domain.lines import (
     all_lines,
     member_line,
 )
-from app.finance.budget.domain import outlook as rules
-from app.finance.budget.domain.outlook import OutlookColumn, OutlookPost
-from app.finance.budget.domain.plan import BudgetItem
+from app.finance.books.domain.outcome import find_purpose
+from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
+from app.finance.ledger.domain.outlook import OutlookColumn, build_outlook, hindsight
+from app.funding.ledger.domain import Entry, Ledger, Stage
+from app.funding.ledger.domain.activities import funded, project
 
-LINES = all_lines()
-STEPS = BudgetItem(INDIVIDUAL, "Stegen", 7)
+LINES = all_lines([member_line(4, "Älvby kommun")])
+STEPS = BudgetItem.of(funded("Stegen", initiative_id=7))
 AUTUMN, YEAR_END = date(2026, 8, 31), date(2026, 12, 31)
+PLAN = BudgetPlan(1, 2026, 1, BudgetState.ADOPTED, "§ 1", None, {}, LINES)
 
 
 def posts(item, day=None, **kronor):
+    purpose = find_purpose(LINES[item.line], item.activity)
     return [
-        OutlookPost(item, OutlookColumn[name.upper()], name, 100 * n, day)
-        for name, n in kronor.items()
+        Entry(Stage(stage), purpose, 2026, 100 * value, stage, day, line=item.line)
+        for stage, value in kronor.items()
     ]
 
 
-def column(found, which=OutlookColumn.FORECAST):
-    return {one.item: one.sum(which) for one in found.entries}
+def outlook(entries, booked_to=None, budget=None, as_of=None):
+    return build_outlook(2026, Ledger.on(entries, as_of), LINES, booked_to, budget)
 
 
-def rows(*every, booked_to=AUTUMN, budget="version 1"):
-    table = rules.outlook(2026, every, LINES, booked_to, budget).table()
+def column(year, which=OutlookColumn.FORECAST):
+    return {row.entry.item: year.cell(row, which) for row in year.sums if row.entry}
+
+
+def rows(*entries, booked_to=AUTUMN, budget=PLAN):
+    table = outlook(entries, booked_to, budget).table()
     return {row.label: " ".join(cell.text for cell in row.cells) for row in table.rows}
 
 
 def test_granted_paid_and_booked_are_the_same_kronor_in_one_row():
     found = rows(
-        *posts(BudgetItem(STRUCTURAL, "STEGEN"), budget=300),  # planned before it was applied for
+        *posts(BudgetItem(STRUCTURAL, "Planerad", STEPS.activity), budget=300),
         *posts(STEPS, granted=250, paid=100, booked=120),
         *posts(BudgetItem(INDIVIDUAL), budget=200),
         *posts(BudgetItem("rent", "Källaren"), budget=10),
@@ -71,20 +79,14 @@ def test_books_that_name_no_initiative_are_not_added_to_the_grants(booked, booke
     ]
 
     assert rows(*every, booked_to=booked_to)["Summa insatser"] == sums
-    for one in rules.outlook(2026, every, LINES, booked_to).entries:
-        assert not one.is_real or one.sum(OutlookColumn.FORECAST) >= (
-            one.sum(OutlookColumn.BOOKED) or 0
-        )
 
 
 def test_what_is_left_of_every_member_is_counted_in_one_way():
     state = posts(BudgetItem(STATE), budget=600, granted=600, booked=400)
     other = posts(BudgetItem("member-4"), budget=300, granted=300, paid=100, booked=200)
-    lines = all_lines([member_line(4, "Älvby kommun")])
 
     left = [
-        column(rules.outlook(2026, one, lines, AUTUMN, "v"), OutlookColumn.LEFT)
-        for one in (state, state + other)
+        column(outlook(one, AUTUMN, PLAN), OutlookColumn.LEFT) for one in (state, state + other)
     ]
 
     assert left == [
@@ -105,16 +107,16 @@ def test_contributions_in_a_lump_are_not_added_to_each_members():
 @pytest.mark.parametrize(
     ("known", "booked_to", "forecast"),
     [
-        ({"said": 200}, AUTUMN, 200),
-        ({"said": 400}, AUTUMN, 250),
-        ({"said": 200, "booked": 210}, AUTUMN, 210),
-        ({"said": 200, "booked": 150}, YEAR_END, 150),
+        ({"owner_estimate": 200}, AUTUMN, 200),
+        ({"owner_estimate": 400}, AUTUMN, 250),
+        ({"owner_estimate": 200, "booked": 210}, AUTUMN, 210),
+        ({"owner_estimate": 200, "booked": 150}, YEAR_END, 150),
     ],
 )
 def test_the_forecast_is_the_owners_within_the_grant_until_the_books_know_better(
     known, booked_to, forecast
 ):
-    found = rules.outlook(2026, posts(STEPS, granted=250, **known), LINES, booked_to)
+    found = outlook(posts(STEPS, granted=250, **known), booked_to)
 
     assert column(found) == {STEPS: 100 * forecast}
     assert found.total(StatementSection.COST) == 100 * forecast
@@ -122,11 +124,11 @@ def test_the_forecast_is_the_owners_within_the_grant_until_the_books_know_better
 
 
 def test_two_initiatives_of_one_name_stay_two_and_nothing_is_left_without_a_budget():
-    again = BudgetItem(INDIVIDUAL, "Stegen", 8)
+    again = BudgetItem.of(funded("Stegen", initiative_id=8))
     every = [*posts(STEPS, granted=1), *posts(again, granted=2)]
 
-    assert column(rules.outlook(2026, every, LINES)) == {STEPS: 100, again: 200}
-    assert rows(*every, budget="")["Summa insatser"] == "– 3 – – 3 –"
+    assert column(outlook(every)) == {STEPS: 100, again: 200}
+    assert rows(*every, budget=None)["Summa insatser"] == "– 3 – – 3 –"
 
 
 @pytest.mark.parametrize(
@@ -140,17 +142,32 @@ def test_two_initiatives_of_one_name_stay_two_and_nothing_is_left_without_a_budg
 def test_last_years_forecast_is_judged_by_what_was_known_then(booked_to, outcome, told):
     known = [
         *posts(STEPS, date(2026, 1, 5), granted=250),
-        *posts(STEPS, AUTUMN, said=200),
-        *posts(STEPS, date(2026, 9, 1), said=160),
+        *posts(STEPS, AUTUMN, owner_estimate=200),
+        *posts(STEPS, date(2026, 9, 1), owner_estimate=160),
     ]
-    now = rules.outlook(2026, [*known, *posts(STEPS, **outcome)], LINES, booked_to)
+    now = outlook([*known, *posts(STEPS, **outcome)], booked_to)
 
-    assert " ".join(rules.hindsight(now, known, LINES, AUTUMN).split()).endswith(told)
-    assert rules.hindsight(now, known, LINES, date(2026, 1, 4)) == ""
+    assert " ".join(hindsight(now, outlook(known, as_of=AUTUMN)).split()).endswith(told)
+    assert hindsight(now, outlook(known, as_of=date(2026, 1, 4))) == ""
 
 
 def test_a_forecast_is_not_judged_until_its_year_is_booked():
     known = posts(STEPS, date(2026, 1, 5), granted=250)
-    now = rules.outlook(2026, [*known, *posts(STEPS, paid=3)], LINES, None)
+    now = outlook([*known, *posts(STEPS, paid=3)])
 
-    assert rules.hindsight(now, known, LINES, AUTUMN) == ""
+    assert hindsight(now, outlook(known, as_of=AUTUMN)) == ""
+
+
+def test_a_name_never_joins_two_activities_but_the_office_is_asked():
+    planned = BudgetItem.of(project("Stegen", 3))
+
+    year = outlook([*posts(planned, budget=300), *posts(STEPS, granted=250)], budget=PLAN)
+
+    assert column(year) == {planned: 300_00, STEPS: 250_00}
+    assert [(row.item, other) for row, other in year.doubles] == [(planned, STEPS.activity)]
+
+
+def test_what_is_returned_has_its_own_column_and_is_not_expected_to_be_spent():
+    entries = posts(STEPS, budget=300, granted=250, returned=40, paid=100)
+
+    assert rows(*entries)["Stegen"] == "300 250 40 100 – 210 90"

@@ -1,0 +1,1 @@
+"""The activities that budget rows, forecasts and the books point at."""

@@ -1,0 +1,25 @@
+"""The row that a budget row, a forecast or a placement points at to say what money is for."""
+
+from sqlalchemy import ForeignKey
+from sqlalchemy.orm import Mapped, mapped_column
+
+from app.funding.applications.domain import InitiativeDirection
+from app.kernel.database.db import Base, enum_check
+
+
+class StoredActivity(Base):
+    """An own project, or with ``application_id`` a granted initiative (ADR 54).
+
+    A granted initiative takes its name and direction from its grant. The stored ones apply again
+    if the grant was moved in by mistake and is taken back.
+    """
+
+    __tablename__ = "activity"
+    __table_args__ = (enum_check("direction", InitiativeDirection),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    name: Mapped[str]
+    direction: Mapped[InitiativeDirection]
+    application_id: Mapped[int | None] = mapped_column(
+        ForeignKey("application.id", ondelete="SET NULL"), unique=True
+    )

@@ -1,0 +1,51 @@
+"""Giving an activity its row when something first points at it."""
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.finance.activities import queries
+from app.finance.activities.models import StoredActivity
+from app.finance.books.domain.lines import as_read
+from app.funding.applications.domain import InitiativeDirection
+from app.funding.ledger.domain.activities import Activity
+from app.kernel.database import counters
+
+
+def store_activity(session: Session, activity: Activity | None) -> int | None:
+    """Return the id to point at. Own projects have unique names, so a known name is not added."""
+    if activity is None or activity.project_id:
+        return activity.project_id if activity else None
+    counters.lock(session, "activities")
+    if activity.is_funded:
+        known_id = session.scalar(
+            select(StoredActivity.id).filter_by(application_id=activity.application_id)
+        )
+    else:
+        namesakes = (
+            known.project_id
+            for known in queries.list_projects(session)
+            if as_read(known.name) == as_read(activity.name)
+        )
+        known_id = next(namesakes, None)
+    if known_id:
+        return known_id
+    row = StoredActivity(
+        name=activity.name, direction=activity.direction, application_id=activity.application_id
+    )
+    session.add(row)
+    session.flush()
+    return row.id
+
+
+def resolve_activity(session: Session, activity: Activity) -> Activity:
+    """Return an activity as it is once it has been stored."""
+    if activity.is_funded or activity.project_id:
+        return activity
+    activity_id = store_activity(session, activity)
+    return queries.read_activities(session)[activity_id or 0]
+
+
+def set_direction(session: Session, activity: Activity | None, line: str | None) -> None:
+    """Let an own project take the direction of the line that it was last put on."""
+    if activity and activity.project_id and line in set(InitiativeDirection):
+        session.get_one(StoredActivity, activity.project_id).direction = InitiativeDirection(line)

@@ -1,0 +1,103 @@
+"""Entries from the budget and the books, and the rows that a year's entries are sorted into."""
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+
+from app.finance.books.domain.lines import RESULTS, BookLine
+from app.finance.books.domain.outcome import BookOutcome, find_purpose
+from app.finance.budget.domain.plan import (
+    LUMP,
+    BudgetItem,
+    BudgetPlan,
+    in_order,
+    is_contribution,
+)
+from app.funding.ledger.domain import Entry, Stage
+from app.funding.ledger.domain.activities import Activity
+
+
+def budget_entries(plan: BudgetPlan, year: int) -> Iterator[Entry]:
+    """Yield a version's amounts for its own year or for one of its plan years."""
+    stage, href = (
+        Stage.BUDGET if plan.adopted else Stage.PROPOSED,
+        f"/budget/{plan.year}/{plan.number}",
+    )
+    for item, amounts in plan.amounts.items():
+        if ore := amounts[year - plan.year]:
+            is_own_row = item.activity and item.activity.name == item.name
+            text = f"{'Budget' if is_own_row else item.name or 'Budget'}, {plan.words}"
+            yield Entry(stage, plan.purpose_of(item), year, ore, text, href=href, line=item.line)
+
+
+def accounts_path(year: int, activity: Activity | None) -> str:
+    """Return the page with the accounts behind an initiative or a project, if it has one."""
+    if activity and activity.initiative_id:
+        return f"/bokforing/{year}/insatser/{activity.initiative_id}"
+    return (
+        f"/bokforing/{year}/projekt/{activity.project_id}"
+        if activity and activity.project_id
+        else ""
+    )
+
+
+def book_entries(books: BookOutcome) -> Iterator[Entry]:
+    """Yield the accounts of the resultaträkning."""
+    for post in books.posts:
+        if post.line.section in RESULTS:
+            purpose, line = post.purpose, post.line.key
+            href = accounts_path(books.year, purpose) or f"/bokforing/{books.year}/rader/{line}"
+            text = f"Konto {post.called}"
+            yield Entry(Stage.BOOKED, purpose, books.year, post.ore, text, href=href, line=line)
+
+
+@dataclass(slots=True)
+class LedgerRow:
+    """The entries of one initiative or project, or of a line apart from those."""
+
+    item: BudgetItem
+    line: BookLine
+    label: str
+    entries: list[Entry] = field(default_factory=list)
+
+    @property
+    def purpose(self) -> Activity | None:
+        return find_purpose(self.line, self.item.activity)
+
+    @property
+    def is_unallocated(self) -> bool:
+        return self.line.is_for_initiatives and self.item.activity is None
+
+    def of(self, *stages: Stage) -> list[Entry]:
+        return [entry for entry in self.entries if entry.stage in stages]
+
+    def sum(self, *stages: Stage) -> int | None:
+        """Return the öre at some stages, or None when there are no entries."""
+        entries = self.of(*stages)
+        return sum(entry.ore for entry in entries) if entries else None
+
+    @property
+    def budget(self) -> int | None:
+        """Return what the adopted budget has, or else the draft."""
+        return self.sum(Stage.BUDGET, Stage.PROPOSED)
+
+    @property
+    def committed(self) -> int | None:
+        """Return what is granted and not returned."""
+        granted = self.sum(Stage.GRANTED)
+        return None if granted is None else granted - (self.sum(Stage.RETURNED) or 0)
+
+
+def group_rows(entries: Iterable[Entry], lines: Mapping[str, BookLine]) -> list[LedgerRow]:
+    """Sort a year's entries into rows, in the order of print."""
+    entries = list(entries)
+    is_lumped = any(entry.line == LUMP for entry in entries)  # then no source is split by member
+    rows: dict[BudgetItem, LedgerRow] = {}
+    for entry in entries:
+        if entry.activity and entry.activity.is_named:
+            item = BudgetItem.of(entry.activity)
+        else:
+            item = BudgetItem(LUMP if is_lumped and is_contribution(entry.line) else entry.line)
+        if item not in rows:
+            rows[item] = LedgerRow(item, lines[item.line], item.label(lines))
+        rows[item].entries.append(entry)
+    return [rows[item] for item in in_order(rows, lines)]

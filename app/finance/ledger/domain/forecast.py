@@ -1,0 +1,65 @@
+"""The one formula for Prognos. ``docs/ledger.md`` states it in words."""
+
+from collections.abc import Callable, Iterator, Sequence
+
+from app.finance.budget.domain.plan import is_contribution
+from app.finance.ledger.domain import LedgerRow
+from app.funding.ledger.domain import Entry, Stage
+
+OVERLAP = "Bokfört utan insats, och antas gälla de insatser som saknar eget bokfört belopp"
+
+
+def _expect(row: LedgerRow) -> tuple[int, str]:
+    """Return what a row will come to before the books are considered, and why."""
+    committed, by_owner = row.committed, row.of(Stage.OWNER_ESTIMATE)
+    if by_office := row.of(Stage.OFFICE_ESTIMATE):
+        return by_office[-1].ore, f"Kansliets bedömning {by_office[-1].day}: {by_office[-1].text}"
+    if committed is None:
+        if row.is_unallocated:
+            return 0, "Det som inte är fördelat räknas in först när det beviljas"
+        return row.budget or 0, "Budgeten"
+    if by_owner and by_owner[-1].ore < committed:
+        return by_owner[-1].ore, f"Huvudmannens besked: {by_owner[-1].text}"
+    if is_contribution(row.line.key):
+        return committed, "Hela det beslutade bidraget"
+    return committed, "Det beviljade minus det återförda" if row.of(
+        Stage.RETURNED
+    ) else "Hela det beviljade"
+
+
+def _forecast(row: LedgerRow, *, is_closed: bool) -> tuple[int, str]:
+    booked = row.sum(Stage.BOOKED)
+    if is_closed:
+        return booked or 0, "Det bokförda: hela året är inläst"
+    ore, reason = _expect(row)
+    if booked is not None and (booked > ore or not (ore or row.of(Stage.OFFICE_ESTIMATE))):
+        return booked, "Det som redan är bokfört, eftersom det är mer än väntat"
+    return ore, reason
+
+
+def find_overlaps(
+    rows: Sequence[LedgerRow], amount_of: Callable[[LedgerRow], int | None]
+) -> Iterator[tuple[LedgerRow, int]]:
+    """Yield what is booked on no initiative and is taken to be the cost of the unbooked ones.
+
+    Those initiatives count with ``amount_of`` on rows of their own, and it is the same money.
+    """
+    unbooked = sum(
+        amount_of(row) or 0 for row in rows if row.item.activity and not row.of(Stage.BOOKED)
+    )
+    for row in rows:
+        if row.is_unallocated and (ore := min(unbooked, row.sum(Stage.BOOKED) or 0)) > 0:
+            unbooked -= ore
+            yield row, ore
+
+
+def add_forecast(rows: Sequence[LedgerRow], year: int, *, is_closed: bool) -> None:
+    """Give each row its entries at the forecast stage. ``is_closed``: the whole year is booked."""
+
+    def add(row: LedgerRow, ore: int, reason: str) -> None:
+        row.entries.append(Entry(Stage.FORECAST, row.purpose, year, ore, reason, line=row.line.key))
+
+    for row in rows:
+        add(row, *_forecast(row, is_closed=is_closed))
+    for row, ore in list(find_overlaps(rows, lambda row: row.sum(Stage.FORECAST))):
+        add(row, -ore, OVERLAP)

@@ -1,0 +1,290 @@
+"""A year's whole ledger, and its table in Ekonomi. A cell is the sum of its entries."""
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from enum import StrEnum
+from functools import cached_property
+
+from app.finance.books.domain.lines import RESULTS, BookLine, StatementSection
+from app.finance.books.domain.outcome import rounded
+from app.finance.books.domain.showing import printed
+from app.finance.budget.domain import plan
+from app.finance.budget.domain.plan import BudgetPlan, Group
+from app.finance.ledger.domain import LedgerRow, group_rows
+from app.finance.ledger.domain.forecast import OVERLAP, add_forecast, find_overlaps
+from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
+from app.funding.figures.domain.showing import percent
+from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
+from app.funding.ledger.domain.activities import Activity
+from app.kernel.core.money import NBSP
+from app.kernel.text.swedish import format_day
+
+
+class OutlookColumn(StrEnum):
+    """A column of the table. The values are anchors on the page of a row."""
+
+    BUDGET = "budget"
+    GRANTED = "beviljat"
+    RETURNED = "aterfort"
+    PAID = "utbetalt"
+    BOOKED = "bokfort"
+    FORECAST = "prognos"
+    LEFT = "kvar"
+
+
+_MEASURES = {
+    OutlookColumn.BUDGET: Measure.BUDGET,
+    OutlookColumn.GRANTED: Measure.GRANTED,
+    OutlookColumn.RETURNED: Measure.RETURNED,
+    OutlookColumn.PAID: Measure.PAID_FOR_YEAR,
+    OutlookColumn.BOOKED: Measure.BOOKED,
+    OutlookColumn.FORECAST: Measure.FORECAST,
+}
+COSTS, RESULT = "kostnader", "resultat"
+_REMARK = (
+    "Beviljat, utbetalt och bokfört är samma pengar i olika skeden och läggs inte ihop. Kvar av "
+    "budgeten är budgeten minus det bokförda, eller minus det som är beviljat och inte återfört om "
+    "det är mer. För medlemsbidrag står det beslutade under Beviljat och det inbetalda under "
+    "Utbetalt. Där dras det inbetalda av, eller det bokförda om inbetalningarna inte antecknas."
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Sum:
+    """A row of the table: some rows of the ledger, each with the sign that it counts with."""
+
+    key: str
+    label: str
+    parts: Sequence[tuple[LedgerRow, int]]
+    weight: RowWeight = RowWeight.SUM
+    columns: Sequence[OutlookColumn] = tuple(OutlookColumn)
+
+    @property
+    def entry(self) -> LedgerRow | None:
+        """Return the one row that it is, unless it is a sum."""
+        return self.parts[0][0] if self.weight is RowWeight.PLAIN else None
+
+
+@dataclass(frozen=True)
+class Outlook:
+    """A year's ledger. Amounts have the sign of the notes: incomes and costs are both positive."""
+
+    year: int
+    ledger: Ledger
+    rows: Sequence[LedgerRow]
+    booked_to: date | None
+    plan: BudgetPlan | None
+
+    @property
+    def closed(self) -> bool:
+        """Say whether the whole year is booked."""
+        return self.booked_to == date(self.year, 12, 31)
+
+    @property
+    def sources(self) -> str:
+        """Say which budget it is, and how far the books go."""
+        budget = f"Budgeten är {self.plan.words}." if self.plan else "Året har ingen budget."
+        if self.booked_to is None:
+            return f"{budget} Ingen bokföring är inläst."
+        return f"{budget} Bokfört till och med {self.booked_to}."
+
+    @property
+    def unbudgeted(self) -> list[Activity]:
+        """Return the activities that are granted or booked, and that the budget has no row for."""
+        return [
+            row.item.activity
+            for row in self.rows
+            if row.item.activity and row.of(Stage.GRANTED, Stage.BOOKED) and row.budget is None
+        ]
+
+    @property
+    def doubles(self) -> list[tuple[LedgerRow, Activity]]:
+        """Return the budget's own projects that may be an unbudgeted activity with a like name."""
+        unbudgeted = self.unbudgeted
+        return [
+            (row, other)
+            for row in self.rows
+            if row.item.is_planned and row.budget is not None
+            for other in unbudgeted
+            if plan.are_alike(row.label, other.name)
+            and (other.is_funded or not row.of(Stage.BOOKED))
+        ]
+
+    def total(self, section: StatementSection, stage: Stage = Stage.FORECAST) -> int:
+        """Return a row of the resultaträkning."""
+        return sum(row.sum(stage) or 0 for row in self.rows if row.line.section is section)
+
+    def result(self, stage: Stage = Stage.FORECAST) -> int:
+        """Return the year's result: less than nothing for a loss."""
+        return -sum(section.sign * self.total(section, stage) for section in RESULTS)
+
+    @property
+    def headings(self) -> dict[OutlookColumn, str]:
+        """Return the columns that the table has this year."""
+        headings = {column: measure.heading(self.year) for column, measure in _MEASURES.items()}
+        if not any(row.of(Stage.RETURNED) for row in self.rows):
+            del headings[OutlookColumn.RETURNED]
+        if self.plan and not self.plan.adopted:
+            headings[OutlookColumn.BUDGET] = "Budgetförslag"
+        return headings | {OutlookColumn.LEFT: "Kvar av budgeten"}
+
+    @cached_property
+    def _remainders(self) -> dict[str, list[Entry]]:
+        """Return by row the budget, less what is spoken for."""
+        if self.plan is None:
+            return {}
+        has_receipts = any(
+            row.of(Stage.PAID) for row in self.rows if plan.is_contribution(row.line.key)
+        )
+        terms = {
+            row.item.key: list(_remainder(row, has_receipts=has_receipts)) for row in self.rows
+        }
+        for row, ore in find_overlaps(self.rows, lambda row: row.committed):
+            terms[row.item.key].append((OVERLAP, ore))
+        return {
+            key: [Entry(Stage.BUDGET, None, self.year, ore, text) for text, ore in row_terms]
+            for key, row_terms in terms.items()
+        }
+
+    def _entries(self, row: LedgerRow, column: OutlookColumn) -> list[Entry]:
+        if column is OutlookColumn.LEFT:
+            return self._remainders.get(row.item.key, [])
+        if column is OutlookColumn.BUDGET:
+            return row.of(Stage.BUDGET, Stage.PROPOSED)
+        return row.of(_MEASURES[column].stage)
+
+    def list_behind(self, shown: Sum, column: OutlookColumn) -> list[tuple[LedgerRow, Entry, int]]:
+        """Return the entries of one cell, each with the öre that it counts for."""
+        parts = shown.parts if column in shown.columns else ()
+        return [
+            (row, entry, sign * entry.ore)
+            for row, sign in parts
+            for entry in self._entries(row, column)
+        ]
+
+    def cell(self, shown: Sum, column: OutlookColumn) -> int | None:
+        """Return a cell; None when nothing is known."""
+        entries = self.list_behind(shown, column)
+        return sum(ore for *_, ore in entries) if entries else None
+
+    @property
+    def sums(self) -> list[Sum]:
+        """Return the rows of the table, headings and sums among them."""
+        sums: list[Sum] = []
+        for group, heading in plan.GROUP_WORDS.items():
+            parts = [
+                (row, plan.shown_sign(row.line))
+                for row in self.rows
+                if plan.group_of(row.line) is group
+            ]
+            if parts:
+                sums.append(Sum(f"{group}-rubrik", heading, (), RowWeight.HEADING))
+                sums += [
+                    Sum(row.item.key, row.label, [(row, sign)], RowWeight.PLAIN)
+                    for row, sign in parts
+                ]
+                sums.append(Sum(group, f"Summa {heading.lower()}", parts))
+            if group is Group.OWN:
+                costs = [(row, 1) for row in self.rows if row.line.section is StatementSection.COST]
+                sums.append(Sum(COSTS, "Summa kostnader", costs))
+        if not any(row.line.section is StatementSection.INCOME for row in self.rows):
+            return sums  # grants alone would look like a loss
+        signed = [(row, -row.line.section.sign) for row in self.rows]
+        columns = (OutlookColumn.BUDGET, OutlookColumn.BOOKED, OutlookColumn.FORECAST)
+        return [*sums, Sum(RESULT, "Resultat", signed, columns=columns)]
+
+    @property
+    def grounds(self) -> Table:
+        """Return every entry of the columns that are facts, for whoever checks the table."""
+        computed = {OutlookColumn.FORECAST, OutlookColumn.LEFT}
+        facts = {column: text for column, text in self.headings.items() if column not in computed}
+        rows = tuple(
+            Row(
+                row.item.key,
+                row.label,
+                (Cell(heading), Cell(entry.text), Cell(str(entry.day or "")), printed(entry.ore)),
+            )
+            for row in self.rows
+            for column, heading in facts.items()
+            for entry in self._entries(row, column)
+        )
+        return Table("grounds", "Underlag", ("Post", "Kolumn", "Vad", "Datum", "Kronor"), rows)
+
+    def table(self, href: Callable[[str, OutlookColumn], str] = lambda _row, _column: "") -> Table:
+        """Return the table; ``href`` gives the address of the entries behind a cell."""
+        headings = self.headings
+        rows = tuple(
+            Row(
+                shown.key,
+                shown.label,
+                ()
+                if shown.weight is RowWeight.HEADING
+                else tuple(
+                    printed(self.cell(shown, column), href(shown.key, column))
+                    for column in headings
+                ),
+                shown.weight,
+            )
+            for shown in self.sums
+        )
+        columns = ("Post", *headings.values())
+        return Table("economy", f"Ekonomi {self.year}, kronor", columns, rows, _REMARK)
+
+
+def _remainder(row: LedgerRow, *, has_receipts: bool) -> Iterator[tuple[str, int]]:
+    """Yield the budget and what is taken from it: granted, paid and booked are the same kronor."""
+    taken = {"bokfört": row.sum(Stage.BOOKED)}
+    if row.line.section.sign > 0:
+        granted = "beviljat som inte är återfört" if row.of(Stage.RETURNED) else "beviljat"
+        taken = {granted: row.committed} | taken
+    elif has_receipts and row.of(Stage.GRANTED):  # the books spread a contribution over the months
+        taken = {"inbetalt": row.sum(Stage.PAID)}
+    yield "Budget", row.budget or 0
+    if known := {text: ore for text, ore in taken.items() if ore is not None}:
+        highest = max(known, key=known.__getitem__)
+        yield f"Minus {highest}", -known[highest]
+
+
+def build_outlook(
+    year: int,
+    ledger: Ledger,
+    lines: Mapping[str, BookLine],
+    booked_to: date | None = None,
+    budget: BudgetPlan | None = None,
+) -> Outlook:
+    """Return a year's ledger with its forecast added."""
+    rows = group_rows((entry for entry in ledger.entries if entry.year == year), lines)
+    add_forecast(rows, year, is_closed=booked_to == date(year, 12, 31))
+    forecast = (entry for row in rows for entry in row.of(Stage.FORECAST))
+    complete = {Stage.BUDGET} if budget and budget.adopted else set()
+    if booked_to and _names_initiatives(rows):
+        complete.add(Stage.BOOKED)
+    whole = Ledger([*ledger.entries, *forecast], ledger.as_of, frozenset(complete))
+    return Outlook(year, whole, rows, booked_to, budget)
+
+
+def _names_initiatives(rows: Iterable[LedgerRow]) -> bool:
+    """Say whether the books tell initiatives apart. If not, a missing amount is not nought."""
+    booked = [row for row in rows if row.line.is_for_initiatives and row.of(Stage.BOOKED)]
+    return not booked or any(row.item.activity for row in booked)
+
+
+def hindsight(now: Outlook, then: Outlook) -> str:
+    """Say how wrong an earlier day's forecast of the costs was.
+
+    Nothing is said until the whole year is booked: payments through Klubba may be a small part.
+    """
+    expected, outcome = (
+        then.total(StatementSection.COST),
+        now.total(StatementSection.COST, Stage.BOOKED),
+    )
+    if not (now.closed and then.ledger.as_of and expected and outcome):
+        return ""
+    error = abs(expected - outcome)
+    way = f"{percent(error, abs(outcome))}{NBSP}% för {'hög' if expected > outcome else 'låg'}"
+    verdict = f"Prognosen var {rounded(error)} eller {way}." if error else "Prognosen stämde."
+    return (
+        f"Räknat på det som var känt den {format_day(then.ledger.as_of)} blir prognosen för "
+        f"kostnaderna det året {rounded(expected)}. Bokfört blev {rounded(outcome)}. {verdict}"
+    )

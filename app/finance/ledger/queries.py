@@ -1,0 +1,161 @@
+"""Reads a year's whole ledger, in as many statements however many years and rows there are."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+from typing import Self
+
+from sqlalchemy.orm import Session
+
+from app.finance.activities.queries import read_activities
+from app.finance.books import queries as books
+from app.finance.books.domain.lines import BookLine
+from app.finance.books.domain.outcome import BookOutcome, find_purpose
+from app.finance.budget import queries as budget
+from app.finance.budget.domain.plan import YEARS, BudgetItem, BudgetPlan
+from app.finance.budget.domain.sharing import EntryKind
+from app.finance.budget.domain.weighing import Equity
+from app.finance.ledger.domain import book_entries, budget_entries, year_end
+from app.finance.ledger.domain.outlook import Outlook, build_outlook, hindsight
+from app.funding.ledger import queries as funding
+from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
+from app.kernel.core import clock
+
+_INTERIM = (8, 31)  # the day whose forecast is judged, in a year that is not under way
+
+
+def _read_estimates(session: Session, years: Sequence[int]) -> Iterator[Entry]:
+    """Yield the office's own forecasts."""
+    for row in budget.own_forecasts(session, *years):
+        named = read_activities(session).get(row.activity_id or 0)
+        purpose = find_purpose(books.lines(session)[row.line], named)
+        yield Entry(
+            Stage.OFFICE_ESTIMATE, purpose, row.year, row.ore, row.why, row.made_on, line=row.line
+        )
+
+
+def _read_contributions(session: Session, year: int) -> Iterator[Entry]:
+    """Yield what the members have decided to give, and what has come in."""
+    shared = budget.contribution_year(session, year)
+    if shared is None:
+        return
+    for share in budget.standings(shared):
+        href, text = f"/bidrag/{year}/medlemmar/{share.member_id}", f"Beslutat bidrag, {share.name}"
+        decided = Entry(Stage.GRANTED, None, year, share.decided, text, href=href, line=share.line)
+        yield decided
+        for receipt in budget.contribution(shared, share.member_id).standing(EntryKind.RECEIVED):
+            text = f"Inbetalt av {share.name}"
+            yield replace(decided, stage=Stage.PAID, ore=receipt.ore, text=text, day=receipt.dated)
+
+
+def find_budget(session: Session, year: int, as_of: date | None) -> BudgetPlan | None:
+    """Return the budget that was in force on a day. A draft stands in only for the present."""
+    if as_of is None:
+        return budget.plan(session, year)
+    if version := budget.adopted(session, year, by=as_of):
+        return budget.plan_of(session, version)
+    is_present = as_of >= clock.today() and not budget.adopted(session, year)
+    return budget.plan(session, year) if is_present else None
+
+
+def find_adopted_budget(session: Session, year: int, as_of: date | None) -> BudgetPlan | None:
+    """Return what a document compares with: the budget in force, or else one adopted later."""
+    version = budget.adopted(session, year, by=as_of or date.max) or budget.adopted(session, year)
+    return budget.plan_of(session, version) if version else None
+
+
+@dataclass(frozen=True, slots=True)
+class Sources:
+    """What is known of the money of some years, read once and then asked about any day."""
+
+    session: Session
+    lines: Mapping[str, BookLine]
+    entries: Sequence[Entry]  # those that come from neither the budget nor the books
+    periods: Mapping[date, BookOutcome]  # by the last day, in order
+
+    @classmethod
+    def read(cls, session: Session, *years: int) -> Self:
+        entries = [*funding.read_entries(session, years), *_read_estimates(session, years)]
+        entries += [entry for year in years for entry in _read_contributions(session, year)]
+        return cls(session, books.lines(session), entries, books.periods(session, years))
+
+    def find_books(self, year: int, as_of: date | None) -> BookOutcome | None:
+        """Return the latest books of a year that do not reach past a day."""
+        days = [day for day in self.periods if day.year == year and day <= (as_of or day)]
+        return self.periods[days[-1]] if days else None
+
+    def outlook(
+        self, year: int, as_of: date | None = None, *, plan: BudgetPlan | None = None
+    ) -> Outlook:
+        """Return a year as it stood on a day. ``plan`` replaces the budget that was in force."""
+        plan, booked = plan or find_budget(self.session, year, as_of), self.find_books(year, as_of)
+        entries = [
+            *(budget_entries(plan, year) if plan else ()),
+            *self.entries,
+            *(book_entries(booked) if booked else ()),
+        ]
+        booked_to = booked.ends_on if booked else None
+        return build_outlook(year, Ledger.on(entries, as_of), self.lines, booked_to, plan)
+
+    def with_estimates_from(self, day: date) -> Self:
+        """Date the office's forecasts on a day: those for a delårsrapport are made after it."""
+        entries = [
+            replace(entry, day=day) if entry.stage is Stage.OFFICE_ESTIMATE else entry
+            for entry in self.entries
+        ]
+        return replace(self, entries=entries)
+
+    def hindsight(self, year: int) -> str:
+        """Say how wrong the forecast of the year before was at the same time of year, if known."""
+        today, before = clock.today(), year - 1
+        if before >= today.year or date(before, 12, 31) not in self.periods:
+            return ""
+        leap = (today.month, today.day) == (2, 29)
+        day = date(before, *((today.month, today.day - leap) if year == today.year else _INTERIM))
+        return hindsight(self.outlook(before), self.outlook(before, day))
+
+
+def read_outlook(
+    session: Session, year: int, as_of: date | None = None, *, plan: BudgetPlan | None = None
+) -> Outlook:
+    return Sources.read(session, year).outlook(year, as_of, plan=plan)
+
+
+def read_ledger(session: Session, year: int, as_of: date | None = None) -> Ledger:
+    """Return a year's ledger with every measure."""
+    return read_outlook(session, year, as_of).ledger
+
+
+def reconcile(session: Session, booked: BookOutcome) -> year_end.Reconciliation:
+    return year_end.reconcile(booked, funding.read_entries(session, [booked.year]))
+
+
+def list_accruals(session: Session, year: int) -> list[year_end.Accrual]:
+    return list(year_end.list_accruals(year, funding.read_entries(session, [year])))
+
+
+def committed_by_item(session: Session, year: int) -> dict[BudgetItem, tuple[int, ...]]:
+    """Return what each initiative is granted and has not returned, for a budget's three years."""
+    years = [year + at for at in YEARS]
+    ledger = funding.read_grants(session, years)
+    granted = (
+        activity for at in years for activity in ledger.list_activities(at, [Measure.GRANTED])
+    )
+    amounts = {
+        BudgetItem.of(activity): tuple(ledger.committed(at, activity) for at in years)
+        for activity in granted
+    }
+    return {item: ore for item, ore in amounts.items() if any(ore)}
+
+
+def equity(session: Session, plan: BudgetPlan) -> Equity | None:
+    """Return what a version does to eget kapital, when last year's is known or can be expected."""
+    last = plan.year - 1
+    known = books.key_figures(session, (last - 1, last))
+    if (closed := known[last].equity) is not None:
+        return Equity(plan, closed, expected=False)
+    booked = books.outcome(session, last)
+    opened = booked.equity - booked.result if booked else known[last - 1].equity
+    if opened is None:
+        return None
+    return Equity(plan, opened + read_outlook(session, last).result(), expected=True)

@@ -1,0 +1,11 @@
+"""Registers the ledger package with the application."""
+
+from flask import Flask
+
+from app.finance.ledger import cli, queries
+from app.funding.ledger.queries import whole_ledger
+
+
+def init_app(app: Flask) -> None:
+    app.cli.add_command(cli.command)
+    whole_ledger.subscribe(queries.read_ledger)

@@ -1,0 +1,1 @@
+"""The ledger's entries and measures, and the entries that come from grants and reports."""

@@ -1,0 +1,198 @@
+"""The ledger: every amount is an entry, and every measure is a sum of entries (ADR 54). In öre."""
+
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from datetime import date
+from enum import StrEnum
+from functools import cached_property
+from typing import Self
+
+from app.funding.ledger.domain.activities import Activity, initiative_key
+from app.kernel.core.money import sum_by_key
+
+
+class Stage(StrEnum):
+    """How far an amount has come. The same krona has an entry at each stage that it has reached."""
+
+    BUDGET = "budget"
+    PROPOSED = "proposed"  # in a budget that is not adopted
+    GRANTED = "granted"
+    RETURNED = "returned"
+    PAID = "paid"
+    USED = "used"
+    BOOKED = "booked"
+    OWNER_ESTIMATE = "owner_estimate"  # of the whole year; only the latest counts
+    OFFICE_ESTIMATE = "office_estimate"  # likewise
+    FORECAST = "forecast"
+
+
+class Measure(StrEnum):
+    """The amounts that pages and documents show. The values are keys of ``klubba ledger``."""
+
+    BUDGET = "budget"
+    GRANTED = "granted"
+    RETURNED = "returned"
+    PAID_FOR_YEAR = "paid_for_year"
+    PAID_IN_YEAR = "paid_in_year"
+    USED = "used"
+    BOOKED = "booked"
+    FORECAST = "forecast"
+
+    @property
+    def stage(self) -> Stage:
+        return Stage.PAID if self in _PAID else Stage(self.value)
+
+    def heading(self, year: int | str = "året") -> str:
+        """Return its Swedish heading, which no other amount may have."""
+        return _HEADINGS[self].format(year=year)
+
+    def year_of(self, entry: "Entry") -> int:
+        """Return the year in which an entry of its stage counts."""
+        return entry.day.year if self is Measure.PAID_IN_YEAR and entry.day else entry.year
+
+
+_PAID = frozenset({Measure.PAID_FOR_YEAR, Measure.PAID_IN_YEAR})
+_OF_GRANTS = frozenset({Measure.GRANTED, Measure.RETURNED, *_PAID})
+_HEADINGS = {
+    Measure.BUDGET: "Budget",
+    Measure.GRANTED: "Beviljat",
+    Measure.RETURNED: "Återfört",
+    Measure.PAID_FOR_YEAR: "Utbetalt för {year}",
+    Measure.PAID_IN_YEAR: "Betalt under {year}",
+    Measure.USED: "Förbrukat",
+    Measure.BOOKED: "Bokfört",
+    Measure.FORECAST: "Prognos",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    """An amount at one stage, derived from a §, a budget row, a payment, a report or an account.
+
+    Costs have an activity. Income and financial items have none, and count in no measure.
+    """
+
+    stage: Stage
+    activity: Activity | None
+    year: int  # that the money is for
+    ore: int
+    text: str = ""
+    day: date | None = None  # when it happened
+    href: str = ""
+    line: str = ""  # the kind of cost or income, where the source has one
+    until: date | None = None  # when a later decision replaced it
+    application_id: int | None = None  # whose § granted it
+    covers_to: date | None = None  # the last day that a report accounts for
+
+    def counts_on(self, as_of: date | None) -> bool:
+        if as_of is None:
+            return self.until is None
+        return (self.day or as_of) <= as_of and (self.until is None or as_of < self.until)
+
+
+@dataclass(frozen=True)
+class Ledger:
+    """The entries that count on one day. Without ``as_of`` that is all that is known.
+
+    ``complete`` has the stages whose source covers every activity, so that no entry means nought.
+    """
+
+    entries: Sequence[Entry]
+    as_of: date | None = None
+    complete: frozenset[Stage] = frozenset()
+
+    @classmethod
+    def on(cls, entries: Iterable[Entry], as_of: date | None) -> Self:
+        return cls([entry for entry in entries if entry.counts_on(as_of)], as_of)
+
+    @cached_property
+    def _index(self) -> dict[Stage, dict[Activity, list[Entry]]]:
+        index: dict[Stage, dict[Activity, list[Entry]]] = {
+            stage: defaultdict(list) for stage in Stage
+        }
+        for entry in self.entries:
+            if entry.activity:
+                index[entry.stage][entry.activity].append(entry)
+        return index
+
+    @cached_property
+    def _by_key(self) -> dict[str, Activity]:
+        return {activity.key: activity for stage in self._index.values() for activity in stage}
+
+    def find_initiative(self, initiative_id: int) -> Activity | None:
+        """Return an initiative's activity, if it has any entry."""
+        return self._by_key.get(initiative_key(initiative_id))
+
+    def list_entries(
+        self, measure: Measure, year: int | None = None, activity: Activity | None = None
+    ) -> list[Entry]:
+        """Return what a measure is made of. Without a year or an activity, all of them count."""
+        by_activity = self._index[measure.stage]
+        groups = [by_activity.get(activity, [])] if activity else by_activity.values()
+        return [
+            entry
+            for entries in groups
+            for entry in entries
+            if year is None or measure.year_of(entry) == year
+        ]
+
+    def total(
+        self, measure: Measure, year: int | None = None, activity: Activity | None = None
+    ) -> int:
+        return sum(entry.ore for entry in self.list_entries(measure, year, activity))
+
+    def amount(self, measure: Measure, year: int | None, activity: Activity) -> int | None:
+        """Return a measure of one activity, or None where there is no source for it."""
+        if measure in _PAID and activity.payments_missing:
+            return None
+        is_known = (
+            measure.stage in self.complete
+            or (measure in _OF_GRANTS and activity.is_funded)
+            or self.list_entries(measure, year, activity)
+        )
+        return self.total(measure, year, activity) if is_known else None
+
+    def by_year(self, measure: Measure, activity: Activity | None = None) -> dict[int, int]:
+        """Return the years in which a measure is not nought, in order."""
+        entries = self.list_entries(measure, None, activity)
+        totals = sum_by_key((measure.year_of(entry), entry.ore) for entry in entries)
+        return {year: ore for year, ore in sorted(totals.items()) if ore}
+
+    def by_initiative(self, measure: Measure, year: int | None = None) -> dict[int, int]:
+        """Return a measure by the id of each initiative that has a signed agreement."""
+        return {
+            activity.initiative_id: self.total(measure, year, activity)
+            for activity in self._index[measure.stage]
+            if activity.initiative_id
+        }
+
+    def for_initiatives(self, measure: Measure, year: int) -> int:
+        """Return a measure of everything but administration: "insatser"."""
+        activities = (activity for activity in self._index[measure.stage] if activity.is_initiative)
+        return sum(self.total(measure, year, activity) for activity in activities)
+
+    def committed(self, year: int, activity: Activity | None = None) -> int:
+        """Return what is granted and not returned: what the year's frame counts (rule FRAME)."""
+        granted = self.total(Measure.GRANTED, year, activity)
+        return granted - self.total(Measure.RETURNED, year, activity)
+
+    def reported_to(self, year: int, activity: Activity) -> date | None:
+        """Return the last day that the accepted reports of an activity account for."""
+        entries = self.list_entries(Measure.USED, year, activity)
+        return max((entry.covers_to for entry in entries if entry.covers_to), default=None)
+
+    def owner_estimate(self, year: int, activity: Activity) -> int | None:
+        """Return what the owner last said that the whole year will cost, or did cost."""
+        entries = self._index[Stage.OWNER_ESTIMATE].get(activity, [])
+        return next((entry.ore for entry in reversed(entries) if entry.year == year), None)
+
+    def list_activities(self, year: int, measures: Iterable[Measure] = Measure) -> list[Activity]:
+        """Return the activities that have an entry in a year, by name."""
+        activities = {
+            entry.activity
+            for measure in measures
+            for entry in self.list_entries(measure, year)
+            if entry.activity
+        }
+        return sorted(activities, key=lambda activity: activity.sort_key)

@@ -1,0 +1,331 @@
+"""Entries from grants, returns, payments and reports. ``finance.ledger`` adds budget and books."""
+
+from collections.abc import Collection, Iterator, Sequence
+from datetime import date
+from enum import Enum, auto
+from typing import Any
+
+from sqlalchemy import (
+    BigInteger,
+    ColumnElement,
+    Date,
+    Integer,
+    Select,
+    Text,
+    cast,
+    func,
+    literal,
+    null,
+    or_,
+    select,
+    true,
+    union_all,
+)
+from sqlalchemy.orm import Session, aliased
+
+from app.funding.applications.models import Application
+from app.funding.figures.domain import Measure as ReportedMeasure
+from app.funding.figures.models import Figure, FigureBatch
+from app.funding.initiatives.models import Initiative, InitiativeExtension
+from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
+from app.funding.ledger.domain.activities import Activity, funded
+from app.funding.payments.domain import KIND_WORDS, PaymentKind
+from app.funding.payments.models import LineChange, Payment, PaymentPart, PaymentRequest
+from app.funding.reports.models import ProgressReport, ReportVersion
+from app.funding.rulings.domain import GRANTING
+from app.funding.rulings.models import ApplicationDecision, GrantLine
+from app.funding.rulings.queries import CARRYING_RECORD
+from app.kernel.core import clock
+from app.kernel.core.hooks import Hook
+from app.kernel.database import db
+
+whole_ledger: Hook[[Session, int], Ledger] = Hook()
+"""Answered by ``finance.ledger`` with a year's ledger, which has budget, books and forecast too."""
+
+
+class _Scope(Enum):
+    ALL = auto()
+    YEARS = auto()
+    APPLICATIONS = auto()
+
+
+def with_activity(statement: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
+    """Add the columns that :func:`to_activity` reads to a statement that joins ``Application``.
+
+    A change belongs to the initiative that it goes on from, also before its agreement is signed.
+    """
+    own_and_earlier = [Application.id, Application.extends_id]
+    begun = aliased(Initiative)
+    initiative_id = func.coalesce(
+        select(func.min(begun.id))
+        .where(begun.application_id.in_(own_and_earlier))
+        .scalar_subquery(),
+        select(func.min(InitiativeExtension.initiative_id))
+        .where(InitiativeExtension.application_id.in_(own_and_earlier))
+        .scalar_subquery(),
+    )
+    first_id = func.coalesce(Initiative.application_id, Application.extends_id, Application.id)
+    return statement.outerjoin(Initiative, Initiative.id == initiative_id).add_columns(
+        Initiative.id.label("initiative_id"),
+        Initiative.payments_missing,
+        first_id.label("first_application_id"),
+        func.coalesce(Initiative.name, Application.name).label("activity_name"),
+        func.coalesce(Initiative.direction, Application.direction).label("activity_direction"),
+    )
+
+
+def to_activity(row: Any) -> Activity:
+    return funded(
+        row.activity_name,
+        initiative_id=row.initiative_id,
+        application_id=row.first_application_id,
+        direction=row.activity_direction,
+        payments_missing=bool(row.payments_missing),
+    )
+
+
+def activity_of(initiative: Initiative) -> Activity:
+    return funded(
+        initiative.name,
+        initiative_id=initiative.id,
+        application_id=initiative.application_id,
+        direction=initiative.direction,
+        payments_missing=bool(initiative.payments_missing),
+    )
+
+
+def _within(scope: _Scope, keys: Any, year: Any, *application_ids: Any) -> ColumnElement[bool]:
+    if scope is _Scope.APPLICATIONS:
+        return or_(*(column.in_(keys) for column in application_ids))
+    return year.in_(keys) if scope is _Scope.YEARS else true()
+
+
+def _columns(stage: Stage, application_id: Any, year: Any, ore: Any, day: Any) -> list[Any]:
+    return [
+        literal(stage.value, Text).label("stage"),
+        application_id.label("application_id"),
+        year.label("year"),
+        cast(func.sum(ore), BigInteger).label("ore"),
+        day.label("day"),
+    ]
+
+
+def _select_grants(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
+    """Select decisions in effect, and those that were until a later decision or a decline."""
+    decision, later = ApplicationDecision, aliased(ApplicationDecision)
+    replaced_on = (
+        select(func.min(later.meeting_on))
+        .where(later.application_id == decision.application_id, later.id > decision.id)
+        .where(decision.former_record_id.is_not(None), later.cause != "")
+        .scalar_subquery()
+    )
+    decided_on = func.coalesce(decision.meeting_on, Application.decided_on)
+    return (
+        select(
+            *_columns(Stage.GRANTED, Application.id, GrantLine.year, GrantLine.ore, decided_on),
+            func.coalesce(replaced_on, Application.declined_on).label("until"),
+            decision.id.label("source_id"),
+            cast(null(), Text).label("payment_kind"),
+            cast(null(), Integer).label("request_number"),
+        )
+        .join_from(GrantLine, decision, decision.id == GrantLine.decision_id)
+        .join(Application, Application.id == decision.application_id)
+        .where(
+            decision.kind.in_(sorted(GRANTING)), CARRYING_RECORD.is_not(None) | decision.moved_in
+        )
+        .where(_within(scope, keys, GrantLine.year, Application.id, Application.extends_id))
+        .group_by(decision.id, Application.id, GrantLine.year)
+    )
+
+
+def _select_returns(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
+    change, application_id = LineChange, Initiative.application_id
+    return (
+        select(
+            *_columns(Stage.RETURNED, application_id, change.year, change.ore, change.made_on),
+            cast(null(), Date),
+            change.id,
+            cast(null(), Text),
+            cast(null(), Integer),
+        )
+        .join_from(change, Initiative, Initiative.id == change.initiative_id)
+        .where(change.target.is_(None), change.struck_on.is_(None))
+        .where(_within(scope, keys, change.year, application_id))
+        .group_by(change.id, application_id)
+    )
+
+
+def _select_payments(scope: _Scope, keys: Any, paid_during: Any) -> Select[*tuple[Any, ...]]:
+    part = PaymentPart
+    within = _within(scope, keys, part.year, part.application_id)
+    return (
+        select(
+            *_columns(Stage.PAID, part.application_id, part.year, part.ore, Payment.paid_on),
+            cast(null(), Date),
+            Payment.id,
+            cast(Payment.kind, Text),
+            PaymentRequest.number,
+        )
+        .join_from(Payment, part, part.payment_id == Payment.id)
+        .outerjoin(PaymentRequest, PaymentRequest.id == Payment.request_id)
+        .where(Payment.paid_on.is_not(None), Payment.struck_on.is_(None))
+        .where(within | paid_during if scope is _Scope.YEARS else within)
+        .group_by(Payment.id, PaymentRequest.number, part.application_id, part.year)
+    )
+
+
+@db.prepared
+def _select_money(scope: _Scope, *, keys: Sequence[int], first: date, last: date) -> db.Statement:
+    rows = union_all(
+        _select_grants(scope, keys),
+        _select_returns(scope, keys),
+        _select_payments(scope, keys, Payment.paid_on.between(first, last)),
+    ).subquery()
+    statement = select(rows, Application.paragraph_label).join_from(
+        rows, Application, Application.id == rows.c.application_id
+    )
+    return with_activity(statement).where(rows.c.ore != 0).order_by(rows.c.day, rows.c.source_id)
+
+
+def _to_entry(row: Any) -> Entry:
+    stage, href = Stage(row.stage), f"/insatser/{row.initiative_id}/pengar"
+    if stage is Stage.GRANTED:
+        text, href = f"Beslut {row.paragraph_label}", f"/ansokningar/{row.application_id}"
+    elif stage is Stage.RETURNED:
+        text = "Återföring till ramen"
+    elif row.request_number:
+        text = f"Rekvisition {row.request_number}"
+    else:
+        text = KIND_WORDS[PaymentKind(row.payment_kind)]
+    return Entry(
+        stage,
+        to_activity(row),
+        row.year,
+        row.ore,
+        text,
+        row.day,
+        href,
+        until=row.until,
+        application_id=row.application_id,
+    )
+
+
+@db.prepared
+def _select_reported(scope: _Scope, *, keys: Sequence[Any]) -> db.Statement:
+    """Select the sum of each money figure in each version of a report, the oldest first."""
+    report, version, initiative = ProgressReport, ReportVersion, Initiative
+    return (
+        select(
+            initiative.id.label("initiative_id"),
+            initiative.application_id.label("first_application_id"),
+            initiative.name.label("activity_name"),
+            initiative.direction.label("activity_direction"),
+            initiative.payments_missing,
+            (report.final & (report.ends_on >= initiative.ends_on)).label("is_last"),
+            report.number,
+            report.ends_on,
+            version.accepted_at,
+            FigureBatch.source,
+            FigureBatch.given_at,
+            Figure.measure,
+            Figure.ends_on.label("year_end"),
+            cast(func.sum(Figure.value), BigInteger).label("ore"),
+        )
+        .join_from(report, initiative, initiative.id == report.initiative_id)
+        .join(version, version.report_id == report.id)
+        .join(FigureBatch, FigureBatch.id == version.batch_id)
+        .join(Figure, Figure.batch_id == FigureBatch.id)
+        .where(Figure.measure.in_([ReportedMeasure.USED, ReportedMeasure.FORECAST]))
+        .where(_within(scope, keys, Figure.ends_on, initiative.application_id))
+        .group_by(initiative.id, report.id, version.id, FigureBatch.id)
+        .group_by(Figure.measure, Figure.ends_on)
+        .order_by(report.number, version.number)
+    )
+
+
+def _reported_entries(rows: Sequence[Any]) -> Iterator[Entry]:
+    """Yield what reports say. They are dated by the period that they cover, not by their arrival.
+
+    A report states what is used so far in each year, so its entry is what it adds to the last one.
+    """
+    accepted: dict[tuple[int, int, int], Any] = {}
+    for row in rows:
+        closes_year = row.is_last or row.ends_on >= row.year_end
+        if (row.measure is ReportedMeasure.USED) == bool(closes_year):
+            yield _to_reported(row, Stage.OWNER_ESTIMATE, row.ore)
+        if row.measure is ReportedMeasure.USED and row.accepted_at:
+            accepted[row.initiative_id, row.year_end.year, row.number] = row
+    so_far: dict[tuple[int, int], int] = {}
+    for (initiative_id, year, _), row in accepted.items():
+        yield _to_reported(row, Stage.USED, row.ore - so_far.get((initiative_id, year), 0))
+        so_far[initiative_id, year] = row.ore
+
+
+def _to_reported(row: Any, stage: Stage, ore: int) -> Entry:
+    sent_on = clock.local_date(row.given_at)
+    return Entry(
+        stage,
+        to_activity(row),
+        row.year_end.year,
+        ore,
+        f"{row.source}, inskickad {sent_on}",
+        min(row.ends_on, row.year_end, sent_on),
+        f"/insatser/{row.initiative_id}/rapporter/{row.number}",
+        covers_to=date.max if row.is_last else row.ends_on,
+    )
+
+
+def _read(session: Session, scope: _Scope, keys: Sequence[int], *, reports: bool) -> list[Entry]:
+    years = keys if scope is _Scope.YEARS else [1]
+    days = {"first": date(min(years), 1, 1), "last": date(max(years), 12, 31)}
+    entries = [
+        _to_entry(row) for row in db.fetch_rows(session, _select_money(scope, keys=keys, **days))
+    ]
+    if reports:
+        figure_keys = [date(year, 12, 31) for year in keys] if scope is _Scope.YEARS else keys
+        rows = db.fetch_rows(session, _select_reported(scope, keys=figure_keys)).all()
+        entries += _reported_entries(rows)
+    return entries
+
+
+def read_entries(
+    session: Session, years: Collection[int] | None = None, *, reports: bool = True
+) -> list[Entry]:
+    """Return the entries of some years or of all, whatever their days. Two statements at most."""
+    scope, keys = (_Scope.ALL, []) if years is None else (_Scope.YEARS, sorted(years))
+    return db.memoize(
+        session,
+        f"entries {scope} {keys} {reports}",
+        lambda: _read(session, scope, keys, reports=reports),
+    )
+
+
+def read_grants(
+    session: Session, years: Collection[int] | None = None, as_of: date | None = None
+) -> Ledger:
+    """Return a ledger that knows only what is granted, returned and paid."""
+    return Ledger.on(read_entries(session, years, reports=False), as_of)
+
+
+def read_initiative(
+    session: Session, initiative: Initiative, as_of: date | None = None, *, reports: bool = False
+) -> Ledger:
+    """Return the ledger of one initiative in all its years, without budget and books."""
+    ids = [initiative.application_id, *(row.application_id for row in initiative.extensions)]
+    entries = db.memoize(
+        session,
+        f"entries of applications {ids} {reports}",
+        lambda: _read(session, _Scope.APPLICATIONS, ids, reports=reports),
+    )
+    return Ledger.on(entries, as_of)
+
+
+def total_granted(session: Session, initiative: Initiative) -> int:
+    """Return what an initiative is granted in all its years."""
+    return read_initiative(session, initiative).total(Measure.GRANTED)
+
+
+def read_year(session: Session, year: int) -> Ledger:
+    """Return a year's ledger with every measure."""
+    (ledger,) = whole_ledger(session, year)
+    return ledger
