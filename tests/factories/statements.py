@@ -7,7 +7,7 @@ from datetime import date
 
 from app.finance.books.domain.lines import BookLine, StatementSection, all_lines, member_line
 from app.finance.books.domain.outcome import AccountPost, BookOutcome
-from app.finance.statements.domain import accounts, operations
+from app.finance.statements.domain import accounts, balance_requirement, notes, operations
 from app.funding.figures.domain.exhibits import Chart, Table, Unit
 
 KR = 100
@@ -39,14 +39,15 @@ def on_initiative(number, kronor) -> AccountPost:
 
 def tables(now, before=None, *, budget=None, forecast=None, years=(), names=None) -> list[Table]:
     books = accounts.Books(now, before, LINES)
+    numbered = notes.build_notes(books)
+    statements = (accounts.income_statement, accounts.balance_sheet, accounts.cash_flow)
     parts = [
         *([operations.overview(years)] if years else []),
         operations.operating(books, budget, forecast),
         accounts.investments(books),
-        accounts.income_statement(books),
-        accounts.balance_sheet(books),
-        accounts.cash_flow(books),
-        *accounts.notes(books),
+        *(notes.add_references(build(books), numbered) for build in statements),
+        *numbered,
+        balance_requirement.build_table(books),
         operations.costs(books, budget, forecast, names or {}),
     ]
     return [

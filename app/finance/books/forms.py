@@ -11,7 +11,7 @@ from wtforms.validators import Optional, ValidationError
 
 from app.finance.books.domain import CHART_WORDS, AccountChart, charts, checks
 from app.finance.books.domain.ledger import dimension_of
-from app.finance.books.domain.lines import NOTES, SECTION_WORDS, StatementSection
+from app.finance.books.domain.lines import NOTE_SECTIONS, SECTION_WORDS, StatementSection
 from app.finance.books.domain.outcome import Belonging
 from app.finance.books.models import Book
 from app.finance.books.queries import PlaceNames
@@ -233,7 +233,7 @@ class LineForm(NameForm):
 
     section = RadioField(
         "Står i",
-        choices={one.value: f"Not {n}, {SECTION_WORDS[one].lower()}" for one, n in NOTES.items()},
+        choices={section.value: SECTION_WORDS[section] for section in NOTE_SECTIONS},
         default=StatementSection.COST,
         coerce=StatementSection,
     )

@@ -17,7 +17,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
 from app.finance.books.domain import STATE_TAGS, AccountChart, BookState, charts
 from app.finance.books.domain.ledger import Ledger, dimension_of
-from app.finance.books.domain.lines import NOTES, StatementSection, as_read
+from app.finance.books.domain.lines import NOTE_SECTIONS, StatementSection, as_read
 from app.finance.books.domain.outcome import Belonging, period_words
 from app.kernel.database.db import Base, enum_check
 
@@ -51,6 +51,8 @@ class Book(Base):
     year_index: Mapped[int] = mapped_column(default=0)  # which of the file's years: 0 or -1
     chart: Mapped[AccountChart]
     dimension: Mapped[str]  # whose objects are placed; empty for none
+    # Somebody has saved its places with the lines of ``DETAIL_KEYS`` to choose from.
+    places_reviewed: Mapped[bool] = mapped_column(default=False)
     version_id: Mapped[int] = mapped_column()
 
     placements: Mapped[list["Placement"]] = relationship(cascade="all, delete-orphan")
@@ -97,7 +99,7 @@ class Book(Base):
     def own_line_section(self, key: str) -> StatementSection | None:
         """Return where a line with the name of an account or object would stand, if anywhere."""
         section = charts.section_of(self.ledger, self.chart, key)
-        return section if section in NOTES and self.ledger.names.get(key) else None
+        return section if section in NOTE_SECTIONS and self.ledger.names.get(key) else None
 
     @property
     def called(self) -> str:

@@ -417,3 +417,38 @@ def _breaks(session: Session, placed: _Placed) -> list[checks.OpeningGap]:
     # Somebody else keeps the books now, on other accounts: only the sums can be compared.
     was, now = db.or_404(_outcome(earlier[0], known)), db.or_404(_outcome(placed, known))
     return checks.breaks_by_section(was, db.or_404(now.opening))
+
+
+def list_better_places(session: Session, book: Book) -> list[charts.BetterPlace]:
+    """Return the accounts that seem to belong on a line which did not exist when they were placed.
+
+    A place that somebody has saved since, in any book, is a choice and is not questioned.
+    """
+    return _list_better_places(session, _Placed(book, book.places))
+
+
+def find_books_to_review(
+    session: Session, year: int, book_ids: Collection[int]
+) -> list[tuple[Book, list[charts.BetterPlace]]]:
+    """Return the same for those of the books behind a year's tables that have any."""
+    used = (one for one in _in_use(session, year - 1, year + 1) if one.book.id in book_ids)
+    places = ((placed.book, _list_better_places(session, placed)) for placed in used)
+    return [(book, better) for book, better in places if better]
+
+
+def _list_better_places(session: Session, placed: _Placed) -> list[charts.BetterPlace]:
+    book = placed.book
+    if book.places_reviewed:
+        return []
+    on_lines = {key: place.line for key, place in placed.places.items() if place.line}
+    better = [*charts.find_better_places(book.ledger, book.chart, on_lines, lines(session))]
+    if not better:
+        return []
+    reviewed = (
+        select(Placement.key, Placement.line)
+        .join(Book)
+        .where(Book.places_reviewed, Book.chart == book.chart)
+        .where(Placement.key.in_([place.account for place in better]))
+    )
+    chosen = {(row.key, row.line) for row in session.execute(reviewed)}
+    return [place for place in better if (place.account, place.current.key) not in chosen]

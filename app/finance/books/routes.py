@@ -18,7 +18,12 @@ from app.finance.books.domain import (
     outcome,
     showing,
 )
-from app.finance.books.domain.lines import EQUITY_BROUGHT, NOTES, SECTION_WORDS, StatementSection
+from app.finance.books.domain.lines import (
+    EQUITY_BROUGHT,
+    LINE_PREFIX,
+    SECTION_WORDS,
+    StatementSection,
+)
 from app.finance.books.models import Book
 from app.finance.budget import queries as budget_queries
 from app.funding.figures.domain.exhibits import Table
@@ -152,7 +157,12 @@ def place(book_id: int) -> ViewResponse:
         else:
             flash("Placeringen är sparad.", "success")
         return _onwards(book)
-    return form.render("finance/books/place.html", book=book, exact=showing.exact)
+    return form.render(
+        "finance/books/place.html",
+        book=book,
+        exact=showing.exact,
+        better_places=queries.list_better_places(session, book),
+    )
 
 
 @pages.get(_FILE)
@@ -315,7 +325,8 @@ def workbook(year: int) -> ViewResponse:
 @requires(SEE_BOOKS)
 def line(year: int, key: str) -> ViewResponse:
     """Show the accounts behind a line, or behind all lines of a section."""
-    if found := queries.lines(db.session()).get(key):
+    found = queries.lines(db.session()).get(key.removeprefix(LINE_PREFIX))
+    if found and key not in SECTION_WORDS:
         return _behind(
             year, found.name, lambda one: one.line == found, equity=key == EQUITY_BROUGHT
         )
@@ -375,9 +386,7 @@ def own_lines() -> ViewResponse:
     if form.run_on_submit(services.add_line):
         return flash_and_redirect("Raden är tillagd. Nu kan konton placeras på den.", ".own_lines")
     rows = queries.own_lines(db.session())
-    return form.render(
-        "finance/books/own_lines.html", rows=rows, notes=NOTES, sections=SECTION_WORDS
-    )
+    return form.render("finance/books/own_lines.html", rows=rows, sections=SECTION_WORDS)
 
 
 @pages.route("/egna-rader/<int:line_id>", methods=GET_POST)

@@ -14,7 +14,7 @@ from app.documents.files.domain import clean_filename
 from app.finance.books import documents, domain, queries
 from app.finance.books.domain import AccountChart, BookEvent, BookState, charts, checks, outcome
 from app.finance.books.domain.ledger import Ledger, dimension_of
-from app.finance.books.domain.lines import NOTES, StatementSection, as_read, own_key
+from app.finance.books.domain.lines import SECTION_WORDS, StatementSection, as_read, own_key
 from app.finance.books.domain.sie import LOST
 from app.finance.books.models import Book, OwnLine, Placement, TypedYear
 from app.finance.budget import queries as budget_queries
@@ -84,7 +84,7 @@ def add(session: Session, *, actor: Actor, brought: Brought) -> Book:
         packed=brought.packed,
         read_on=clock.today(),
         read_by=actor.name,
-        chart=charts.chart_of(ledger),
+        chart=_confirmed_chart(ledger, known) or charts.chart_of(ledger),
         dimension=next(iter(ledger.used_dimensions()), ""),
     )
     if known and known[0].dimension in ledger.used_dimensions():
@@ -92,6 +92,13 @@ def add(session: Session, *, actor: Actor, brought: Brought) -> Book:
     session.add(book)
     _note(session, actor, book, "read", f"läste in {book.filename}", sha256=book.sha256)
     return book
+
+
+def _confirmed_chart(ledger: Ledger, known: list[Book]) -> AccountChart | None:
+    """Return the chart of a book in use with the same accounts, so that its places carry over."""
+    in_use = (book for book in known if book.state is BookState.IN_USE)
+    alike = (book for book in in_use if book.ledger.chart == ledger.chart)
+    return next((book.chart for book in alike if charts.share_accounts(ledger, book.ledger)), None)
 
 
 def _mended(names: dict[str, str], known: list[Book]) -> dict[str, str]:
@@ -174,6 +181,8 @@ def place(
             raise DomainError("books.needs_line", key=key)
     others = [one for one in queries.books(session) if one is not book] if everywhere else []
     _move(session, actor, book, changed)
+    book.places_reviewed = True
+    session.flush()
     _placed_if_done(session, actor, book)
     return [
         one
@@ -261,7 +270,8 @@ def add_line(session: Session, *, actor: Actor, name: str, section: StatementSec
     """Add a line of the association's own to a note, and return its key."""
     _refuse_twice(session, name, section)
     session.add(row := OwnLine(name=name, section=section))
-    _note(session, actor, row, "line_added", f"lade till raden {name} i not {NOTES[section]}")
+    sentence = f"lade till raden {name} under {SECTION_WORDS[section]}"
+    _note(session, actor, row, "line_added", sentence)
     return own_key(row.id)
 
 

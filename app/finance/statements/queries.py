@@ -15,7 +15,14 @@ from app.finance.budget.domain.outlook import OutlookColumn
 from app.finance.budget.domain.plan import BudgetPlan
 from app.finance.budget.queries.outlook import equity, outlook
 from app.finance.statements import domain
-from app.finance.statements.domain import accounts, checks, fields, operations
+from app.finance.statements.domain import (
+    accounts,
+    balance_requirement,
+    checks,
+    fields,
+    notes,
+    operations,
+)
 from app.finance.statements.domain.accounts import Books
 from app.finance.statements.domain.initiatives import (
     Earlier,
@@ -116,6 +123,7 @@ def of_money(
         own.append(domain.ProseField("period", "Tiden som rapporten gäller", period))
         own += fields.expected("Prognos", forecast.operations(lines) if forecast else {})
     faults = _faults(session, found.now, made.tables, signed, names) if found else ()
+    faults = (*faults, *_better_places(session, found)) if found else ()
     return replace(
         made,
         exhibits={key: tuple(map(_printed, parts)) for key, parts in made.exhibits.items()},
@@ -173,7 +181,16 @@ def _books(session: Session, year: int, until: date | None, *, whole: bool) -> B
     month = None if whole else (year - 1, own[-1].ends_on.month)
     parts = (one for one in every.values() if not one.whole_year)
     same = next((one for one in parts if (one.year, one.ends_on.month) == month), None)
-    return Books(own[-1], every.get(date(year - 1, 12, 31)), books.lines(session), same)
+    before = every.get(date(year - 1, 12, 31))
+    needs_opening = whole and before and not before.opening
+    earlier = _closing_balances(session, year - 2) if needs_opening else None
+    return Books(own[-1], before, books.lines(session), same, earlier)
+
+
+def _closing_balances(session: Session, year: int) -> BookOutcome | None:
+    """Return a whole year's books, unless they are comparison figures without a balansräkning."""
+    outcome = books.outcome(session, year)
+    return outcome if outcome and outcome.whole_year and outcome.assets else None
 
 
 def ending_on(session: Session, year: int, day: str) -> Books | None:
@@ -202,13 +219,15 @@ def _exhibits(
     forecast: Expected | None,
     names: Mapping[int, str],
 ) -> dict[str, tuple[domain.Exhibit, ...]]:
+    numbered = notes.build_notes(found)
     return {
+        "balance_requirement": (balance_requirement.build_table(found),),
         "operating": (operations.operating(found, planned, forecast),),
         "investments": (accounts.investments(found),),
-        "income_statement": (accounts.income_statement(found),),
-        "balance_sheet": (accounts.balance_sheet(found),),
-        "cash_flow": (accounts.cash_flow(found),),
-        "notes": accounts.notes(found),
+        "income_statement": (notes.add_references(accounts.income_statement(found), numbered),),
+        "balance_sheet": (notes.add_references(accounts.balance_sheet(found), numbered),),
+        "cash_flow": (notes.add_references(accounts.cash_flow(found), numbered),),
+        "notes": numbered,
         "costs": (operations.costs(found, planned, forecast, names),),
     }
 
@@ -233,6 +252,12 @@ def _faults(
     if outcome.whole_year:
         yield from checks.unreceived(outcome, budget.contributions(session, year))
         yield from checks.large_equity(tables, organisation.charter(session).equity_percent)
+
+
+def _better_places(session: Session, used: Books) -> Iterator[domain.FailedCheck]:
+    book_ids = {outcome.book_id for outcome in (used.now, used.before) if outcome}
+    for book, places in books.find_books_to_review(session, used.now.year, book_ids):
+        yield checks.misplaced(book.called, f"{book.place}/konton", places)
 
 
 def _paid(session: Session, outcome: BookOutcome) -> dict[int, int]:

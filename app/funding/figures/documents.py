@@ -126,8 +126,8 @@ class _Outline:
         """Let the number of a note lead to what is called "Not" and that number."""
         for table in filter(None, (block.get("uppstallning") for block in blocks)):
             for row in table["rader"] if table["kolumner"][1:2] == [_NOTE_COLUMN] else ():
-                if row["celler"][1] in self.notes:
-                    row["not"] = self.notes[row["celler"][1]]
+                if (first := row["celler"][1].partition(",")[0]) in self.notes:
+                    row["not"] = self.notes[first]
 
 
 _NOTE_COLUMN = {"rubrik": "Not", "tal": False}

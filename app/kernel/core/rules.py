@@ -199,7 +199,8 @@ APPLICATIONS: tuple[Rule, ...] = (
     Rule(
         "ADD",
         "Varje summa är lika med sina delar, och samma sak har samma belopp i alla tabeller. En "
-        "halv krona per term är avrundning. Mer ska rättas eller förklaras i en not.",
+        "halv krona per term är avrundning. Mer ska rättas eller förklaras i en not. Det gäller "
+        "också noterna och balanskravsutredningen, och prövas i ören även när beloppen är i tkr.",
         "god redovisningssed",
         (E,),
         "finance.statements.domain",

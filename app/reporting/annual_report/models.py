@@ -46,6 +46,7 @@ class YearDocument(Base):
     year: Mapped[int]  # that it is about
     state: Mapped[DocumentState] = mapped_column(default=DocumentState.DRAFTING)
     until: Mapped[date | None]  # the last day of a delårsrapport's books, which newer ones leave
+    in_thousands: Mapped[bool] = mapped_column(default=False)  # its tables are in tkr
     annexes: Mapped[list[str]] = mapped_column(JSON)  # the keys of those chosen
     explanations: Mapped[dict[str, str]] = mapped_column(JSON)  # by what a failed check said
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), unique=True)

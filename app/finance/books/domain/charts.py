@@ -1,24 +1,36 @@
 """Where an account or an object probably belongs: a start that somebody looks through. Pure."""
 
 import re
-from collections.abc import Mapping
-from typing import TypeVar
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple, TypeVar
 
 from app.finance.books.domain import AccountChart
 from app.finance.books.domain.ledger import Ledger, dimension_of, is_balance
-from app.finance.books.domain.lines import NOTES, BookLine, StatementSection, all_lines, is_member
+from app.finance.books.domain.lines import (
+    ACCUMULATED,
+    ACQUISITION,
+    CURRENT_ASSETS,
+    DETAIL_KEYS,
+    BookLine,
+    StatementSection,
+    all_lines,
+    as_read,
+    is_member,
+)
 
 K = TypeVar("K")
 # How an account's number begins, by line; the longest beginning wins.
 _BOTH = {
-    "fixed_assets": "10 11 12 13",
-    "other_receivables": "14 15 16 18",
+    "acquisition": "10 11 12",
+    "financial_assets": "13",
+    "other_receivables": "14 15 16",
     "customers": "151",
-    "vat": "165",
     "accrued_income": "17",
+    "placements": "18",
     "cash": "19",
     "equity_brought": "20",
     "provisions": "21 22",
+    "pensions": "221",
     "long_debt": "23",
     "other_liabilities": "24 25 28",
     "taxes": "26 27",
@@ -28,11 +40,13 @@ _BOTH = {
 }
 _OWN = {
     AccountChart.BAS: {
-        "vat": "164",
+        "vat": "165",
         "suppliers": "244",
         "taxes": "25",
         "prepaid": "297",
         "contributions": "398",
+        "sale_gains": "397",
+        "sale_losses": "797",
         "rent": "50",
         "board": "641 724",
         "audit": "642",
@@ -40,15 +54,18 @@ _OWN = {
         "administration": "655",
         "staff": "68 7",
         "education": "761",
-        "depreciation": "77 78",
+        "impairment": "77",
+        "depreciation": "78",
         "other_cost": "79 89",
         "fin_income": "80 81 82 83",
+        "unrealised_gains": "829 832",
         "fin_cost": "84",
         "extraordinary": "87 88",
         "closing": "899",
     },
     AccountChart.KOMMUN_BAS: {
         "vat": "167",
+        "pensions": "222",
         "suppliers": "241 251",
         "prepaid": "298",
         "contributions": "35",
@@ -70,13 +87,24 @@ _BEGINNINGS = {
     }
     for chart, own in _OWN.items()
 }
+_UNREALISED = r"^(?!.*valuta).*(?:oreal|verkligt värde|värdeförändring)"
 # A word in the name says more than the number, but only within the number's section.
 _WORDS = {
+    "sale_gains": r"reavinst|realisationsvinst|vinst.*(?:avyttr|försälj)|försälj.*anläggning",
+    "sale_losses": r"reaförlust|realisationsförlust|förlust.*(?:avyttr|försälj)",
+    "unrealised_reversed": r"återf.*(?:oreal|värde)",
+    "unrealised_gains": _UNREALISED,
+    "unrealised_losses": _UNREALISED,
+    "financial_sale_gains": r"(?:vinst|försälj|avyttr).*(?:anläggning|\banl\b|långfristig)",
+    "impairment": r"^nedskr",
+    "accumulated": r"\back|avskr|nedskr|värdeminsk",
+    "pensions": r"pension",
     "state": r"\bstat|försäkringskass|arbetsförmedl",
     "other_income": r"\beu\b|\besf|projekt|övrig",
     "contributions": r"medlem|kommun|region|landsting|parter",
     "structural": r"struktur",
-    "individual": r"individ|insats|köp av (?:huvud)?verksamhet",
+    "individual": r"individ|insats|köp av (?:huvud)?verksamhet|bidrag till|lämnade bidrag",
+    "financial_audit": r"räkenskapsrevis",
     "audit": r"revis",
     "accounting": r"redovisning|bokföring|ekonomitjänst",
     "board": r"styrelse|förtroendeval",
@@ -84,7 +112,7 @@ _WORDS = {
     "rent": r"lokal",
     "administration": r"\badm|^kansli\w*$",
     "staff": r"^(?:personal|löner?|förbundschef)$",
-    "vat": r"moms",
+    "vat": r"moms|mervärde",
     "suppliers": r"leverantör",
     "prepaid": r"förutbetal\w+ (?:bidrag|intäkt)",
     "accrued_consultants": r"konsult",
@@ -94,12 +122,68 @@ _COMMON = {"driftbidrag", "från", "kommun", "stad", "region", "län", "landstin
 _STANDARD = all_lines()
 
 
+# Where the charts differ: what an account is called, and how its number then begins.
+_TELLING_NAMES = (
+    (r"\blön|slön|arbetsgivaravg|sociala avg|personalkostn|pensionskostn", "7", "5"),
+    (r"^arvode|styrelsearvode|förtroendeval", ("64", "72"), "5"),
+    (r"lokal", "50", "60"),
+    (r"revis|redovisningstj|konsult", ("64", "65"), "74"),
+    (r"avskr", "78", "79"),
+    (r"ränteint", "83", "84"),
+    (r"räntekost|bankkost|bankavg", ("84", "65"), "85"),
+    (r"leverantörsskuld", "244", ("241", "25")),
+    (r"bidrag", "39", "35"),
+    (r"moms", "165", "167"),
+)
+# The same by balances, for accounts without names: the group, the sign, and the chart's vote.
+_TELLING_BALANCES = {
+    ("39", -1): -1,
+    ("83", -1): -1,
+    ("84", 1): -1,
+    ("35", -1): 1,
+    ("84", -1): 1,
+    ("85", 1): 1,
+}
+
+
 def chart_of(ledger: Ledger) -> AccountChart:
-    """Return the chart that a file names, or that its accounts look like."""
-    if ledger.chart:
-        return AccountChart.KOMMUN_BAS if "kommun" in ledger.chart.lower() else AccountChart.BAS
-    starts = {account[:2] for account in ledger.years[0].amounts}
-    return AccountChart.KOMMUN_BAS if "35" in starts and "39" not in starts else AccountChart.BAS
+    """Return the chart that most of the telling accounts follow, and BAS when none tells.
+
+    SIE has no name for Kommun-Bas, so programs write a BAS name whatever the accounts are.
+    """
+    if "kommun" in ledger.chart.lower():
+        return AccountChart.KOMMUN_BAS
+    votes = sum(_vote_for_kommun_bas(ledger, account) for account in ledger.to_place())
+    return AccountChart.KOMMUN_BAS if votes > 0 else AccountChart.BAS
+
+
+def _vote_for_kommun_bas(ledger: Ledger, account: str) -> int:
+    name, sign = ledger.names.get(account, "").lower(), 1 if _balance(ledger, account) > 0 else -1
+    return _TELLING_BALANCES.get((account[:2], sign), 0) + sum(
+        account.startswith(kommun_bas) - account.startswith(bas)
+        for words, bas, kommun_bas in _TELLING_NAMES
+        if re.search(words, name)
+    )
+
+
+def _balance(ledger: Ledger, account: str) -> int:
+    """Return the latest amount that a file has on an account."""
+    for _, year in sorted(ledger.years.items(), reverse=True):
+        for amounts in (year.closing, year.results, year.opening):
+            if ore := amounts.get(account):
+                return ore
+    return 0
+
+
+def share_accounts(ledger: Ledger, other: Ledger) -> bool:
+    """Say whether most accounts of a file have the same number and name in another."""
+    accounts = ledger.to_place()
+    same = sum(
+        as_read(ledger.names[account]) == as_read(other.names[account])
+        for account in accounts
+        if account in ledger.names and account in other.names
+    )
+    return 2 * same > len(accounts)
 
 
 def section_of(ledger: Ledger, chart: AccountChart, key: str) -> StatementSection | None:
@@ -141,13 +225,49 @@ def suggested_line(
 ) -> str | None:
     """Return the key of a line; an object gets one by its name only."""
     section, name = section_of(ledger, chart, key), ledger.names.get(key, "").lower()
-    if section is StatementSection.RECEIVABLES and "koncernkonto" in name:  # a kommun is the bank
+    if section in CURRENT_ASSETS and "koncernkonto" in name:  # a kommun is the bank
         return StatementSection.CASH.value
     if not dimension_of(key):
-        numbered = _by_number(chart, key)
-        return line_by_name(name, section, lines) or (numbered.key if numbered else None)
+        return line_by_name(name, section, lines) or _line_by_number(ledger, chart, key)
     is_state = section is StatementSection.INCOME and re.search(_WORDS["state"], name)
     return _named(name, _among(section, lines)) or ("state" if is_state else None)
+
+
+def _line_by_number(ledger: Ledger, chart: AccountChart, account: str) -> str | None:
+    """Return the line of an account whose name points at none."""
+    line = _by_number(chart, account)
+    if line is None:
+        return None
+    if line.key == "vat" and ledger.names.get(account):  # a VAT account says so in its name
+        return "other_receivables"
+    if line.key == ACQUISITION and _balance(ledger, account) < 0:
+        return ACCUMULATED
+    return line.key
+
+
+class BetterPlace(NamedTuple):
+    """An account that stands on one line, while a line of ``DETAIL_KEYS`` is suggested."""
+
+    account: str
+    label: str
+    current: BookLine
+    suggested: BookLine
+
+    @property
+    def words(self) -> str:
+        """Return it as a sentence."""
+        return f"{self.label} står på ”{self.current.name}”. Förslag: ”{self.suggested.name}”."
+
+
+def find_better_places(
+    ledger: Ledger, chart: AccountChart, placed: Mapping[str, str], lines: Mapping[str, BookLine]
+) -> Iterator[BetterPlace]:
+    """Yield the accounts that seem to belong on a detail line; ``placed`` is line by account."""
+    for account, line in sorted(placed.items()):
+        if line not in DETAIL_KEYS and not dimension_of(account):
+            suggested = suggested_line(ledger, chart, account, lines)
+            if suggested in DETAIL_KEYS:
+                yield BetterPlace(account, ledger.called(account), lines[line], lines[suggested])
 
 
 def line_by_name(
@@ -161,7 +281,7 @@ def line_by_name(
 
 
 def _among(section: StatementSection | None, lines: Mapping[str, BookLine]) -> list[BookLine]:
-    return [line for line in lines.values() if line.section is section and section in NOTES]
+    return [line for line in lines.values() if line.section is section]
 
 
 def _named(name: str, among: list[BookLine]) -> str | None:
@@ -174,7 +294,7 @@ def _members(name: str, among: list[BookLine]) -> list[str]:
     members = {line.key: _stems(line.name) for line in among if is_member(line.key)}
     said = _stems(name)
     found = [key for key, stems in members.items() if (stems - _COMMON) & said]
-    if found or said - _COMMON - {"bidrag", "medlemsbidrag", "regionen", "kommunen"}:
+    if found or said - _COMMON - {"bidrag", "medlemsbidrag", "regionen", "kommunen", "landstinget"}:
         return found
     kind = "region" if re.search("region|landsting", name) else "kommun" * ("kommun" in name)
     return [key for key, stems in members.items() if kind in stems]

@@ -19,6 +19,7 @@ class StatementSection(StrEnum):
     CLOSING = "closing"  # the booking that moves the result to equity: in no table
     FIXED_ASSETS = "fixed_assets"
     RECEIVABLES = "receivables"
+    PLACEMENTS = "placements"
     CASH = "cash"
     EQUITY = "equity"
     PROVISIONS = "provisions"
@@ -36,7 +37,8 @@ class StatementSection(StrEnum):
         return 1 if self in ASSETS or self in _COSTS else -1
 
 
-ASSETS = (StatementSection.FIXED_ASSETS, StatementSection.RECEIVABLES, StatementSection.CASH)
+CURRENT_ASSETS = (StatementSection.RECEIVABLES, StatementSection.PLACEMENTS, StatementSection.CASH)
+ASSETS = (StatementSection.FIXED_ASSETS, *CURRENT_ASSETS)
 DEBTS = (StatementSection.PROVISIONS, StatementSection.LONG_DEBT, StatementSection.LIABILITIES)
 _COSTS = (StatementSection.COST, StatementSection.DEPRECIATION, StatementSection.FIN_COST)
 RESULTS = (
@@ -56,20 +58,28 @@ SECTION_WORDS = {
     StatementSection.CLOSING: "Bokslutsföring",
     StatementSection.FIXED_ASSETS: "Anläggningstillgångar",
     StatementSection.RECEIVABLES: "Kortfristiga fordringar",
+    StatementSection.PLACEMENTS: "Kortfristiga placeringar",
     StatementSection.CASH: "Kassa och bank",
     StatementSection.EQUITY: "Eget kapital",
     StatementSection.PROVISIONS: "Avsättningar",
     StatementSection.LONG_DEBT: "Långfristiga skulder",
     StatementSection.LIABILITIES: "Kortfristiga skulder",
 }
-# The sections whose lines are printed, by the number of their note; they take own lines too.
-NOTES = {
-    StatementSection.INCOME: 1,
-    StatementSection.COST: 2,
-    StatementSection.RECEIVABLES: 3,
-    StatementSection.LIABILITIES: 4,
-    StatementSection.EQUITY: 5,
-}
+# The sections that have a note in every årsredovisning.
+MAIN_SECTIONS = (
+    StatementSection.INCOME,
+    StatementSection.COST,
+    StatementSection.RECEIVABLES,
+    StatementSection.LIABILITIES,
+    StatementSection.EQUITY,
+)
+# The sections that take the association's own lines.
+NOTE_SECTIONS = tuple(
+    section
+    for section in StatementSection
+    if section
+    not in {StatementSection.CLOSING, StatementSection.FIXED_ASSETS, StatementSection.CASH}
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,6 +93,11 @@ class BookLine:
 
 STATE, INDIVIDUAL, STRUCTURAL = "state", "individual", "structural"
 EQUITY_BROUGHT = "equity_brought"
+AUDIT, FINANCIAL_AUDIT = "audit", "financial_audit"
+ACQUISITION, ACCUMULATED, FINANCIAL_ASSETS = "acquisition", "accumulated", "financial_assets"
+SALE_GAINS, FINANCIAL_SALE_GAINS, SALE_LOSSES = "sale_gains", "financial_sale_gains", "sale_losses"
+UNREALISED_GAINS, UNREALISED_LOSSES = "unrealised_gains", "unrealised_losses"
+UNREALISED_REVERSED = "unrealised_reversed"
 
 _FIRST = (
     BookLine(STATE, "Driftbidrag från staten", StatementSection.INCOME),
@@ -92,7 +107,7 @@ _FIRST = (
     BookLine("board", "Styrelsens arvoden och kostnader", StatementSection.COST),
     BookLine("administration", "Administration", StatementSection.COST),
     BookLine("rent", "Lokalhyra", StatementSection.COST),
-    BookLine("audit", "Revisionsarvoden", StatementSection.COST),
+    BookLine(AUDIT, "Revisionsarvoden", StatementSection.COST),
     BookLine("accounting", "Redovisningstjänster", StatementSection.COST),
     BookLine("education", "Utbildningar och konferenser", StatementSection.COST),
     BookLine("customers", "Kundfordringar", StatementSection.RECEIVABLES),
@@ -117,10 +132,54 @@ _LAST = (
     BookLine("other_receivables", "Övriga fordringar", StatementSection.RECEIVABLES),
     BookLine("other_accrued", "Övriga upplupna kostnader", StatementSection.LIABILITIES),
     BookLine("other_liabilities", "Övriga kortfristiga skulder", StatementSection.LIABILITIES),
-    *(BookLine(one.value, name, one) for one, name in SECTION_WORDS.items() if one not in NOTES),
+    BookLine("fixed_assets", "Anläggningstillgångar, ej uppdelade", StatementSection.FIXED_ASSETS),
+    *(
+        BookLine(section.value, name, section)
+        for section, name in SECTION_WORDS.items()
+        if section not in {*MAIN_SECTIONS, StatementSection.FIXED_ASSETS}
+    ),
 )
+_DETAILS = {
+    StatementSection.INCOME: {SALE_GAINS: "Realisationsvinster på anläggningstillgångar"},
+    StatementSection.COST: {
+        FINANCIAL_AUDIT: "Räkenskapsrevision",
+        SALE_LOSSES: "Realisationsförluster på anläggningstillgångar",
+    },
+    StatementSection.DEPRECIATION: {"impairment": "Nedskrivningar"},
+    StatementSection.FIN_INCOME: {
+        UNREALISED_GAINS: "Orealiserade vinster i värdepapper",
+        UNREALISED_REVERSED: "Återförda orealiserade vinster och förluster",
+        FINANCIAL_SALE_GAINS: "Realisationsvinster på finansiella anläggningstillgångar",
+    },
+    StatementSection.FIN_COST: {UNREALISED_LOSSES: "Orealiserade förluster i värdepapper"},
+    StatementSection.FIXED_ASSETS: {
+        ACQUISITION: "Inventarier med mera, anskaffningsvärde",
+        ACCUMULATED: "Inventarier med mera, ackumulerade avskrivningar",
+        FINANCIAL_ASSETS: "Finansiella anläggningstillgångar",
+    },
+    StatementSection.PROVISIONS: {"pensions": "Avsättningar för pensioner"},
+}
+_DETAIL_LINES = tuple(
+    BookLine(key, name, section)
+    for section, names in _DETAILS.items()
+    for key, name in names.items()
+)
+# What the notes, the cash flow and the balanskravsutredning must know and no total can tell.
+# Books that were placed before these lines existed may hold such amounts on other lines.
+DETAIL_KEYS = frozenset({StatementSection.PLACEMENTS.value, *(line.key for line in _DETAIL_LINES)})
+UNBUDGETED_KEYS = DETAIL_KEYS - {FINANCIAL_AUDIT}
 
 
+def line_address(key: str) -> str:
+    """Return the last part of the path to a line's accounts.
+
+    A section's general line has the section's key, and that path shows the whole section.
+    """
+    is_shared = key in NOTE_SECTIONS or key == StatementSection.FIXED_ASSETS
+    return f"{LINE_PREFIX}{key}" if is_shared else key
+
+
+LINE_PREFIX = "rad-"
 MEMBER_PREFIX = "member-"
 
 
@@ -147,7 +206,9 @@ def own_key(line_id: int) -> str:
 def all_lines(added: Iterable[BookLine] = ()) -> dict[str, BookLine]:
     """Return the lines that everybody has and those added, by key, in the order of print."""
     order = list(StatementSection)
-    found = sorted([*_FIRST, *added, *_LAST], key=lambda line: order.index(line.section))
+    found = sorted(
+        [*_FIRST, *added, *_DETAIL_LINES, *_LAST], key=lambda line: order.index(line.section)
+    )
     return {line.key: line for line in found}
 
 

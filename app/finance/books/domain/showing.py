@@ -6,11 +6,12 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from app.finance.books.domain.lines import (
     ASSETS,
     DEBTS,
-    NOTES,
+    MAIN_SECTIONS,
     RESULTS,
     SECTION_WORDS,
     BookLine,
     StatementSection,
+    line_address,
 )
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, period_words, whole_kronor
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table, Unit
@@ -60,7 +61,10 @@ def by_line(years: Sequence[BookOutcome], lines: Mapping[str, BookLine], way: Wa
                     key,
                     line.name,
                     tuple(
-                        printed(sign * ore.get(key, 0), way(one, key) if ore.get(key) else "")
+                        printed(
+                            sign * ore.get(key, 0),
+                            way(one, line_address(key)) if ore.get(key) else "",
+                        )
                         for one, ore in zip(years, amounts, strict=True)
                     ),
                 )
@@ -70,7 +74,7 @@ def by_line(years: Sequence[BookOutcome], lines: Mapping[str, BookLine], way: Wa
             if section is StatementSection.EQUITY:
                 own.append(Row("result", _RESULT, tuple(printed(one.result) for one in years)))
             yield from own
-            if own and section in NOTES:
+            if own[1:] or (own and section in MAIN_SECTIONS):
                 sums = tuple(printed(sign * one.total(section)) for one in years)
                 yield Row(section, f"Summa {SECTION_WORDS[section].lower()}", sums, RowWeight.SUM)
 
@@ -185,7 +189,8 @@ def balances(outcome: BookOutcome) -> Table:
             Cell(post.line.name),
             to_the_ore(opening[key] if known else None),
             to_the_ore(
-                closing[key], f"/bokforing/{outcome.year}/rader/{key[1]}" if printed else ""
+                closing[key],
+                f"/bokforing/{outcome.year}/rader/{line_address(key[1])}" if printed else "",
             ),
         )
         rows.append(Row("-".join(key), post.account_words, cells))

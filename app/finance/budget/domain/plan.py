@@ -15,6 +15,7 @@ from app.finance.books.domain.lines import (
     RESULTS,
     STATE,
     STRUCTURAL,
+    UNBUDGETED_KEYS,
     BookLine,
     StatementSection,
     is_member,
@@ -84,7 +85,11 @@ def is_contribution(line: str) -> bool:
 def budgeted(lines: Mapping[str, BookLine]) -> dict[str, BookLine]:
     """Return the lines that a budget has; nobody plans what is extraordinary."""
     wanted = set(RESULTS) - {StatementSection.EXTRAORDINARY}
-    return {key: one for key, one in lines.items() if one.section in wanted}
+    return {
+        key: one
+        for key, one in lines.items()
+        if one.section in wanted and key not in UNBUDGETED_KEYS
+    }
 
 
 def folded(name: str) -> str:

@@ -32,6 +32,7 @@ class PaperKind(StrEnum):
 
 HEADINGS = {
     "overview": "Översikt över verksamhetens utveckling",
+    "balance_requirement": "Balanskravsutredning",
     "operating": "Driftredovisning",
     "investments": "Investeringsredovisning",
     "income_statement": "Resultaträkning",
@@ -45,10 +46,9 @@ HEADINGS = {
     "planned": "Medel till insatser",
 }
 _OF_THE_BOOKS = ("operating", "income_statement", "balance_sheet", "notes", "costs", "initiatives")
+_WHOLE_YEAR = ("overview", "balance_requirement", "investments", "cash_flow")
 EXHIBITS = {
-    PaperKind.ANNUAL: tuple(
-        key for key in HEADINGS if key in {"overview", "investments", "cash_flow", *_OF_THE_BOOKS}
-    ),
+    PaperKind.ANNUAL: tuple(key for key in HEADINGS if key in {*_WHOLE_YEAR, *_OF_THE_BOOKS}),
     PaperKind.INTERIM: _OF_THE_BOOKS,
     PaperKind.PLAN: ("budget", "contributions", "planned"),
 }
@@ -145,7 +145,6 @@ class Item:
     key: str
     label: str
     weight: RowWeight = RowWeight.PLAIN
-    note: str = ""
     rare: bool = False
 
 
@@ -154,9 +153,9 @@ def heading(key: str, label: str) -> Item:
     return Item(key, label, RowWeight.HEADING)
 
 
-def total(key: str, label: str, note: str = "") -> Item:
+def total(key: str, label: str) -> Item:
     """Return a row that sums others."""
-    return Item(key, label, RowWeight.SUM, note)
+    return Item(key, label, RowWeight.SUM)
 
 
 def table(
@@ -171,7 +170,6 @@ def table(
             if item.weight is RowWeight.HEADING
             else tuple(one.cell(item.key) for one in columns),
             item.weight,
-            item.note,
         )
         for item in items
         if not item.rare or any(one.ore.get(item.key) for one in columns)

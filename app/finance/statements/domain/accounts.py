@@ -1,13 +1,21 @@
-"""Resultaträkning, balansräkning, kassaflödesanalys and notes, as LKBR sets them out. Pure."""
+"""Resultaträkning, balansräkning, kassaflödesanalys and investments, as in LKBR. Pure."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 
-from app.finance.books.domain.lines import NOTES, RESULTS, SECTION_WORDS, BookLine, StatementSection
+from app.finance.books.domain.lines import (
+    CURRENT_ASSETS,
+    FINANCIAL_ASSETS,
+    RESULTS,
+    SECTION_WORDS,
+    BookLine,
+    StatementSection,
+    line_address,
+)
 from app.finance.books.domain.outcome import BookOutcome
-from app.finance.budget.domain.plan import LUMP, is_contribution
 from app.finance.statements.domain import HEADINGS, Column, Exhibit, Item, heading, table, total
+from app.finance.statements.domain.movements import Movements, equipment, on_line, securities
 from app.funding.figures.domain.exhibits import Table
 from app.kernel.text.swedish import format_day
 
@@ -23,10 +31,25 @@ class Books:
     before: BookOutcome | None
     lines: Mapping[str, BookLine]
     same_period: BookOutcome | None = None  # of last year, beside the first part of this one
+    earlier: BookOutcome | None = None  # the whole year before last, where last year's start lacks
 
     def opening(self, booked: BookOutcome) -> BookOutcome | None:
         """Return the balances that a year began with: its own, or those of last year's end."""
-        return booked.opening or (self.before if booked is self.now else None)
+        if booked.opening:
+            return booked.opening
+        if booked is self.now:
+            return self.before
+        return self.earlier if booked is self.before else None
+
+    def has_amounts(self, section: StatementSection) -> bool:
+        """Say whether any line of a section has an amount in a column, also if they cancel out."""
+        same_period = None if section.is_balance else self.same_period
+        years = filter(None, (self.now, self.before or self.now.opening, same_period))
+        return any(
+            ore and self.lines[key].section is section
+            for booked in years
+            for key, ore in booked.lines.items()
+        )
 
     def columns(
         self,
@@ -72,7 +95,8 @@ def period(booked: BookOutcome) -> str:
 def links(booked: BookOutcome, behind: Mapping[str, str]) -> dict[str, str]:
     """Return where the accounts behind each line, section and initiative are."""
     start = f"/bokforing/{booked.year}"
-    found = {key: f"{start}/rader/{key}" for key in (*booked.lines, *_PRINTED)}
+    addresses = (*booked.lines, *map(line_address, booked.lines), *_PRINTED)
+    found = {key: f"{start}/rader/{key}" for key in addresses}
     found.pop(StatementSection.CLOSING, None)
     # The accounts of equity lack the year's result.
     found["equity_brought"] = found[StatementSection.EQUITY]
@@ -91,7 +115,7 @@ def initiative_key(initiative_id: int) -> str:
 
 
 def _section(section: StatementSection, *, rare: bool = False) -> Item:
-    return Item(section, SECTION_WORDS[section], note=str(NOTES.get(section, "")), rare=rare)
+    return Item(section, SECTION_WORDS[section], rare=rare)
 
 
 def results(sums: Mapping[StatementSection, int]) -> dict[str, int]:
@@ -107,7 +131,7 @@ def results(sums: Mapping[StatementSection, int]) -> dict[str, int]:
     return ore | {"operating_result": operating, "after_fin": after_fin, "result": result}
 
 
-def _result_word(booked: BookOutcome) -> str:
+def result_word(booked: BookOutcome) -> str:
     return "Årets resultat" if booked.whole_year else "Periodens resultat"
 
 
@@ -122,7 +146,7 @@ def income_statement(books: Books) -> Table:
         *map(_section, (StatementSection.FIN_INCOME, StatementSection.FIN_COST)),
         total("after_fin", "Resultat efter finansiella poster"),
         _section(StatementSection.EXTRAORDINARY),
-        total("result", _result_word(books.now)),
+        total("result", result_word(books.now)),
     )
     columns = books.columns(
         lambda one: results({part: one.total(part) for part in RESULTS}), periods=True
@@ -134,7 +158,7 @@ def _balances(booked: BookOutcome) -> dict[str, int]:
     ore: dict[str, int] = {one: booked.total(one) for one in StatementSection if one.is_balance}
     debts = ore[StatementSection.LONG_DEBT] + ore[StatementSection.LIABILITIES]
     return ore | {
-        "current_assets": ore[StatementSection.RECEIVABLES] + ore[StatementSection.CASH],
+        "current_assets": sum(ore[section] for section in CURRENT_ASSETS),
         "assets": booked.assets,
         "equity_brought": booked.equity - booked.result,
         "result": booked.result,
@@ -144,18 +168,24 @@ def _balances(booked: BookOutcome) -> dict[str, int]:
 
 def balance_sheet(books: Books) -> Table:
     """Return the balansräkning."""
+
+    def optional(section: StatementSection) -> Item:
+        return _section(section, rare=not books.has_amounts(section))
+
     items = (
         heading("assets_heading", "Tillgångar"),
-        _section(StatementSection.FIXED_ASSETS, rare=True),
-        *map(_section, (StatementSection.RECEIVABLES, StatementSection.CASH)),
+        optional(StatementSection.FIXED_ASSETS),
+        _section(StatementSection.RECEIVABLES),
+        optional(StatementSection.PLACEMENTS),
+        _section(StatementSection.CASH),
         total("current_assets", "Summa omsättningstillgångar"),
         total("assets", "Summa tillgångar"),
         heading("debts_heading", "Eget kapital, avsättningar och skulder"),
         Item("equity_brought", "Balanserat resultat"),
-        Item("result", _result_word(books.now)),
-        total(StatementSection.EQUITY, "Summa eget kapital", str(NOTES[StatementSection.EQUITY])),
-        _section(StatementSection.PROVISIONS, rare=True),
-        _section(StatementSection.LONG_DEBT, rare=True),
+        Item("result", result_word(books.now)),
+        total(StatementSection.EQUITY, "Summa eget kapital"),
+        optional(StatementSection.PROVISIONS),
+        optional(StatementSection.LONG_DEBT),
         _section(StatementSection.LIABILITIES),
         total("equity_and_liabilities", "Summa eget kapital, avsättningar och skulder"),
     )
@@ -177,8 +207,8 @@ def _flows(booked: BookOutcome, opening: BookOutcome | None) -> dict[str, int]:
     grew = {
         one: booked.total(one) - opening.total(one) for one in StatementSection if one.is_balance
     }
-    written_off = booked.total(StatementSection.DEPRECIATION)
-    non_cash = written_off + grew[StatementSection.PROVISIONS]
+    movements = Movements(booked, opening)
+    non_cash = sum(movements.non_cash.values())
     working = grew[StatementSection.LIABILITIES] - grew[StatementSection.RECEIVABLES]
     return ore | {
         "non_cash": non_cash,
@@ -186,7 +216,9 @@ def _flows(booked: BookOutcome, opening: BookOutcome | None) -> dict[str, int]:
         "receivables_change": -grew[StatementSection.RECEIVABLES],
         "liabilities_change": grew[StatementSection.LIABILITIES],
         "operating": booked.result + non_cash + working,
-        "investing": -grew[StatementSection.FIXED_ASSETS] - written_off,
+        "investing": movements.equipment_flow + movements.securities_flow,
+        "equipment": movements.equipment_flow,
+        "securities": movements.securities_flow,
         "financing": grew[StatementSection.LONG_DEBT],
         "direct": grew[StatementSection.EQUITY] - booked.result,
         "change": grew[StatementSection.CASH],
@@ -200,13 +232,18 @@ _BEHIND_FLOWS = {
     "financing": "lan",
     "closing": StatementSection.CASH,
 }
-_DIRECT = Item("direct", "Förändringar direkt i eget kapital", rare=True)
+DIRECT = Item("direct", "Förändringar direkt i eget kapital", rare=True)
 
 
 def cash_flow(books: Books) -> Table:
     """Return the kassaflödesanalys, by the indirect method."""
+    columns = books.columns(lambda one: _flows(one, books.opening(one)), _BEHIND_FLOWS)
+    investing_parts = (
+        Item("equipment", "varav inventarier med mera", rare=True),
+        Item("securities", "varav placeringar och värdepapper"),
+    )
     items = (
-        Item("result", _result_word(books.now)),
+        Item("result", result_word(books.now)),
         Item("non_cash", "Justering för ej likviditetspåverkande poster"),
         total(
             "before_working_capital", "Medel från verksamheten före förändring av rörelsekapital"
@@ -215,13 +252,13 @@ def cash_flow(books: Books) -> Table:
         Item("liabilities_change", "Ökning eller minskning (−) av kortfristiga skulder"),
         total("operating", "Kassaflöde från den löpande verksamheten"),
         Item("investing", "Kassaflöde från investeringsverksamheten"),
+        *(investing_parts if any(column.ore.get("securities") for column in columns) else ()),
         Item("financing", "Kassaflöde från finansieringsverksamheten"),
-        _DIRECT,
+        DIRECT,
         total("change", "Årets kassaflöde"),
         Item("opening", "Likvida medel vid årets början"),
         total("closing", "Likvida medel vid årets slut"),
     )
-    columns = books.columns(lambda one: _flows(one, books.opening(one)), _BEHIND_FLOWS)
     remark = " ".join(
         f"Kassaflödet för {one.heading} kan inte räknas ut, eftersom ingående balanser saknas."
         for one in columns
@@ -236,65 +273,25 @@ def investments(books: Books) -> Exhibit:
     def amounts(booked: BookOutcome) -> dict[str, int]:
         ore = {
             "depreciation": -booked.total(StatementSection.DEPRECIATION),
-            "closing": booked.total(StatementSection.FIXED_ASSETS),
+            "closing": equipment(booked),
         }
         if opening := books.opening(booked):
-            ore["opening"] = opening.total(StatementSection.FIXED_ASSETS)
-            ore["invested"] = ore["closing"] - ore["opening"] - ore["depreciation"]
+            ore["opening"] = equipment(opening)
+            ore["invested"] = Movements(booked, opening).invested
         return ore
 
-    columns = books.columns(amounts, {"closing": StatementSection.FIXED_ASSETS})
+    years = [*filter(None, (books.now, books.opening(books.now), books.before))]
+    has_financial = any(on_line(booked, FINANCIAL_ASSETS) for booked in years)
+    behind = {} if has_financial else {"closing": StatementSection.FIXED_ASSETS.value}
+    columns = books.columns(amounts, behind)
     if not any(columns[0].ore.values()):
-        return f"Förbundet har inte gjort några investeringar under {books.now.year}."
+        what = " i inventarier eller liknande" * any(map(securities, years))
+        return f"Förbundet har inte gjort några investeringar{what} under {books.now.year}."
     items = (
         Item("opening", "Anläggningstillgångar vid årets början"),
         Item("invested", "Årets investeringar, netto"),
         Item("depreciation", "Avskrivningar"),
         total("closing", "Anläggningstillgångar vid årets slut"),
     )
-    return table("investments", HEADINGS["investments"], items, columns)
-
-
-def notes(books: Books) -> tuple[Table, ...]:
-    """Return the notes: the lines of four sections, and how equity has changed."""
-    listed = [_note(books, section) for section in NOTES if section is not StatementSection.EQUITY]
-    return (*listed, _equity_note(books))
-
-
-def _named(section: StatementSection) -> tuple[str, str]:
-    return f"note_{NOTES[section]}", f"Not {NOTES[section]}. {SECTION_WORDS[section]}"
-
-
-def _note(books: Books, section: StatementSection) -> Table:
-    own = [line for line in books.lines.values() if line.section is section]
-
-    def amounts(booked: BookOutcome) -> dict[str, int]:
-        ore = booked.lines
-        # Contributions that are booked together do not say that a member has paid nothing.
-        known = (
-            one for one in own if one.key in ore or not (ore.get(LUMP) and is_contribution(one.key))
-        )
-        return {line.key: ore.get(line.key, 0) for line in known} | {"total": booked.total(section)}
-
-    items = (*(Item(line.key, line.name, rare=True) for line in own), total("total", "Summa"))
-    columns = books.columns(
-        amounts, {"total": section}, on_day=section.is_balance, periods=not section.is_balance
-    )
-    return table(*_named(section), items, columns)
-
-
-def _equity_note(books: Books) -> Table:
-    def amounts(booked: BookOutcome) -> dict[str, int]:
-        brought, opening = booked.equity - booked.result, books.opening(booked)
-        began = opening.equity if opening else brought
-        ore = {"opening": began, "direct": brought - began}
-        return ore | {"result": booked.result, "total": booked.equity}
-
-    items = (
-        Item("opening", "Eget kapital vid årets början"),
-        _DIRECT,
-        Item("result", _result_word(books.now)),
-        total("total", "Summa eget kapital"),
-    )
-    columns = books.columns(amounts, {"total": StatementSection.EQUITY}, on_day=True)
-    return table(*_named(StatementSection.EQUITY), items, columns)
+    remark = "Finansiella anläggningstillgångar ingår inte." if has_financial else ""
+    return table("investments", HEADINGS["investments"], items, columns, remark)

@@ -1,10 +1,11 @@
 """Stämmer det? The checks read the cells of the tables, so any figure in them is tried. Pure."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import product
 from typing import NamedTuple
 
+from app.finance.books.domain.charts import BetterPlace
 from app.finance.books.domain.checks import OpeningGap
 from app.finance.books.domain.outcome import BookOutcome, rounded, whole_kronor
 from app.finance.budget.domain.plan import LUMP, is_contribution
@@ -21,6 +22,10 @@ OVERTAKEN = "LAST:frozen"
 ROUNDED = "Beloppen är avrundade från ören, så en summa kan skilja någon krona från sina delar."
 LAST_YEAR = -1  # the place of its column, but in the overview
 
+_MOVING = ("placements", "provisions", "long_debt")  # whose notes go from opening to closing
+# The notes that rule LAST compares line by line, by the row of the statement that they explain.
+_BY_LINE = {"income": "note_1", "cost": "note_2", "receivables": "note_3", "liabilities": "note_4"}
+
 # Each total with its parts. The tables that are not named end in the sum of their rows.
 _SUMS: Mapping[str, Sequence[tuple[str, ...]]] = {
     "overview": [("result", "income", "cost", "financial")],
@@ -35,7 +40,7 @@ _SUMS: Mapping[str, Sequence[tuple[str, ...]]] = {
         ("result", "after_fin", "extraordinary"),
     ],
     "balance_sheet": [
-        ("current_assets", "receivables", "cash"),
+        ("current_assets", "receivables", "placements", "cash"),
         ("assets", "fixed_assets", "current_assets"),
         ("equity", "equity_brought", "result"),
         ("equity_and_liabilities", "equity", "provisions", "long_debt", "liabilities"),
@@ -46,7 +51,17 @@ _SUMS: Mapping[str, Sequence[tuple[str, ...]]] = {
         ("operating", "before_working_capital", "receivables_change", "liabilities_change"),
         ("change", "operating", "investing", "financing", "direct"),
         ("closing", "opening", "change"),
+        ("investing", "equipment", "securities"),
     ],
+    "note_fixed_assets": [
+        ("acquisition", "acquisition_opening", "purchases"),
+        ("accumulated", "accumulated_opening", "depreciation", "disposals"),
+        ("total", "acquisition", "accumulated", "unsplit", "financial_assets"),
+    ],
+    **{
+        f"note_{section}": [("total", "opening", "change", "purchases", "revaluation")]
+        for section in _MOVING
+    },
 }
 _OUTCOME = ("income_statement.result", "balance_sheet.equity")
 _CHIEF = (
@@ -72,6 +87,17 @@ _SAME = (
     ("balance_sheet.cash", "operating.cash"),
     ("balance_sheet.cash", "cash_flow.closing"),
     ("operating.initiatives", "-costs.total"),
+    ("income_statement.result", "balance_requirement.result"),
+    ("income_statement.depreciation", "-note_depreciation.total"),
+    ("income_statement.depreciation", "note_fixed_assets.depreciation"),
+    ("income_statement.depreciation", "-note_non_cash.depreciation"),
+    ("income_statement.fin_income", "note_fin_income.total"),
+    ("income_statement.fin_cost", "-note_fin_cost.total"),
+    ("income_statement.extraordinary", "note_extraordinary.total"),
+    *((f"balance_sheet.{row}", f"note_{row}.total") for row in ("fixed_assets", *_MOVING)),
+    ("cash_flow.non_cash", "note_non_cash.total"),
+    ("cash_flow.financing", "note_long_debt.change"),
+    ("note_non_cash.provisions", "note_provisions.change"),
 )
 
 
@@ -174,14 +200,26 @@ def _sums(cells: Cells, table: Table) -> Iterator[FailedCheck]:
         yield from _compared(*(cells.at(f"{table.key}.{row}", place) for row in rows))
 
 
-def with_rounding(table: Table) -> Table:
-    """Return the table, which says so when a sum in kronor is not that of the kronor above it."""
+def knows_sums(table: Table) -> bool:
+    """Say whether rule ADD knows which rows of a table add up to which."""
+    return table.key in _SUMS or any(row.key == "total" for row in table.rows)
+
+
+def differs_when_rounded(table: Table, round_ore: Callable[[int], int]) -> bool:
+    """Say whether rounding makes a printed sum differ from the printed amounts above it."""
     ore = {row.key: [cell.value for cell in row.cells] for row in table.rows}
     for whole, *parts in (rows for rows in _totals(table) if rows[0] in ore):
         for column in zip(ore[whole], *(ore[key] for key in parts if key in ore), strict=True):
-            said, *terms = (whole_kronor(one or 0) for one in column)
-            if None not in column and 0 < abs(said - sum(terms)) <= len(terms):
-                return replace(table, remark=f"{table.remark} {ROUNDED}".strip())
+            printed_sum, *terms = (round_ore(amount or 0) for amount in column)
+            if None not in column and 0 < abs(printed_sum - sum(terms)) <= len(terms):
+                return True
+    return False
+
+
+def with_rounding(table: Table) -> Table:
+    """Return the table, which says so when a sum in kronor is not that of the kronor above it."""
+    if differs_when_rounded(table, whole_kronor):
+        return replace(table, remark=f"{table.remark} {ROUNDED}".strip())
     return table
 
 
@@ -210,6 +248,7 @@ def _between(cells: Cells) -> Iterator[FailedCheck]:
         for one, other in _SAME:
             yield from _compared(at(one, place), at(other, place))
         yield from _compared(at("operating.fees", place), *_fees(cells, "note_1", place))
+    yield from _between_notes(cells)
     yield from _compared(at("contributions.total", 1), *_fees(cells, "budget", 0))
     if budget := cells.column("operating", "Budget"):
         yield from _compared(at("operating.initiatives", budget), at("-costs.total", budget))
@@ -220,6 +259,23 @@ def _between(cells: Cells) -> Iterator[FailedCheck]:
         yield from _compared(
             at(f"cash_flow.{row}_change"), at(name, later), at(f"-{name}", earlier)
         )
+
+
+def _between_notes(cells: Cells) -> Iterator[FailedCheck]:
+    at = cells.at
+    for place in (0, LAST_YEAR):
+        audit = (at(f"note_2.{line}", place) for line in ("audit", "financial_audit"))
+        yield from _compared(at("note_audit.total", place), *audit)
+        yield from _compared(
+            at("balance_requirement.unrealised", place),
+            at("-note_fin_income.unrealised_gains", place),
+            at("note_fin_cost.unrealised_losses", place),
+        )
+    for row in _MOVING:
+        yield from _compared(at(f"note_{row}.opening"), at(f"balance_sheet.{row}", LAST_YEAR))
+    if not cells.value("note_fixed_assets.unsplit", LAST_YEAR):
+        for name in ("note_fixed_assets.acquisition", "note_fixed_assets.accumulated"):
+            yield from _compared(at(f"{name}_opening"), at(name, LAST_YEAR))
 
 
 def _solidity(cells: Cells) -> Iterator[FailedCheck]:
@@ -265,11 +321,11 @@ def added(tables: Iterable[Table]) -> list[FailedCheck]:
 
 def _own_rows(cells: Cells) -> Iterator[str]:
     """Yield the rows that follow from no others, so that one change is told once."""
-    follow = {"result", "equity_brought"}
+    follow = {"result", "equity_brought", *_BY_LINE}
     for key, table in cells.tables.items():
-        if key in {"income_statement", "balance_sheet", "note_1", "note_2", "note_3", "note_4"}:
+        if key in {"income_statement", "balance_sheet", "balance_requirement", *_BY_LINE.values()}:
             for row in table.rows:
-                if row.weight is RowWeight.PLAIN and not row.note and row.key not in follow:
+                if row.weight is RowWeight.PLAIN and row.key not in follow:
                     yield f"{key}.{row.key}"
 
 
@@ -279,6 +335,8 @@ def changed(tables: Iterable[Table], signed: Iterable[Table], year: int) -> Iter
     if not then.tables or now.value("income_statement.result", LAST_YEAR) is None:
         return
     for name in dict.fromkeys([*_OUTCOME, *_own_rows(now), *_own_rows(then)]):
+        if name.partition(".")[0] not in then.tables:  # signed before that table was computed
+            continue
         here, there = now.at(name, LAST_YEAR), then.at(name)
         ore, was = now.value(name, LAST_YEAR) or 0, then.value(name) or 0
         spot = here or there
@@ -310,6 +368,20 @@ def overtaken(frozen: Frozen, tables: Sequence[Table]) -> Iterator[FailedCheck]:
             f"{'; '.join(captions)}. {' '.join(moved(then, now))}"
         )
         yield FailedCheck(OVERTAKEN, "LAST", text.strip(), frozen.path)
+
+
+def drop_newer_tables(today: Iterable[Table], frozen: Iterable[Table]) -> list[Table]:
+    """Return today's tables without the notes and the balanskravsutredning that a document lacks.
+
+    It may have been frozen before they were computed. Had the books changed, so would its
+    statements.
+    """
+    keys = {table.key for table in frozen}
+    return [
+        table
+        for table in today
+        if table.key in keys or not table.key.startswith(("note_", "balance_requirement"))
+    ]
 
 
 def without_books(frozen: Frozen) -> FailedCheck:
@@ -390,6 +462,13 @@ def unplaced(accounts: Sequence[str], href: str) -> FailedCheck:
         named = [*accounts[:5], f"{len(accounts) - 5} till"] if accounts[6:] else accounts
         text += f" Det här har saldo men ingen rad: {join_words(named)}."
     return FailedCheck(f"PLACE:{href}", "PLACE", text, href, stops=bool(accounts))
+
+
+def misplaced(called: str, href: str, places: Sequence[BetterPlace]) -> FailedCheck:
+    """Return a warning about accounts that a newer line may suit better (rule PLACE)."""
+    text = f"Se över kontonas rader i {called}. {' '.join(place.words for place in places)}"
+    key = f"PLACE:{href}:{','.join(place.account for place in places)}"
+    return FailedCheck(key, "PLACE", text, href)
 
 
 def large_equity(tables: Iterable[Table], limit: int) -> Iterator[FailedCheck]:

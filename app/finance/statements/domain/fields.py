@@ -122,6 +122,11 @@ def of_whole_year(tables: Iterable[Table]) -> Iterator[ProseField]:
     yield ProseField(
         "anstallda", "Antal anställda", None if staff is None else number(staff), source
     )
+    for suffix, words, place in (("", "", 0), (".i_fjol", " året innan", LAST_YEAR)):
+        ore = _ore(cells, "balance_requirement.total", place)
+        yield ProseField(
+            f"balanskravsresultat{suffix}", f"Balanskravsresultatet{words}", _money(ore)
+        )
     deviation = _ore(cells, "operating.result", cells.column("operating", DEVIATION))
     yield ProseField("avvikelse", "Resultatet minus det budgeterade", _money(deviation))
 

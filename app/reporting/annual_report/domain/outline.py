@@ -77,8 +77,9 @@ OUTLINES = {
         _asked(
             "balance",
             "Balanskravsresultat",
-            "Årets resultat efter balanskravsjusteringar, och hur ett underskott täcks. Utan "
-            "justeringar räcker: ”Balanskravsresultatet är lika med årets resultat, {{resultat}}.”",
+            "Utredningen räknas fram. Skriv hur ett nytt eller tidigare underskott återställs, "
+            "eller bara: ”Balanskravsresultatet är {{balanskravsresultat}}.”",
+            "balance_requirement",
         ),
         _asked(
             "staff",

@@ -169,6 +169,15 @@ def period(year: int, name: str) -> ViewResponse:
     return done("Perioden är ändrad. Läs att texten stämmer med de nya siffrorna.", found)
 
 
+@pages.post(f"{ONE}/enhet")
+@requires(WRITE_DOCUMENT)
+def unit(year: int, name: str) -> ViewResponse:
+    """Choose between kronor and tkr in the tables."""
+    document, in_thousands = _draft(year, name), request.form.get("unit") == "tkr"
+    routes.act(writing.choose_unit, document, in_thousands=in_thousands)
+    return done(f"Tabellerna visar nu belopp i {'tkr' if in_thousands else 'kronor'}.", document)
+
+
 @pages.route(f"{ONE}/avvikelser", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def checks(year: int, name: str) -> ViewResponse:

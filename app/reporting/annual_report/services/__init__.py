@@ -13,7 +13,7 @@ from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.documents.files.services import store, validate_upload
 from app.finance.budget import queries as budget
-from app.finance.statements.domain import MissingInput, Statements, checks
+from app.finance.statements.domain import MissingInput, Statements, checks, thousands
 from app.finance.statements.queries import statements
 from app.funding.figures.domain import keeping
 from app.funding.figures.domain.exhibits import Chapter, WholeDocument, as_annex, tables_in
@@ -117,6 +117,7 @@ def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> 
     """Return the text with today's figures; a page about one section does without ``annexes``."""
     signed = queries.signed_tables(session, found.year - 1)
     computed = statements(session, found.kind, found.year, signed=signed, until=found.until)
+    computed = thousands.convert_statements(computed) if found.in_thousands else computed
     goals = goal_queries.goals_table(session, found.year, results=found.kind is not PaperKind.PLAN)
     annual = goals and found.kind is PaperKind.ANNUAL
     if annual and (text := _goals_lack(session, found, whole=annexes)):
@@ -197,5 +198,5 @@ def changed_since(session: Session, found: YearDocument) -> Changes | None:
         return None
     frozen = queries.frozen_paper(found)
     then = [*tables_in((*frozen.chapters, *frozen.annexes))]
-    captions = keeping.changed(then, now)
+    captions = keeping.changed(then, checks.drop_newer_tables(now, then))
     return Changes(captions, [*checks.moved(then, now)]) if captions else None

@@ -40,6 +40,7 @@ def begin(session: Session, *, actor: Actor, kind: PaperKind, year: int) -> Year
         kind=kind,
         year=year,
         annexes=list(earlier.annexes if earlier else outline.ANNEXES[kind][:1]),
+        in_thousands=bool(earlier and earlier.in_thousands),
         explanations={},
         clauses=[],
         sections=_carried_over(earlier, year) if earlier else _sections(outline.OUTLINES[kind]),
@@ -72,6 +73,18 @@ def choose_period(session: Session, *, actor: Actor, document_id: int, until: st
     days = part_years(session, found.year) if found.kind is PaperKind.INTERIM else []
     found.until = day = db.or_404({str(one): one for one in days}.get(until))
     note(session, actor, found, "period_chosen", f"valde perioden till den {format_day(day)}")
+
+
+def choose_unit(session: Session, *, actor: Actor, document_id: int, in_thousands: bool) -> None:
+    """Let the tables of a draft be printed in tkr, or in kronor.
+
+    Raises:
+        DomainError: ``year_document.frozen``.
+    """
+    document = locked_in(session, document_id, DocumentState.DRAFTING)
+    document.in_thousands = in_thousands
+    unit = "tkr" if in_thousands else "kronor"
+    note(session, actor, document, "unit_chosen", f"valde belopp i {unit}")
 
 
 def _sections(rows: Iterable[outline.Usual | YearSection]) -> list[YearSection]:
@@ -280,6 +293,7 @@ def begin_correction(
         kind=old.kind,
         year=old.year,
         until=old.until,
+        in_thousands=old.in_thousands,
         annexes=list(old.annexes),
         explanations=dict(old.explanations),
         clauses=[],

@@ -144,6 +144,7 @@ _SCB = Tool(
                 fixed_assets=("Anläggningstillgångar", "10–13"),
                 customers=("Kundfordringar", "15"),
                 receivables=("Övriga kortfristiga fordringar", "16–17"),
+                placements=("Kortfristiga placeringar", "18"),
                 cash=("Kassa och bank", "19"),
                 assets=("Summa tillgångar", ""),
                 equity=("Eget kapital, med årets resultat", "20"),
@@ -183,6 +184,7 @@ _BY_LINE = {
     "contributions": "unparted",
     "customers": "customers",
     "suppliers": "suppliers",
+    "pensions": "pensions",
 }
 _PENSIONS = ("221", "222")
 _MOST_ACCOUNTS = 8

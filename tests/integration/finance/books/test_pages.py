@@ -325,7 +325,7 @@ def test_own_lines_are_added_renamed_and_removed_while_nothing_stands_on_them(of
     assert "finns redan" in office.fill(lines, name="lokalhyra").words
     office.fill(lines, name="Individinriktade insatser, ESF")
     office.fill(line)
-    assert "ESF-projekt Not 2" in office.fill(line, name="ESF-projekt").words
+    assert "ESF-projekt Verksamhetens kostnader" in office.fill(line, name="ESF-projekt").words
     office.use(sie(OPEN + "#KONTO 4010 esf-projekt"), rad_4010="new")
 
     assert "används i bokföringen för 2016" in office.client.post(f"{line}/ta-bort").words

@@ -18,6 +18,7 @@ from app.finance.statements.domain import (
     accounts,
     checks,
     fields,
+    notes,
     operations,
 )
 from app.finance.statements.domain.initiatives import (
@@ -332,7 +333,7 @@ def test_a_table_says_when_its_kronor_are_rounded_apart():
     def remark(ore):
         more = booked(2023, rent=1, audit=1)
         costs = replace(more, posts=tuple(one._replace(ore=one.ore + ore) for one in more.posts))
-        return checks.with_rounding(accounts.notes(accounts.Books(costs, None, LINES))[1]).remark
+        return checks.with_rounding(notes.build_notes(accounts.Books(costs, None, LINES))[1]).remark
 
     assert (remark(40), remark(10)) == (checks.ROUNDED, "")
 
@@ -340,7 +341,7 @@ def test_a_table_says_when_its_kronor_are_rounded_apart():
 def test_a_part_of_a_year_has_the_same_part_of_the_last_beside_it():
     part, same = booked(2024, month=8, state=500), booked(2023, month=8, state=450)
     books = accounts.Books(part, LAST, LINES, same)
-    made = [accounts.income_statement(books), *accounts.notes(books)]
+    made = [accounts.income_statement(books), *notes.build_notes(books)]
     assert made[0].columns[1:] == ("jan–aug 2024", "jan–aug 2023", "Helår 2023")
     assert printed(made, "note_1.total") == ["500", "450", "900"]
     assert made[3].columns[1:] == ("2024-08-31", "2023-12-31")

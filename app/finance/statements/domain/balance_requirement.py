@@ -1,0 +1,34 @@
+"""The balanskravsutredning: the year's result without what the balanskrav leaves out. Pure."""
+
+from app.finance.books.domain import lines
+from app.finance.books.domain.outcome import BookOutcome
+from app.finance.statements.domain import HEADINGS, Item, table, total
+from app.finance.statements.domain.accounts import Books
+from app.finance.statements.domain.movements import on_line, unrealised_result
+from app.funding.figures.domain.exhibits import Table
+
+KEY = "balance_requirement"
+_ITEMS = (
+    Item("result", "Årets resultat enligt resultaträkningen"),
+    Item("realised", "Avgår realisationsvinster"),
+    Item("unrealised", "Orealiserade vinster (−) och förluster i värdepapper"),
+    Item("reversed", "Återföring av orealiserade vinster och förluster i värdepapper", rare=True),
+    total("total", "Balanskravsresultat"),
+)
+
+
+def _amounts(booked: BookOutcome) -> dict[str, int]:
+    # A loss on a sale burdens the result, also when it is booked on the account for gains.
+    gains = (max(on_line(booked, key), 0) for key in (lines.SALE_GAINS, lines.FINANCIAL_SALE_GAINS))
+    ore = {
+        "result": booked.result,
+        "realised": -sum(gains),
+        "unrealised": -unrealised_result(booked),
+        "reversed": -on_line(booked, lines.UNREALISED_REVERSED),
+    }
+    return ore | {"total": sum(ore.values())}
+
+
+def build_table(books: Books) -> Table:
+    """Return the table for this year and last."""
+    return table(KEY, HEADINGS[KEY], _ITEMS, books.columns(_amounts))

@@ -1,0 +1,61 @@
+"""A document's tables in tkr. Only what is printed changes: every cell keeps its öre. Pure."""
+
+from dataclasses import replace
+
+from app.finance.statements.domain import IN_KRONOR, Exhibit, Statements, checks
+from app.funding.figures.domain.exhibits import Cell, Chart, RowWeight, Table, Unit
+from app.funding.figures.domain.showing import number
+
+ORE_PER_THOUSAND = 100_000
+ROUNDED = "Beloppen är avrundade till tusental kronor, så en summa kan skilja sig från sina delar."
+_IN_THOUSANDS = "Belopp i tkr"
+_CAPTION_UNIT = ", kronor"
+
+
+def whole_thousands(ore: int) -> int:
+    """Round öre to tkr in one step; a half goes away from zero."""
+    return (abs(ore) + ORE_PER_THOUSAND // 2) // ORE_PER_THOUSAND * (-1 if ore < 0 else 1)
+
+
+def convert_statements(statements: Statements) -> Statements:
+    """Return the same with every table and chart of money in tkr; prose keeps its kronor."""
+    exhibits = {key: tuple(map(convert, parts)) for key, parts in statements.exhibits.items()}
+    return replace(statements, exhibits=exhibits)
+
+
+def convert(exhibit: Exhibit) -> Exhibit:
+    """Return an exhibit in tkr; one without money stays as it is."""
+    if isinstance(exhibit, Chart):
+        return replace(exhibit, table=_convert_table(exhibit.table))
+    return exhibit if isinstance(exhibit, str) else _convert_table(exhibit)
+
+
+def _convert_table(table: Table) -> Table:
+    if table.columns[0] != IN_KRONOR and not _list_ore(table):
+        return table
+    rows = tuple(replace(row, cells=tuple(map(_convert_cell, row.cells))) for row in table.rows)
+    remark = table.remark.removesuffix(checks.ROUNDED).strip()
+    if _may_not_add_up(table):
+        remark = f"{remark} {ROUNDED}".strip()
+    converted = replace(table, rows=rows, remark=remark)
+    if table.columns[0] == IN_KRONOR:
+        return replace(converted, columns=(_IN_THOUSANDS, *table.columns[1:]))
+    return replace(converted, caption=f"{table.caption.removesuffix(_CAPTION_UNIT)}, tkr")
+
+
+def _convert_cell(cell: Cell) -> Cell:
+    if cell.unit is not Unit.ORE or cell.value is None:
+        return cell
+    return replace(cell, text=number(whole_thousands(cell.value)))
+
+
+def _list_ore(table: Table) -> list[int]:
+    cells = (cell for row in table.rows for cell in row.cells)
+    return [cell.value for cell in cells if cell.unit is Unit.ORE and cell.value is not None]
+
+
+def _may_not_add_up(table: Table) -> bool:
+    if checks.knows_sums(table):
+        return checks.differs_when_rounded(table, whole_thousands)
+    has_sum = any(row.weight is RowWeight.SUM for row in table.rows)
+    return has_sum and any(ore % ORE_PER_THOUSAND for ore in _list_ore(table))

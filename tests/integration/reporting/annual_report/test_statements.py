@@ -1,0 +1,88 @@
+"""The unit of a document's tables, and books that were placed before placements had a line."""
+
+from __future__ import annotations
+
+from datetime import date
+
+from app.finance.books import queries as book_queries
+from app.finance.books import services as books
+from app.finance.books.domain import AccountChart
+from app.finance.books.domain.outcome import Belonging
+from app.finance.statements import queries as statements
+from app.finance.statements.domain import PaperKind, checks
+from app.funding.figures.domain.exhibits import tables_in
+from app.reporting.annual_report import queries, services
+from app.reporting.annual_report.services import adopting, writing
+from tests.factories import year_documents as make
+from tests.factories.books import sie
+from tests.factories.statements import printed
+from tests.integration.reporting.annual_report.conftest import REPORT
+
+WITH_FUND = """
+#KONTO 1820 Räntefond
+#KONTO 8310 Ränta
+#KONTO 8321 "Orealiserad vinst"
+#IB 0 1820 500
+#IB 0 2067 -500
+#UB 0 1820 530
+#UB 0 1930 7
+#UB 0 2067 -500
+#RES 0 8310 -7
+#RES 0 8321 -30
+"""
+
+
+def test_tkr_is_frozen_with_the_document_and_inherited(
+    office, db_session, world, director, refusal
+):
+    make.book(db_session, world)
+    document = make.written(db_session, world)
+    office.post(f"{REPORT}/enhet", data={"unit": "tkr"})
+    adopting.freeze(db_session, actor=director, document_id=document.id)
+
+    frozen = [*tables_in(queries.frozen_paper(document).chapters)]
+    assert printed(frozen, "balance_requirement.total") == ["100", "–"]
+    assert {table.columns[0] for table in frozen} == {"Belopp i tkr"}
+    assert services.changed_since(db_session, document) is None
+    assert refusal(writing.choose_unit, document, in_thousands=False) == "frozen"
+    assert writing.begin(db_session, actor=director, kind=PaperKind.ANNUAL, year=2017).in_thousands
+
+
+def use_book(session, actor, content, ends_on, places=None):
+    book = books.add(session, actor=actor, brought=books.read("bok.se", content))
+    period = books.Period(ends_on, AccountChart.BAS, "")
+    books.confirm(session, actor=actor, book=book, version=book.version_id, period=period)
+    if book.new:
+        places = book_queries.suggestions(session, book) | places
+        books.place(session, actor=actor, book=book, version=book.version_id, places=places)
+    books.use(session, actor=actor, book=book, version=book.version_id)
+    return book
+
+
+def test_a_fund_among_the_receivables_is_pointed_out_until_somebody_has_chosen(
+    office, db_session, director
+):
+    old_places = {"1820": Belonging("other_receivables"), "8321": Belonging("fin_income")}
+    book = use_book(db_session, director, sie(WITH_FUND), date(2016, 12, 31), old_places)
+    book.places_reviewed = False  # as the migration leaves it
+    db_session.commit()
+    address = f"{book.place}/konton"
+
+    closing = statements.closing(db_session, 2016)
+    assert checks.Cells(closing.tables).value("balance_sheet.receivables") == 53_000
+    assert [(fault.key, fault.stops) for fault in closing.faults] == [
+        (f"PLACE:{address}:1820,8321", False)
+    ]
+    page = office.get(address)
+    assert "Förslag: ”Kortfristiga placeringar”" in page.words
+
+    office.post(address, data=page.form() | {"rad-8321": "unrealised_gains"})
+    assert statements.closing(db_session, 2016).faults == ()
+    later = use_book(db_session, director, sie(WITH_FUND, year=2017), date(2017, 1, 31))
+    assert later.places["1820"].line == "other_receivables"
+    assert book_queries.list_better_places(db_session, later) == []
+
+    line, section = (
+        office.get(f"/bokforing/2016/rader/{key}") for key in ("rad-fin_income", "fin_income")
+    )
+    assert ("Summa 7,00" in line.words, "Summa 37,00" in section.words) == (True, True)

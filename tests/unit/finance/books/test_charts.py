@@ -1,0 +1,89 @@
+"""Which chart a file follows, and the lines that its accounts are offered."""
+
+import pytest
+
+from app.finance.books.domain import AccountChart, charts
+from app.finance.books.domain.ledger import Balances, Ledger, is_balance
+from app.finance.books.domain.lines import all_lines, member_line
+
+LINES = all_lines([member_line(1, "Region Norr"), member_line(2, "Norsjö kommun")])
+# The account in Kommun-Bas and in BAS, its name, the sign of its balance, and its line.
+ACCOUNTS = [
+    ("1220", "1220", "Inventarier", 1, "acquisition"),
+    ("1229", "1229", "Ack avskrivningar inventarier", -1, "accumulated"),
+    ("1259", "1259", "Datorer", -1, "accumulated"),
+    ("1330", "1350", "Obligationer", 1, "financial_assets"),
+    ("1655", "1655", "Fordran Svenska ESF-rådet", 1, "other_receivables"),
+    ("1670", "1650", "Ingående moms", 1, "vat"),
+    ("1660", "1640", "Skattekonto", 1, "other_receivables"),
+    ("1710", "1710", "Förutbetalda hyror", 1, "accrued_income"),
+    ("1820", "1820", "Räntefond", 1, "placements"),
+    ("2210", "2210", "Avsättning för pensioner", -1, "pensions"),
+    ("2280", "2290", "Övriga avsättningar", -1, "provisions"),
+    ("2340", "2350", "Banklån", -1, "long_debt"),
+    ("2410", "2440", "Leverantörsskulder", -1, "suppliers"),
+    ("2710", "2710", "Personalens källskatt", -1, "taxes"),
+    ("2920", "2920", "Upplupna semesterlöner", -1, "other_accrued"),
+    ("2980", "2970", "Förutbetalda bidrag ESF", -1, "prepaid"),
+    ("3511", "3981", "Driftbidrag Arbetsförmedlingen", -1, "state"),
+    ("3520", "3982", "Driftbidrag landstinget", -1, "member-1"),
+    ("3531", "3983", "Driftbidrag Norsjö kommun", -1, "member-2"),
+    ("3580", "3985", "EU-bidrag", -1, "other_income"),
+    ("3810", "3973", "Vinst vid avyttring av inventarier", -1, "sale_gains"),
+    ("4538", "4020", "Bidrag till samverkansprojekt", 1, "individual"),
+    ("5020", "6410", "Arvoden förtroendevalda", 1, "board"),
+    ("5100", "7210", "Löner", 1, "staff"),
+    ("5610", "7510", "Arbetsgivaravgifter", 1, "staff"),
+    ("5730", "7410", "Pensionskostnader", 1, "staff"),
+    ("6010", "5010", "Lokalhyra", 1, "rent"),
+    ("7050", "5800", "Resor", 1, "other_cost"),
+    ("7451", "6420", "Revision", 1, "audit"),
+    ("7453", "6421", "Kostnad för räkenskapsrevision", 1, "financial_audit"),
+    ("7650", "7610", "Kurser och konferenser", 1, "education"),
+    ("7810", "7973", "Förlust vid avyttring av inventarier", 1, "sale_losses"),
+    ("7920", "7832", "Avskrivning inventarier", 1, "depreciation"),
+    ("7980", "7730", "Nedskrivning av inventarier", 1, "impairment"),
+    ("8440", "8310", "Ränteintäkter", -1, "fin_income"),
+    ("8470", "8321", "Orealiserad vinst värdepapper", -1, "unrealised_gains"),
+    ("8469", "8329", "Återföring av orealiserad vinst", 1, "unrealised_reversed"),
+    ("8482", "8331", "Orealiserade valutakursvinster", -1, "fin_income"),
+    ("8570", "8451", "Orealiserad förlust värdepapper", 1, "unrealised_losses"),
+    ("8520", "8410", "Räntekostnader", 1, "fin_cost"),
+]
+COLUMNS = {AccountChart.KOMMUN_BAS: 0, AccountChart.BAS: 1}
+
+
+def ledger_of(chart, rows=ACCOUNTS, *, declared="", named=True):
+    amounts = {row[COLUMNS[chart]]: row[3] * 100 for row in rows}
+    year = Balances(
+        closing={account: ore for account, ore in amounts.items() if is_balance(account)},
+        results={account: ore for account, ore in amounts.items() if not is_balance(account)},
+    )
+    names = {row[COLUMNS[chart]]: row[2] for row in rows if named}
+    return Ledger("SIE 4", chart=declared, names=names, years={0: year})
+
+
+@pytest.mark.parametrize("chart", COLUMNS)
+def test_every_account_is_offered_its_line(chart):
+    ledger = ledger_of(chart)
+    expected = {row[COLUMNS[chart]]: row[4] for row in ACCOUNTS}
+    assert {key: charts.suggested_line(ledger, chart, key, LINES) for key in expected} == expected
+
+
+@pytest.mark.parametrize("chart", COLUMNS)
+@pytest.mark.parametrize("declared", ["", "EUBAS97", "BAS2010"])
+@pytest.mark.parametrize("named", [True, False])
+def test_the_accounts_tell_the_chart_whatever_the_file_calls_it(chart, declared, named):
+    assert charts.chart_of(ledger_of(chart, declared=declared, named=named)) is chart
+
+
+def test_contributions_on_an_unusual_account_do_not_decide_the_chart():
+    rows = [row for row in ACCOUNTS if row[4] in {"staff", "rent"}]
+    rows.append(("3980", "3510", "Driftbidrag", -1, ""))
+    assert [charts.chart_of(ledger_of(chart, rows)) for chart in COLUMNS] == [*COLUMNS]
+
+
+def test_a_file_shares_its_accounts_only_with_one_that_names_them_alike():
+    bas, kommun_bas = ledger_of(AccountChart.BAS), ledger_of(AccountChart.KOMMUN_BAS)
+    assert charts.share_accounts(bas, ledger_of(AccountChart.BAS, ACCOUNTS[5:]))
+    assert not charts.share_accounts(bas, kommun_bas)
