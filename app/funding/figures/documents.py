@@ -34,6 +34,7 @@ _FLAGS = {
     RowWeight.HEADING: {"rubrikrad": True},
     RowWeight.SUM: {"summa": True},
 }
+_MONEY = {Unit.ORE, Unit.ORE_AS_TKR}
 _LISTED, _DEEPEST = 2, 4  # levels of headings: in the contents, and at all
 
 
@@ -162,7 +163,7 @@ def _chart(chart: Chart) -> Block:
     """Return the chart beside a table; none when there is nothing to draw."""
     rows = [(row.label, drawn) for row in chart.table.rows if (drawn := chart.drawn(row))]
     # What has cost nothing in the years that are drawn needs no bars; a share of nought does.
-    rows = [one for one in rows if any(cell.value or cell.unit is not Unit.ORE for cell in one[1])]
+    rows = [one for one in rows if any(cell.value or cell.unit not in _MONEY for cell in one[1])]
     cells = [cell for _, drawn in rows for cell in drawn]
     if not any(cell.value for cell in cells):
         return {}
@@ -187,16 +188,25 @@ def _chart(chart: Chart) -> Block:
 def _value(cell: Cell) -> float | None:
     if cell.value and cell.unit is Unit.PER_MILLE:
         return cell.value / 10
+    if cell.value and cell.unit is Unit.ORE_AS_TKR:
+        return cell.value / _PARTS[cell.unit]
     return round(cell.value / 100) if cell.value and cell.unit is Unit.ORE else cell.value
 
 
 _FORMATS = {
     Unit.ORE: "#,##0",
+    Unit.ORE_AS_TKR: "#,##0",
     Unit.COUNT: "#,##0",
     Unit.PER_CENT: "0\\ %",
     Unit.PER_MILLE: "0.0\\ %",
 }
-_PARTS = {Unit.ORE: 100, Unit.COUNT: 1, Unit.PER_CENT: 100, Unit.PER_MILLE: 1000}
+_PARTS = {
+    Unit.ORE: 100,
+    Unit.ORE_AS_TKR: 100_000,
+    Unit.COUNT: 1,
+    Unit.PER_CENT: 100,
+    Unit.PER_MILLE: 1000,
+}
 _LOOKS: dict[RowWeight, dict[str, object]] = {
     RowWeight.PLAIN: {},
     RowWeight.HEADING: {"bold": True},

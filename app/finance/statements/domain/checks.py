@@ -207,7 +207,7 @@ def knows_sums(table: Table) -> bool:
 
 def differs_when_rounded(table: Table, round_ore: Callable[[int], int]) -> bool:
     """Say whether rounding makes a printed sum differ from the printed amounts above it."""
-    ore = {row.key: [cell.value for cell in row.cells] for row in table.rows}
+    ore = {row.key: [cell.value for cell in table.cells_of(row)] for row in table.rows}
     for whole, *parts in (rows for rows in _totals(table) if rows[0] in ore):
         for column in zip(ore[whole], *(ore[key] for key in parts if key in ore), strict=True):
             printed_sum, *terms = (round_ore(amount or 0) for amount in column)

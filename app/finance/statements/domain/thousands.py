@@ -46,7 +46,7 @@ def _convert_table(table: Table) -> Table:
 def _convert_cell(cell: Cell) -> Cell:
     if cell.unit is not Unit.ORE or cell.value is None:
         return cell
-    return replace(cell, text=number(whole_thousands(cell.value)))
+    return replace(cell, text=number(whole_thousands(cell.value)), unit=Unit.ORE_AS_TKR)
 
 
 def _list_ore(table: Table) -> list[int]:

@@ -16,6 +16,7 @@ class Unit(StrEnum):
     """How the value of a cell is read."""
 
     ORE = "ore"
+    ORE_AS_TKR = "ore_as_tkr"  # the value is öre here too
     COUNT = "count"
     PER_CENT = "per_cent"  # whole: 30 is 30 %
     PER_MILLE = "per_mille"  # 125 is 12,5 %; its bars are not drawn against the whole

@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import date
+from io import BytesIO
 
+import openpyxl
 import pytest
 
 from app.finance.books.domain import showing
 from app.finance.books.domain.outcome import AccountPost
 from app.finance.statements.domain import accounts, checks, fields, notes, thousands
+from app.funding.figures.documents import workbook
 from app.funding.figures.domain import keeping
 from app.funding.figures.domain.exhibits import Chart, Row, RowWeight, Table, count_cell
 from tests.factories.statements import KR, LINES, booked, plain, printed, put_in, tables
@@ -259,6 +263,12 @@ def test_tables_in_tkr_keep_their_ore():
     assert {table.columns[0] for table in converted} == {"Belopp i tkr"}
     assert keeping.digest(converted) == keeping.digest(TABLES)
     assert [*checks.changed(tables(booked(2025, cash=1), NOW), converted, 2025)] == []
+
+
+def test_a_workbook_in_tkr_holds_thousands():
+    table = thousands.convert(checks.Cells(TABLES).tables["balance_requirement"])
+    sheet = openpyxl.load_workbook(BytesIO(workbook("Bokslut", [table], date(2025, 3, 1)))).active
+    assert [cell.value for cell in sheet[sheet.max_row]] == ["Balanskravsresultat", -264, 32.4]
 
 
 @pytest.mark.parametrize(("ore", "remark"), [(140_040, thousands.ROUNDED), (110_040, "")])
