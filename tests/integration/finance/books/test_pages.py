@@ -305,7 +305,7 @@ def test_rule_paid_an_object_on_an_initiative_is_compared_with_what_was_paid(
     project = f'#OBJEKT 6 1 "{found.name}"\n#OUB 0 4010 {{6 1}} 500'
 
     year = office.use(sie(OPEN + project, year=2017), "2017-08-31")
-    assert f"{found.name} 500 450 50 kr mer bokfört" in year.words
+    assert f"{found.name} 500 – 450 50 kr mer bokfört än utbetalt" in year.words
     assert queries.outcome(db_session, 2017).initiatives == {found.id: 50_000}
     assert "Summa 500,00" in client.get(f"/bokforing/2017/insatser/{found.id}").words
     assert (
@@ -327,7 +327,7 @@ def test_own_lines_are_added_renamed_and_removed_while_nothing_stands_on_them(of
     assert "finns redan" in office.fill(lines, name="lokalhyra").words
     office.fill(lines, name="Individinriktade insatser, ESF")
     office.fill(line)
-    assert "ESF-projekt Not 2" in office.fill(line, name="ESF-projekt").words
+    assert "ESF-projekt Verksamhetens kostnader" in office.fill(line, name="ESF-projekt").words
     office.use(sie(OPEN + "#KONTO 4010 esf-projekt"), rad_4010="new")
 
     assert "används i bokföringen för 2016" in office.client.post(f"{line}/ta-bort").words

@@ -34,7 +34,8 @@ PLACES = {
     2018: (
         "14711 own-vat, 14712 vat, 1951 cash, 2011 equity_brought, 251 suppliers, "
         "2991 other_accrued, 2992 own-salaries, 3511 state, 3512 member-1, 3513 member-2, "
-        "4631 structural, 20:10 own-10, 20:20 own-20, 20:30 own-30, 20:90 structural, 5011 staff, 7052 education, "
+        "4631 structural, 20:10 own-10, 20:20 own-20, 20:30 own-30, 20:90 structural, "
+        "5011 staff, 7052 education, "
         "7421 audit, 7699 administration"
     ),
 }
