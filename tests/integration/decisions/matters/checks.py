@@ -15,6 +15,8 @@ from app.documents.files import services as files
 from app.funding.agreements import queries as agreements
 from app.funding.agreements.domain import AgreementState
 from app.funding.applications.domain import ApplicationState
+from app.funding.ledger.domain import Measure
+from app.funding.ledger.queries import read_grants
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestState
 from app.funding.rulings import queries as rulings
@@ -26,6 +28,7 @@ from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import attestation
 from tests.integration.decisions.matters.model import POSTPONED, REJECTED, Grant, find_in_effect
+from tests.support import measures
 from tests.support.page_lint import text_of
 
 YEAR, BUDGET_YEAR = 2017, 2018
@@ -66,6 +69,38 @@ def check_stored(office):
     for paragraph in office.paragraphs:
         if not paragraph.is_open:
             yield from _check_locked(office, paragraph)
+    yield from _check_ledger(office)
+
+
+def _check_ledger(office):
+    """The ledger has what the signed §§ grant and what has been paid, and the frame counts it."""
+    ledger = read_grants(office.session)
+    in_effect = (find_in_effect(office.paragraphs, case) for case in office.applications)
+    grants = [grant for _, grant in filter(None, in_effect)]
+    signed = Grant(sum(grant.first_year for grant in grants), sum(grant.total for grant in grants))
+    granted = Grant(ledger.total(Measure.GRANTED, YEAR), ledger.total(Measure.GRANTED))
+    if granted != signed:
+        yield "I1", f"signed {signed}, in the ledger {granted}"
+    if initiative := office.find_initiative():
+        requests = payments.requests(office.session, initiative)
+        paid = sum(office.requested[row.id] for row in requests if row.state is RequestState.PAID)
+        account = payments.account(office.session, initiative)
+        in_ledger = ledger.total(Measure.PAID_FOR_YEAR)
+        if not in_ledger == paid == account.paid:
+            yield "I2", f"paid {paid}, in the ledger {in_ledger}, in the account {account.paid}"
+
+
+def check_measures(office):
+    """Every page that shows a measure of the initiative shows the ledger's amount."""
+    if initiative := office.find_initiative():
+        office.session.commit()
+        places = measures.list_places(initiative, YEAR)
+        compared = measures.compare_with_ledger(
+            office.session, office.get_writer(0), initiative, YEAR, places
+        )
+        for place, (shown, in_ledger) in compared.items():
+            if shown != in_ledger:
+                yield "I8", f"{place} shows {shown}, the ledger has {in_ledger}"
 
 
 def measure_payments(office):

@@ -212,7 +212,7 @@ class Office:
             raise BrokenInvariant(findings)
 
     def read_documents(self):
-        if findings := list(checks.check_documents(self)):
+        if findings := [*checks.check_documents(self), *checks.check_measures(self)]:
             raise BrokenInvariant(findings)
 
     @property
