@@ -82,13 +82,13 @@ class Activities:
         row = self.initiatives[initiative_id]
         return self._add(row.application_id, row.name, row.direction)
 
-    def of_name(self, name: str, year: int, line: str | None) -> int:
-        if alias := self.aliases.get((year, _fold(name))):
-            return alias
+    def find_grant(self, name: str, year: int) -> int | None:
         near = [grant for grant in self.grants[_fold(name)] if abs(grant[0] - year) <= NEAR_YEARS]
-        if near:
-            return self._add(*min(near, key=lambda grant: abs(grant[0] - year))[1:])
-        return self._add(None, name, line)
+        return self._add(*min(near, key=lambda grant: abs(grant[0] - year))[1:]) if near else None
+
+    def of_name(self, name: str, year: int, line: str | None) -> int:
+        alias = self.aliases.get((year, _fold(name)))
+        return alias or self.find_grant(name, year) or self._add(None, name, line)
 
 
 def _point(table: str, row_id: int, activity_id: int | None) -> None:
@@ -115,10 +115,12 @@ def _point_budgets(activities: Activities) -> None:
             if row.initiative_id:
                 _point(table, row.id, activities.of_initiative(row.initiative_id))
             elif row.name and row.line in FRAME_LINES:
-                activity_id = activities.of_name(row.same_as or row.name, row.year, row.line)
+                activity_id = activities.find_grant(row.same_as, row.year) or activities.of_name(
+                    row.name, row.year, row.line
+                )
                 _point(table, row.id, activity_id)
-                if row.same_as:
-                    activities.aliases[row.year, _fold(row.name)] = activity_id
+                for name in (row.name, row.same_as) if row.same_as else ():
+                    activities.aliases[row.year, _fold(name)] = activity_id
 
 
 def _is_project(key: str, own_line: str | None, account_lines: set[str]) -> bool:

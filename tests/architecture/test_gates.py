@@ -157,6 +157,7 @@ WRONG_IMPORTS = [
     ("meetings.review.notifications", "werkzeug", "no-http-below-routes"),
     ("decisions.delegated.services", "app.kernel.http.web", "no-http-below-routes"),
     ("documents.word.renderer", "flask_wtf", "no-http-below-routes"),
+    ("finance.statements.queries", "app.funding.payments.models", "one-ledger"),
 ]
 
 

@@ -15,10 +15,18 @@ from app.finance.budget import queries as budget
 from app.finance.budget.domain.plan import YEARS, BudgetItem, BudgetPlan
 from app.finance.budget.domain.sharing import EntryKind
 from app.finance.budget.domain.weighing import Equity
-from app.finance.ledger.domain import book_entries, budget_entries, year_end
+from app.finance.ledger.domain import (
+    LedgerRow,
+    book_entries,
+    budget_entries,
+    find_doubles,
+    group_rows,
+    year_end,
+)
 from app.finance.ledger.domain.outlook import Outlook, build_outlook, hindsight
 from app.funding.ledger import queries as funding
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
+from app.funding.ledger.domain.activities import Activity
 from app.kernel.core import clock
 
 _INTERIM = (8, 31)  # the day whose forecast is judged, in a year that is not under way
@@ -128,6 +136,18 @@ def read_ledger(session: Session, year: int, as_of: date | None = None) -> Ledge
 
 def reconcile(session: Session, booked: BookOutcome) -> year_end.Reconciliation:
     return year_end.reconcile(booked, funding.read_entries(session, [booked.year]))
+
+
+def list_doubles(
+    session: Session, plan: BudgetPlan, booked: BookOutcome
+) -> list[tuple[LedgerRow, Activity]]:
+    grants = Ledger.on(funding.read_entries(session, [plan.year]), None)
+    entries = [
+        *budget_entries(plan, plan.year),
+        *grants.list_entries(Measure.GRANTED, plan.year),
+        *book_entries(booked),
+    ]
+    return find_doubles(group_rows(entries, plan.lines))
 
 
 def list_accruals(session: Session, year: int) -> list[year_end.Accrual]:

@@ -132,7 +132,10 @@ def of_money(
         exhibits={key: tuple(map(_printed, parts)) for key, parts in made.exhibits.items()},
         fields=_by_name(*fields.of_year(year), *own),
         faults=tuple(sorted(faults, key=lambda one: not one.stops)),
-        lacks=tuple(_lacks(session, year, found, planned, whole=whole)),
+        lacks=(
+            *_lacks(session, year, found, planned, whole=whole),
+            *_doubles(session, plan, found),
+        ),
     )
 
 
@@ -276,6 +279,19 @@ def _lacks(
         what = "resultaträkningens jämförelsetal" if found.now.opening else "jämförelsetalen"
         text = f"Bokföringen för {year - 1} saknas, så {what} är tomma."
         yield domain.MissingInput(text, "/bokforing", stops=False)
+
+
+def _doubles(
+    session: Session, plan: BudgetPlan | None, books: Books | None
+) -> Iterator[domain.MissingInput]:
+    """Yield the rows of the budget that may be for an activity with another row."""
+    if plan is None or books is None:
+        return
+    for row, other in ledger.list_doubles(session, plan, books.now):
+        text = f"Är budgetens rad {row.label} samma insats som {other.name}? De visas var för sig."
+        yield domain.MissingInput(
+            text, f"/ekonomi/{plan.year}/rader/{row.item.key}#samma", stops=False
+        )
 
 
 def _participation(session: Session, year: int, as_of: date) -> Participation:

@@ -126,13 +126,7 @@ class _Row:
     @property
     def joined_with(self) -> Activity | None:
         activity = self.budgeted.activity if self.budgeted else None
-        is_own = (
-            activity
-            and activity.project_id
-            and self.budgeted
-            and activity.name == self.budgeted.name
-        )
-        return None if is_own else activity
+        return activity if activity and activity.is_funded else None
 
     @property
     def targets(self) -> list[Activity]:

@@ -58,24 +58,38 @@ def join(
     source: Activity,
     target: Activity | None,
 ) -> None:
-    """Point a named row of a year's budget at another activity; None makes it an own project.
+    """Say that a named row of a year's budget is for another activity; None: an own project.
 
-    What the year's books and forecasts have on an own project follows it.
+    Of two own projects the budget's is kept, since next year's budget has it too.
     """
     budget_year = locked(session, year)
-    sentence = f"angav att budgetens rad {name} är "
-    sentence += f"samma insats som {target.name}" if target else "en insats för sig"
+    outcome = f"samma insats som {target.name}" if target else "en insats för sig"
     target = target or resolve_activity(session, project(name, direction=source.direction))
     if target == source:
         return
+    if not (source.is_funded or target.is_funded):
+        _merge(session, actor, year, target, into=source)
+    else:
+        _point_rows(session, year, name, source, target)
+        if not source.is_funded:
+            _merge(session, actor, year, source, into=target)
+    log(session, actor, budget_year, "tied", f"angav att budgetens rad {name} är {outcome}")
+
+
+def _point_rows(session: Session, year: int, name: str, source: Activity, target: Activity) -> None:
     source_id, target_id = store_activity(session, source), store_activity(session, target)
     for version in queries.versions(session, year):
         for line in version.lines:
             if (line.name, line.activity_id) == (name, source_id):
                 line.activity_id = target_id
-    if not source.is_funded and source.name == name:
-        for forecast in queries.own_forecasts(session, year):
-            if forecast.activity_id == source_id:
-                forecast.activity_id = target_id
-        books.move_activity(session, actor=actor, year=year, source=source, target=target)
-    log(session, actor, budget_year, "tied", sentence)
+
+
+def _merge(
+    session: Session, actor: Actor | None, year: int, source: Activity, into: Activity
+) -> None:
+    """Move what a year's books and forecasts have on an own project to another activity."""
+    target_id = store_activity(session, into)
+    for forecast in queries.own_forecasts(session, year):
+        if forecast.activity_id == source.project_id:
+            forecast.activity_id = target_id
+    books.move_activity(session, actor=actor, year=year, source=source, target=into)

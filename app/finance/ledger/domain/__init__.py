@@ -1,6 +1,6 @@
 """Entries from the budget and the books, and the rows that a year's entries are sorted into."""
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from app.finance.books.domain.lines import RESULTS, BookLine
@@ -9,6 +9,7 @@ from app.finance.budget.domain.plan import (
     LUMP,
     BudgetItem,
     BudgetPlan,
+    are_alike,
     in_order,
     is_contribution,
 )
@@ -101,3 +102,24 @@ def group_rows(entries: Iterable[Entry], lines: Mapping[str, BookLine]) -> list[
             rows[item] = LedgerRow(item, lines[item.line], item.label(lines))
         rows[item].entries.append(entry)
     return [rows[item] for item in in_order(rows, lines)]
+
+
+def list_unbudgeted(rows: Iterable[LedgerRow]) -> list[Activity]:
+    """Return the activities that are granted or booked, and that the budget has no row for."""
+    return [
+        row.item.activity
+        for row in rows
+        if row.item.activity and row.of(Stage.GRANTED, Stage.BOOKED) and row.budget is None
+    ]
+
+
+def find_doubles(rows: Sequence[LedgerRow]) -> list[tuple[LedgerRow, Activity]]:
+    """Return what to ask about: budgeted own projects with a name like an unbudgeted activity's."""
+    unbudgeted = list_unbudgeted(rows)
+    return [
+        (row, other)
+        for row in rows
+        if row.item.is_planned and row.budget is not None
+        for other in unbudgeted
+        if are_alike(row.label, other.name) and (other.is_funded or not row.of(Stage.BOOKED))
+    ]

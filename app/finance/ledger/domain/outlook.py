@@ -11,7 +11,7 @@ from app.finance.books.domain.outcome import rounded
 from app.finance.books.domain.showing import printed
 from app.finance.budget.domain import plan
 from app.finance.budget.domain.plan import BudgetPlan, Group
-from app.finance.ledger.domain import LedgerRow, group_rows
+from app.finance.ledger.domain import LedgerRow, find_doubles, group_rows, list_unbudgeted
 from app.finance.ledger.domain.forecast import OVERLAP, add_forecast, find_overlaps
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
 from app.funding.figures.domain.showing import percent
@@ -91,25 +91,11 @@ class Outlook:
 
     @property
     def unbudgeted(self) -> list[Activity]:
-        """Return the activities that are granted or booked, and that the budget has no row for."""
-        return [
-            row.item.activity
-            for row in self.rows
-            if row.item.activity and row.of(Stage.GRANTED, Stage.BOOKED) and row.budget is None
-        ]
+        return list_unbudgeted(self.rows)
 
     @property
     def doubles(self) -> list[tuple[LedgerRow, Activity]]:
-        """Return the budget's own projects that may be an unbudgeted activity with a like name."""
-        unbudgeted = self.unbudgeted
-        return [
-            (row, other)
-            for row in self.rows
-            if row.item.is_planned and row.budget is not None
-            for other in unbudgeted
-            if plan.are_alike(row.label, other.name)
-            and (other.is_funded or not row.of(Stage.BOOKED))
-        ]
+        return find_doubles(self.rows)
 
     def total(self, section: StatementSection, stage: Stage = Stage.FORECAST) -> int:
         """Return a row of the resultaträkning."""

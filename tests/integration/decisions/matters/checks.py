@@ -69,10 +69,9 @@ def check_stored(office):
     for paragraph in office.paragraphs:
         if not paragraph.is_open:
             yield from _check_locked(office, paragraph)
-    yield from _check_ledger(office)
 
 
-def _check_ledger(office):
+def check_ledger(office):
     """The ledger has what the signed §§ grant and what has been paid, and the frame counts it."""
     ledger = read_grants(office.session)
     in_effect = (find_in_effect(office.paragraphs, case) for case in office.applications)

@@ -208,7 +208,7 @@ class Office:
         return None
 
     def check(self):
-        if findings := list(checks.check_stored(self)):
+        if findings := list(checks.check_stored(self)) or list(checks.check_ledger(self)):
             raise BrokenInvariant(findings)
 
     def read_documents(self):

@@ -18,6 +18,8 @@ from app.finance.books import queries, services
 from app.finance.books.domain.outcome import Belonging
 from app.finance.budget import services as drafting
 from app.finance.budget.domain.plan import BudgetItem
+from app.finance.ledger.queries import read_ledger
+from app.funding.ledger.domain import Measure
 from app.funding.payments import queries as payments
 from app.funding.payments.services import adjusting
 from app.kernel.core.actor import Role
@@ -293,6 +295,10 @@ def test_destroyed_letters_are_taken_from_an_earlier_file(office):
     assert queries.books(office.session)[0].ledger.names["1930"] == "Företagskonto"
 
 
+def booked_by_initiative(session):
+    return read_ledger(session, 2017).by_initiative(Measure.BOOKED, 2017)
+
+
 def test_rule_paid_an_object_on_an_initiative_is_compared_with_what_was_paid(
     db_session, client, sign_in, clock
 ):
@@ -306,7 +312,7 @@ def test_rule_paid_an_object_on_an_initiative_is_compared_with_what_was_paid(
 
     year = office.use(sie(OPEN + project, year=2017), "2017-08-31")
     assert f"{found.name} 500 – 450 50 kr mer bokfört än utbetalt" in year.words
-    assert queries.outcome(db_session, 2017).initiatives == {found.id: 50_000}
+    assert booked_by_initiative(db_session) == {found.id: 50_000}
     assert "Summa 500,00" in client.get(f"/bokforing/2017/insatser/{found.id}").words
     assert (
         "Stämmer"
@@ -314,12 +320,13 @@ def test_rule_paid_an_object_on_an_initiative_is_compared_with_what_was_paid(
     )
 
     office.fill("/bokforing/filer/2/konton", insats_6_58_1="")
-    assert queries.outcome(db_session, 2017).initiatives == {}
+    assert booked_by_initiative(db_session) == {}
 
     own_account = sie(OPEN.replace("4010", "4011") + f'#KONTO 4011 "{found.name}"', year=2017)
     office.use(own_account, "2017-08-31")
     booked = queries.outcome(db_session, 2017)
-    assert (booked.initiatives, booked.lines["individual"]) == ({found.id: 70_000}, 70_000)
+    assert booked_by_initiative(db_session) == {found.id: 70_000}
+    assert booked.lines["individual"] == 70_000
 
 
 def test_own_lines_are_added_renamed_and_removed_while_nothing_stands_on_them(office):

@@ -6,15 +6,18 @@ from datetime import date
 import openpyxl
 import pytest
 
+from app.finance.activities.queries import list_projects
 from app.finance.books import queries as books
 from app.finance.books import services as bookkeeping
 from app.finance.books.domain import AccountChart
 from app.finance.budget import queries
 from app.finance.ledger.queries import read_ledger
+from app.finance.statements.queries import closing
 from app.funding.ledger.domain import Measure
 from app.funding.payments import queries as payments
 from app.funding.payments.services import adjusting
 from app.funding.rulings.queries import frame as frame_queries
+from app.reporting.year_end.queries.exports import export
 from tests.factories.economy import KR, RENT, STAFF, financed
 from tests.factories.reports import create_initiative, send_report
 
@@ -186,6 +189,31 @@ def test_a_planned_row_is_joined_with_the_initiative_that_it_became_without_a_ne
     desk.send(row, desk.sent)
     assert desk.send(row, {"same_as": "Något annat"}).request.path == row
     assert cells(desk.send(row, {"same_as": ""}), "Summa insatser")[5] == "185 000"
+
+
+def test_a_row_that_is_joined_with_a_project_in_the_books_is_one_row_everywhere(desk):
+    desk.draft(2017, frame="")
+    desk.fill(
+        "/budget/2017/1/andra",
+        {"new-0-name": "Lotsen", "new-0-line": "individual", "new-0-0": "90 000"},
+    )
+    desk.enter(2017)
+    book(desk, date(2017, 1, 31))
+    (row,) = {
+        link.partition("#")[0]
+        for link in desk.client.get("/ekonomi").tree.xpath("//tr[th='Lotsen']//a/@href")
+    }
+    (booked,) = (project for project in list_projects(desk.session) if project.name != "Lotsen")
+
+    desk.send(row, {"same_as": booked.key})
+
+    desk.session.expire_all()
+    costs = next(table for table in closing(desk.session, 2017).tables if table.key == "costs")
+    assert [(row.label, row.cells[0].value, row.cells[1].value) for row in costs.rows[:-2]] == [
+        ("Lotsen", 42_000 * KR, 90_000 * KR)
+    ]
+    values = export(desk.session, "finsam", 2017).parts[2].values
+    assert {42_000 * KR, 90_000 * KR} <= {value.fact.value for value in values if value.fact}
 
 
 def test_a_revision_tells_what_it_changes_and_what_is_already_spent(desk, found):

@@ -413,7 +413,7 @@ def test_amounts_that_disagree_are_reported(db_session, ledger):
 
     violations = list_money_violations(db_session, ledger.application)
 
-    assert [code for code, _ in violations] == ["I1", "I1", "I2"]
+    assert [code for code, _ in violations] == ["I1", "I2"]
 
 
 def test_changes_build_on_a_cut_and_are_revised_themselves(db_session, clock, new_client, sign_in):
