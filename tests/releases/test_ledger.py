@@ -24,6 +24,7 @@ import pytest
 
 from app import create_app
 from app.finance.books.queries import outcome
+from app.finance.statements import queries as statements
 from app.funding.ledger.domain import Measure
 from app.kernel.core import clock
 from app.kernel.database import db
@@ -58,6 +59,7 @@ def test_rows_that_met_by_name_point_at_one_activity(tmp_path):
         before_cut = read_thousands(app, "2027", "--as-of", "2027-01-31")
         with app.app_context(), db.new_session(read_only=True) as session:
             staff = outcome(session, 2016).lines["staff"]
+            faults = statements.closing(session, 2024).faults
     app.extensions["engine"].dispose()
 
     # budget, granted, returned, paid for, paid in, used, booked, forecast
@@ -76,3 +78,4 @@ def test_rows_that_met_by_name_point_at_one_activity(tmp_path):
     assert years[2016]["ESF Brygga till jobb"] == "– – – – – – 3800 3800"
     assert years[2016]["Kunskapslyftet"] == "– – – – – – 650 650"
     assert staff == 4_544_000_00
+    assert faults == ()  # the signed årsredovisning still has today's figures

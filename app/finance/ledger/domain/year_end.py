@@ -217,7 +217,7 @@ def accruals_table(year: int, accruals: Sequence[Accrual]) -> Table:
     columns = (
         "Insats",
         Measure.USED.heading(year),
-        f"{Measure.PAID_FOR_YEAR.heading(year)} till och med 31 december",
+        "Utbetalt den 31 december",
         "Upplupen kostnad",
         "Utbetalt men inte förbrukat",
         "Förskott för senare år",
@@ -225,6 +225,6 @@ def accruals_table(year: int, accruals: Sequence[Accrual]) -> Table:
     )
     explanation = (
         "Belopp i kronor. Upplupen kostnad är det som har förbrukats enligt godkända rapporter, "
-        "högst det beviljade, minus det som var utbetalt vid årets slut."
+        "högst det beviljade, minus det som var utbetalt för året vid dess slut."
     )
     return Table("accruals", f"Upplupna kostnader {year}", columns, tuple(rows), explanation)

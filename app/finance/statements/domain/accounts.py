@@ -14,10 +14,12 @@ from app.finance.books.domain.lines import (
     line_address,
 )
 from app.finance.books.domain.outcome import BookOutcome
+from app.finance.budget.domain.plan import folded
 from app.finance.ledger.domain import accounts_path
 from app.finance.statements.domain import HEADINGS, Column, Exhibit, Item, heading, table, total
 from app.finance.statements.domain.movements import Movements, equipment, on_line, securities
 from app.funding.figures.domain.exhibits import Table
+from app.funding.ledger.domain.activities import Activity
 from app.kernel.text.swedish import format_day
 
 _OF_THE_YEAR = {"opening", "direct", "equity_brought", "result"}  # which no balances tell
@@ -105,10 +107,16 @@ def links(booked: BookOutcome, behind: Mapping[str, str]) -> dict[str, str]:
     for row, key in behind.items():
         found[row] = found.get(key) or f"/aret/{booked.year}/bokslut/{key}"
     for activity in {post.activity for post in booked.posts if post.activity}:
-        found[activity.key] = accounts_path(booked.year, activity) or found.get("total", "")
+        found[row_key(activity)] = accounts_path(booked.year, activity) or found.get("total", "")
     if booked.whole_year:
         return found
     return {row: f"{path}?till={booked.ends_on}" for row, path in found.items()}
+
+
+def row_key(activity: Activity) -> str:
+    """Return the key of an activity's row. Frozen documents are compared by it, so it stays."""
+    is_plain = activity.initiative_id or not activity.is_named
+    return activity.key if is_plain else f"named-{folded(activity.name)}"
 
 
 def _section(section: StatementSection, *, rare: bool = False) -> Item:

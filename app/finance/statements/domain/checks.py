@@ -372,7 +372,7 @@ def overtaken(frozen: Frozen, tables: Sequence[Table]) -> Iterator[FailedCheck]:
 
 
 def drop_newer_tables(today: Iterable[Table], frozen: Iterable[Table]) -> list[Table]:
-    """Return today's tables without the notes and the balanskravsutredning that a document lacks.
+    """Return today's tables without the later kinds of table that a frozen document lacks.
 
     It may have been frozen before they were computed. Had the books changed, so would its
     statements.
@@ -381,7 +381,8 @@ def drop_newer_tables(today: Iterable[Table], frozen: Iterable[Table]) -> list[T
     return [
         table
         for table in today
-        if table.key in keys or not table.key.startswith(("note_", "balance_requirement"))
+        if table.key in keys
+        or not table.key.startswith(("note_", "balance_requirement", "projects"))
     ]
 
 

@@ -10,7 +10,7 @@ from app.finance.books.domain.outcome import AccountPost, BookOutcome, KeyFigure
 from app.finance.budget.domain import plan
 from app.finance.ledger.domain import book_entries
 from app.finance.statements.domain import HEADINGS, UNKNOWN, Column, Item, table, total
-from app.finance.statements.domain.accounts import Books, period
+from app.finance.statements.domain.accounts import Books, period, row_key
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
 from app.funding.figures.domain.showing import number
 from app.funding.ledger.domain import Entry
@@ -26,10 +26,7 @@ _BEHIND = {
     "other_income": "andra-intakter",
     "fees": "bidrag",
 }
-_REST = (
-    Item(UNALLOCATED.key, UNALLOCATED.name, rare=True),
-    total("total", "Summa insatser"),
-)
+_TOTAL = total("total", "Summa insatser")
 
 
 @dataclass(frozen=True, slots=True)
@@ -160,17 +157,23 @@ def operating(books: Books, budget: Expected | None, forecast: Expected | None) 
     return table("operating", HEADINGS["operating"], items, columns, remark)
 
 
-def _initiative_items(columns: Iterable[Mapping[Activity, int]]) -> list[Item]:
+def _initiative_items(columns: Iterable[Mapping[Activity, int]]) -> dict[Activity, Item]:
     """Return a row for each initiative that some column has, by name."""
-    named = {activity for column in columns for activity in column if activity.is_named}
-    ordered = sorted(named, key=lambda activity: activity.sort_key)
-    return [*(Item(activity.key, activity.name, rare=True) for activity in ordered), *_REST]
+    items: dict[Activity, Item] = {}
+    activities = {activity for column in columns for activity in column}
+    for activity in sorted(activities, key=lambda activity: activity.sort_key):
+        has_namesake = any(item.key == row_key(activity) for item in items.values())
+        items[activity] = Item(
+            activity.key if has_namesake else row_key(activity), activity.name, rare=True
+        )
+    return items
 
 
-def _by_row(amounts: Counter[Activity], items: Iterable[Item]) -> dict[str, int]:
+def _by_row(amounts: Counter[Activity], items: Mapping[Activity, Item]) -> dict[str, int]:
     """Return a column's öre, with nought for each initiative that only other columns have."""
-    ore = {activity.key: value for activity, value in amounts.items()}
-    return {item.key: ore.get(item.key, 0) for item in items} | {"total": amounts.total()}
+    return {item.key: amounts[activity] for activity, item in items.items()} | {
+        "total": amounts.total()
+    }
 
 
 def costs(books: Books, budget: Expected | None, forecast: Expected | None) -> Chart:
@@ -198,7 +201,7 @@ def costs(books: Books, budget: Expected | None, forecast: Expected | None) -> C
     columns, remark = _beside(own, budgeted, foreseen, books, 1)
     if unsplit := [column.heading for column in own if column.ore.keys() == {"total"}]:
         remark += f" Bokföringen för {join_words(unsplit).lower()} är inte uppdelad på insatser."
-    chart = table("costs", HEADINGS["costs"], items, columns, remark.strip())
+    chart = table("costs", HEADINGS["costs"], [*items.values(), _TOTAL], columns, remark.strip())
     series = (0, 1) if budget else (0, len(columns) - 1) if books.before else (0,)
     return Chart(chart, series, f"Staplar för vad varje insats har kostat {period(books.now)}.")
 
@@ -214,7 +217,7 @@ def project_results(books: Books) -> Table | None:
         return None
     spent = _for_initiatives(book_entries(books.now))
     cost = Counter({activity: -spent[activity] for activity in income})
-    items = [*_initiative_items([income])[: -len(_REST)], total("total", "Summa")]
+    items = _initiative_items([income])
     income_column, cost_column = _by_row(income, items), _by_row(cost, items)
     net = {key: ore + cost_column[key] for key, ore in income_column.items()}
     columns = [
@@ -222,7 +225,8 @@ def project_results(books: Books) -> Table | None:
         Column("Kostnader", cost_column),
         Column("Netto", net),
     ]
-    return table("projects", f"Insatser med egna intäkter {period(books.now)}", items, columns)
+    caption = f"Insatser med egna intäkter {period(books.now)}"
+    return table("projects", caption, [*items.values(), total("total", "Summa")], columns)
 
 
 def planned(years: Sequence[Expected]) -> Chart:
@@ -230,7 +234,7 @@ def planned(years: Sequence[Expected]) -> Chart:
     amounts = {year.heading: _for_initiatives(year.entries) for year in years}
     items = _initiative_items(amounts.values())
     columns = [Column(heading, _by_row(ore, items)) for heading, ore in amounts.items()]
-    chart = table("planned", HEADINGS["planned"], items, columns)
+    chart = table("planned", HEADINGS["planned"], [*items.values(), _TOTAL], columns)
     return Chart(chart, (0,), "Staplar för vad budgeten avsätter till varje insats.")
 
 

@@ -23,6 +23,7 @@ from app.funding.casework.models import SavedView
 from app.funding.ledger.domain import Ledger, Measure
 from app.funding.ledger.queries import read_grants
 from app.funding.rulings.models import ApplicationDecision
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import db, text_search
 from app.kernel.database.db import Statement, prepared
@@ -189,6 +190,7 @@ def view(session: Session, *, person_id: int, view_id: int) -> SavedView:
     return db.or_404(session.scalar(select(SavedView).filter_by(id=view_id, person_id=person_id)))
 
 
+_YEARS_AHEAD = 20  # more than any application spans
 _HANDED_IN = Application.case_id.is_not(None)
 _APPLIED = func.sum(case((Application.applied_ore > 0, Application.applied_ore), else_=0)).label(
     "applied"
@@ -225,11 +227,9 @@ def applied_by_year(session: Session, first: int) -> dict[str, int]:
 def granted_by_year(session: Session, first: int) -> dict[str, int]:
     """Return what decisions made here have granted, by the calendar year of the money, in öre."""
     moved_in = set(session.scalars(select(Application.id).filter_by(moved_in=True)))
-    entries = read_grants(session).entries
+    entries = read_grants(session, range(first, clock.today().year + _YEARS_AHEAD)).entries
     ledger = Ledger([entry for entry in entries if entry.application_id not in moved_in])
-    return {
-        str(year): ore for year, ore in ledger.by_year(Measure.GRANTED).items() if year >= first
-    }
+    return {str(year): ore for year, ore in ledger.by_year(Measure.GRANTED).items()}
 
 
 def _since(first: int) -> ColumnElement[bool]:

@@ -113,7 +113,7 @@ def test_a_part_of_a_year_is_set_against_the_budget_by_its_forecast():
     )
     assert printed(made, "operating.result") == ["200", "300", "310", "10", "100"]
     assert printed(made, "costs.initiative-1") == ["300", "650", "690", "−40", "0"]
-    assert printed(made, "costs.project-3") == ["0", "50", "0", "50", "0"]
+    assert printed(made, "costs.named-ny") == ["0", "50", "0", "50", "0"]
     assert printed(made, "costs.initiative-2") == []
     assert checks.added(made) == []
 
