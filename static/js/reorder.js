@@ -14,7 +14,7 @@ export function start(form) {
 
   const rows = () => /** @type {HTMLElement[]} */ ([...list.children]);
   const nameOf = (/** @type {HTMLElement} */ row) =>
-    row.querySelector(".reorder-main a, .reorder-main span").textContent.trim();
+    (row.querySelector(".reorder-main a, .reorder-main span") ?? row.querySelector(".reorder-main")).textContent.trim();
 
   const settle = () => rows().forEach((row, index, all) => {
     row.querySelector("[data-act=up]").disabled = index === 0;

@@ -14,9 +14,17 @@ from app.devtools.seed_minutes_play import one_page_pdf
 from app.documents.files import domain
 from app.documents.files import services as files
 from app.reporting.annual_report import queries, services
-from app.reporting.annual_report.domain import PaperKind, outline
+from app.reporting.annual_report.domain import PaperKind
+from app.reporting.annual_report.domain.outline import AnnexKind
 from app.reporting.annual_report.models import YearDocument
-from app.reporting.annual_report.services import adopting, sending, signing, writing
+from app.reporting.annual_report.services import (
+    adopting,
+    audits,
+    contents,
+    sending,
+    signing,
+    writing,
+)
 
 YEAR = earlier_years.YEARS[-1]
 ADOPTED_ON = date(YEAR + 1, 3, 21)
@@ -38,6 +46,8 @@ def account_for_the_year(player: Player) -> None:
         found = writing.begin(session, actor=office, kind=PaperKind.ANNUAL, year=YEAR)
         which: dict[str, Any] = {**player.cast.office, "document_id": found.id}
         _write(found, which)
+        _illustrate(found, which)
+        _describe_initiatives(found, which)
         adopting.freeze(**which)
     _adopt(player, which)
     with at(_SIGNED_ON):
@@ -73,7 +83,45 @@ def _write(found: YearDocument, which: dict[str, Any]) -> None:
                 text=text,
                 **which,
             )
-    writing.choose_annexes(annexes=outline.ANNEXES[PaperKind.ANNUAL], **which)
+    computed = [AnnexKind.INITIATIVES, AnnexKind.INDICATORS, AnnexKind.SOCIAL]
+    contents.choose_annexes(annexes=computed, **which)
+    own = earlier_years.WRITTEN["annex"]
+    annex = contents.add_annex(heading=own["heading"], **which)
+    writing.write(section_id=annex.id, version=annex.version_id, **own, **which)
+
+
+def _illustrate(document: YearDocument, which: dict[str, Any]) -> None:
+    summer = _draw_valley(("#cfe6ee", "#a3c4c0", "#6f9f8f", "#3f7566", "#e9f4f7"), 1000)
+    alt_text = "Teckning av en älvdal med skogsklädda berg i sommarsol."
+    contents.add_picture(section_id=None, file=summer, alt_text=alt_text, **which)
+    contents.add_picture(
+        section_id=next(section.id for section in document.sections if section.key == "foreword"),
+        file=_draw_valley(("#f6e3cf", "#d9c3c0", "#9fa6bd", "#5b6f91", "#fbf4ec"), 560),
+        alt_text="Teckning av en älvdal i vinterljus.",
+        caption="Förbundet verkar i Skellefteå och Norsjö, längs Skellefteälven.",
+        **which,
+    )
+
+
+def _draw_valley(colours: tuple[str, ...], height: int) -> services.Upload:
+    """Draw the sky, three ridges and a river, in that order of colours."""
+    sky, *bands = colours
+    picture, file = Image.new("RGB", (1500, height), sky), BytesIO()
+    pen = ImageDraw.Draw(picture)
+    pen.circle((1130, height * 0.24), height * 0.1, fill="#fff6d6")
+    for number, colour in enumerate(bands):
+        level, swell = height * (0.4 + 0.15 * number), height * (0.09 - 0.02 * number)
+        edge = [(x, level + swell * sin(x / (210 - 25 * number) + 2 * number)) for x in range(1501)]
+        pen.polygon([*edge, (1500, height), (0, height)], fill=colour)
+    picture.save(file, "PNG", compress_level=1)
+    return services.Upload("Älvdalen.png", file.getvalue())
+
+
+def _describe_initiatives(document: YearDocument, which: dict[str, Any]) -> None:
+    """They are from before the move to Klubba, so the office writes what an application says."""
+    for page in services.draft_of(which["session"], document).pages:
+        texts = page.offered_texts | earlier_years.WRITTEN["pages"].get(page.facts.name, {})
+        contents.review_initiative(initiative_id=page.facts.id, texts=texts, **which)
 
 
 def _adopt(player: Player, which: dict[str, Any]) -> None:
@@ -95,7 +143,11 @@ def _audit(player: Player, which: dict[str, Any]) -> None:
     with at(_SIGNED_ON):
         sending.send(recipients=[sending.Recipient(auditor.name, auditor.email)], **which)
     with at(_AUDITED_ON):
-        sending.take_audit(day=_AUDITED_ON, file=_letter("Revisionsberättelse"), **which)
+        for name, title in (
+            (auditor.name, "Revisionsberättelse"),
+            ("Statens revisor", "Revisionsberättelse, staten"),
+        ):
+            audits.take_audit(auditor=name, day=_AUDITED_ON, file=_letter(title), **which)
         recipients = [
             sending.Recipient(one.name, f"registrator-{one.id}@klubba.example", one.id)
             for one in members

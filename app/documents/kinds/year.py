@@ -12,12 +12,12 @@ _CHAPTER_FIELDS = {
     "ingress": optional(
         "Ett ensamt stycke mellan en rubrik och en tabell, som det hålls ihop med."
     ),
-    "stycke": optional("Ett stycke löpande text."),
+    "stycke": optional("Ett stycke löpande text. En bild sätts in i stället för stycket."),
     "punkt": optional("En punkt i en punktlista."),
     "tabellrubrik": optional(
-        "Vad en tabell heter. Tabellen och dess diagram sätts in efter stycket."
+        "Vad en tabell heter. Tabellen eller diagrammet sätts in efter stycket."
     ),
-    "anmarkning": optional("Det som står under en tabell."),
+    "anmarkning": optional("Det som står under en tabell eller en bild."),
 }
 
 RAPPORT = DocumentKind(
@@ -29,6 +29,12 @@ RAPPORT = DocumentKind(
         "underrubrik": optional("Raden under rubriken."),
         "lage": optional("Om dokumentet är ett utkast, ett förslag eller fastställt."),
         "framsida": Flag("Dokumentet har framsida och innehållsförteckning."),
+        "omslag": Rows(
+            "Framsidans bild, om dokumentet har en.",
+            {"beskrivning": optional("Bilden sätts in i stället för stycket.")},
+        ),
+        "omslagstext": optional("Bildtexten till framsidans bild."),
+        "medlemmar": optional("Förbundets medlemmar, på en rad."),
         "innehall": Rows(
             "Innehållsförteckningen.",
             {"forteckning": optional("Hela förteckningen sätts in i stället för stycket.")},

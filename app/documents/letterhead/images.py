@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from io import BytesIO
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from app.documents.letterhead.uploads import UnusableFileError
 
@@ -15,9 +16,12 @@ _MAX_PIXELS = 50_000_000
 _LOGOTYPE_SIZE = (1200, 600)  # pixels; 500 dpi at the largest printed width
 _PAGE_SIZE = (2480, 2480)  # pixels; the width of A4 at 300 dpi
 _MAX_UNSCALED_BYTES = 500_000  # the image is embedded in every document
+_PICTURE_SIZE = (1600, 1600)  # pixels; 250 dpi across the text
+_PHOTO_QUALITY = 82
 _WHITE_THRESHOLD = 245  # anything lighter is invisible on paper
 _SNIFF_SIZE = 4096  # bytes searched for a file signature
 _VECTOR_FORMATS = {b"<svg": "en SVG-fil", b"%PDF-": "en PDF-fil", b"%!PS": "en EPS-fil"}
+_HEIF_BRANDS = {b"ftypheic", b"ftypheix", b"ftypmif1", b"ftypavif"}
 
 
 def clean_logotype(content: bytes) -> bytes:
@@ -52,7 +56,46 @@ def normalise_image(content: bytes, media_type: str) -> bytes:
     return _encode(converted, _PAGE_SIZE, "JPEG" if is_jpeg else "PNG")
 
 
-def _open_image(content: bytes) -> Image:
+class CleanPicture(NamedTuple):
+    content: bytes
+    media_type: str
+    width: int
+    height: int
+
+
+def clean_picture(content: bytes) -> CleanPicture:
+    """Turn a picture upright, scale it for print, and drop its metadata, such as the location.
+
+    A drawing stays lossless while that is small; everything else becomes a JPEG.
+
+    Raises:
+        UnusableFileError: if it is not a raster image that can be read.
+    """
+    from PIL import Image, ImageCms  # noqa: PLC0415
+
+    if content[4:12] in _HEIF_BRANDS:
+        raise UnusableFileError(
+            "bilden är i formatet HEIC eller AVIF, som inte kan visas i alla dokument – spara "
+            "eller exportera den som JPEG"
+        )
+    original = _open_image(content, "bilden")
+    upright = _to_rgb(original).convert("RGBA")
+    upright.thumbnail(_PICTURE_SIZE)
+    image = Image.new("RGB", upright.size, "white")
+    image.paste(upright, mask=upright)
+    if original.mode in {"RGB", "RGBA"} and (profile := original.info.get("icc_profile")):
+        with suppress(ImageCms.PyCMSError):  # phones use a wider colour space than sRGB
+            srgb = ImageCms.createProfile("sRGB")
+            ImageCms.profileToProfile(image, BytesIO(profile), srgb, inPlace=True)
+    if original.format not in {"JPEG", "MPO"}:
+        png = _encode(image, _PICTURE_SIZE, "PNG")
+        if len(png) <= _MAX_UNSCALED_BYTES:
+            return CleanPicture(png, "image/png", *image.size)
+    jpeg = _encode(image, _PICTURE_SIZE, "JPEG", _PHOTO_QUALITY)
+    return CleanPicture(jpeg, "image/jpeg", *image.size)
+
+
+def _open_image(content: bytes, subject: str = "logotypen") -> Image:
     from PIL import Image  # noqa: PLC0415
 
     too_large = UnusableFileError(
@@ -79,7 +122,7 @@ def _open_image(content: bytes) -> Image:
                 "bilden går inte att läsa – spara den som PNG eller JPEG"
             ) from None
         raise UnusableFileError(
-            f"det är {what}, som inte kan visas i alla dokument – spara logotypen som PNG eller "
+            f"det är {what}, som inte kan visas i alla dokument – spara {subject} som PNG eller "
             "JPEG, eller be den som har gjort den om en sådan"
         ) from None
     return image
@@ -107,9 +150,9 @@ def _to_rgb(image: Image) -> Image:
     return converted or image.convert("RGB")
 
 
-def _encode(image: Image, max_size: tuple[int, int], image_format: str) -> bytes:
+def _encode(image: Image, max_size: tuple[int, int], image_format: str, quality: int = 90) -> bytes:
     image.thumbnail(max_size)
     image.info.clear()  # drop author and location metadata, and the now stale ICC profile
     stream = BytesIO()
-    image.save(stream, image_format, quality=90)
+    image.save(stream, image_format, quality=quality)
     return stream.getvalue()

@@ -35,15 +35,15 @@ def list_file_findings(session: Session, files: dict[str, str]) -> list[Sensitiv
     scans = session.scalars(select(FileScan).where(FileScan.sha256.in_(files)))
     by_sha256 = {scan.sha256: scan.finds for scan in scans}
     return [
-        SensitiveFinding(
-            SensitiveKind(what),
-            f"file:{sha256}:{place}",
-            f"{name}, {place}" if place else name,
-            text,
-        )
+        to_file_finding(sha256, name, *row)
         for sha256, name in files.items()
-        for what, place, text in by_sha256.get(sha256, ())
+        for row in by_sha256.get(sha256, ())
     ]
+
+
+def to_file_finding(sha256: str, name: str, what: str, place: str, text: str) -> SensitiveFinding:
+    where = f"{name}, {place}" if place else name
+    return SensitiveFinding(SensitiveKind(what), f"file:{sha256}:{place}", where, text)
 
 
 def scan_generated_documents(

@@ -22,19 +22,18 @@ _XMLNS = (
 _SHADES = (1, 0.35, 0, 0.65)  # colour intensity of each series
 _EMU = 635  # per twip
 _BAR_HEIGHT, _BAR_GAP, _PADDING, _CHAR_WIDTH, _MAX_HEIGHT = 220, 210, 100, 92, 9000  # twips
-_TALL_HEIGHT = 3500  # twips
 _LABEL_SHARE = 0.22  # share of the scale left free beyond the longest bar
-_MAX_LABEL_CHARS = 95  # the table shows the full label
+MAX_LABEL_CHARS = 95  # longer labels are cut
 _CONTENT_TYPES = "[Content_Types].xml"
 
 
-def chart_xml(chart: Mapping[str, Any], state: RenderState) -> str:
+def chart_xml(chart: Mapping[str, Any], state: RenderState, *, keep_next: bool) -> str:
     """Return the paragraph that shows a chart, and add the chart's part to ``state.charts``."""
     state.charts.append(_chart_part_xml(chart, state))
     state.pictures += 1
     number = len(state.charts)
     alt_text = quoteattr(clean_text(chart["beskrivning"]))
-    allow_break = '<w:keepNext w:val="0"/>' if is_tall(chart) else ""
+    allow_break = "" if keep_next else '<w:keepNext w:val="0"/>'
     return (_legend_xml(chart, state) if chart["nyckel"] else "") + (
         f"<w:p><w:pPr>{state.look.style_xml('Diagram')}{allow_break}</w:pPr><w:r><w:drawing>"
         f'<wp:inline xmlns:wp="{_DRAWING}/wordprocessingDrawing" {_XMLNS}>'
@@ -54,11 +53,6 @@ def _legend_xml(chart: Mapping[str, Any], state: RenderState) -> str:
         runs += f"<w:r>{TEXT_TAG}\u00a0{escape(clean_text(series['rubrik']))}\u2003</w:t></w:r>"
     style = state.look.style_xml("Tabelltext")
     return f'<w:p><w:pPr>{style}<w:keepNext/><w:jc w:val="center"/></w:pPr>{runs}</w:p>'
-
-
-def is_tall(chart: Mapping[str, Any]) -> bool:
-    """True if a page break is allowed between the chart and its table."""
-    return _height(chart) > _TALL_HEIGHT
 
 
 def add_chart_parts(parts: Parts, changed: Mapping[str, bytes], charts: Sequence[str]) -> Parts:
@@ -101,7 +95,7 @@ def _points(values: Sequence[object]) -> str:
 
 def _str_ref_xml(cells: str, texts: Sequence[str]) -> str:
     short = [
-        text if len(text) <= _MAX_LABEL_CHARS else f"{text[: _MAX_LABEL_CHARS - 1]}…"
+        text if len(text) <= MAX_LABEL_CHARS else f"{text[: MAX_LABEL_CHARS - 1]}…"
         for text in texts
     ]
     return f"<c:strRef><c:f>Blad1!{cells}</c:f><c:strCache>{_points(short)}</c:strCache></c:strRef>"

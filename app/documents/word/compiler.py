@@ -11,7 +11,7 @@ from functools import partial
 
 from lxml import etree
 
-from app.documents.word import exhibits, vocabulary
+from app.documents.word import exhibits, pictures, vocabulary
 from app.documents.word.ooxml import Element, Parts, find, find_text, parse_part, qname
 from app.documents.word.prose import spans_xml, split_spans, table_xml
 from app.documents.word.vocabulary import (
@@ -144,8 +144,8 @@ def _write_numbering(paths: ValuePaths, steps: list[Step], state: RenderState) -
 def _write_lines(paths: ValuePaths, steps: list[Step], state: RenderState) -> None:
     """Repeat a single-field paragraph for each non-blank line of the value.
 
-    A rich text table or the table of contents replaces the paragraph. An exhibit is written after
-    the paragraph that holds its caption.
+    A rich text table, a picture or the table of contents replaces the paragraph. An exhibit is
+    written after the paragraph that holds its caption.
     """
     if "tabell" in (block := state.current_item(paths[0])):
         state.out.append(table_xml(block, state))
@@ -154,6 +154,11 @@ def _write_lines(paths: ValuePaths, steps: list[Step], state: RenderState) -> No
         state.out.append(exhibits.toc_xml(block["poster"], state))
         return
     text, exhibit = vocabulary.as_text(state.get(paths[0])), block.get("uppstallning", {})
+    if "bild" in block:
+        state.out.append(pictures.picture_xml(block["bild"], text, state))
+        return
+    if block.get("ny_sida"):
+        state.out.append(exhibits.NEW_PAGE)
     lines: list[str | None] = [vocabulary.escape(line) for line in text.split("\n") if line.strip()]
     for state.line in [] if exhibit.get("utan_rubrik") else lines or [None]:
         run_steps(steps, state)

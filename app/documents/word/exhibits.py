@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 from xml.sax.saxutils import quoteattr
 
-from app.documents.word.charts import chart_xml, is_tall
+from app.documents.word.charts import chart_xml
 from app.documents.word.vocabulary import TEXT_TAG, RenderState, clean_text, escape
 
 Data = Mapping[str, Any]
@@ -22,6 +22,11 @@ _SENTENCE_CHARS = 40  # preferred width of a column of sentences; double for the
 _UNSPLIT_NUMERIC_LINES, _UNSPLIT_LINES = 30, 10
 _EDGE_ROWS = 2  # rows kept together at each end of a longer table
 _SPACER = '<w:p><w:pPr><w:spacing w:after="0" w:line="160" w:lineRule="exact"/></w:pPr></w:p>'
+NEW_PAGE = (
+    '<w:p><w:pPr><w:keepNext/><w:pageBreakBefore/><w:spacing w:before="0" w:after="0" w:line="20" '
+    'w:lineRule="exact"/></w:pPr></w:p>'
+)
+_BAR_CHARS, _BAR_WIDTH, _MIN_BAR = 9, 1800, 30  # a column of bars: at least, at most; a bar, twips
 _MC = "http://schemas.openxmlformats.org/markup-compatibility/2006"
 _W15 = "http://schemas.microsoft.com/office/word/2012/wordml"
 
@@ -106,15 +111,15 @@ class _ColumnGroup(NamedTuple):
 
 
 def exhibit_xml(table: Data, state: RenderState) -> str:
-    """Render a table, below its chart if any. Columns that do not fit continue in a new table."""
-    chart = chart_xml(table["diagram"], state) if "diagram" in table else ""
-    if chart and is_tall(table["diagram"]):
-        chart += _caption_xml(f"{table['namn']} – i siffror", state)
+    """Render a chart or a table. Columns that do not fit continue in a new table."""
+    has_remark = table.get("anmarkning_foljer", False)
+    if "diagram" in table:
+        return chart_xml(table["diagram"], state, keep_next=has_remark)
     continued = _caption_xml(f"{table['namn']}, fortsättning", state)
     tables = continued.join(
         _table_xml(table, group, state) for group in _group_columns(table, state.look.width)
     )
-    return chart + tables + ("" if table.get("anmarkning_foljer") else _SPACER)
+    return tables + ("" if has_remark else _SPACER)
 
 
 def _caption_xml(text: str, state: RenderState) -> str:
@@ -123,12 +128,14 @@ def _caption_xml(text: str, state: RenderState) -> str:
 
 def _text_width(text: str) -> int:
     """Estimate the width of a text, in digits."""
-    return len(text) - sum(map(text.count, _NARROW_CHARS)) // 2
+    return max(len(line) - sum(map(line.count, _NARROW_CHARS)) // 2 for line in text.split("\n"))
 
 
 def _measure_column(table: Data, column: int) -> tuple[int, int]:
     """Return a column's minimum and preferred width, in characters."""
     head = table["kolumner"][column]
+    if head.get("staplar"):
+        return _BAR_CHARS, _BAR_CHARS
     texts = [row["celler"][column] for row in table["rader"] if not _is_spanning_row(row)]
     longest = max(map(_text_width, texts), default=0)
     words = [_text_width(word) + 1 for text in (head["rubrik"], *texts) for word in text.split(" ")]
@@ -164,6 +171,8 @@ def _group_columns(table: Data, width: int) -> Iterator[_ColumnGroup]:
     for group in groups:
         widths = [minimum[index] for index in group]
         _widen(widths, [preferred[index] for index in group], width)
+        bars = [_BAR_WIDTH * table["kolumner"][index].get("staplar", False) for index in group]
+        _widen(widths, bars, width)
         _widen(widths, [_NUMBER_WIDTH * table["kolumner"][index]["tal"] for index in group], width)
         widths[0] = max(_MIN_LABEL_WIDTH, width - sum(widths[1:]))
         yield _ColumnGroup(group, widths, style)
@@ -206,9 +215,7 @@ def _keep_with_next(table: Data, group: _ColumnGroup) -> list[bool]:
     is_numeric = (
         sum(column["tal"] for column in table["kolumner"]) * 2 >= len(table["kolumner"]) - 1
     )
-    is_short = lines <= (
-        _UNSPLIT_NUMERIC_LINES if is_numeric and "diagram" not in table else _UNSPLIT_LINES
-    )
+    is_short = lines <= (_UNSPLIT_NUMERIC_LINES if is_numeric else _UNSPLIT_LINES)
     keep_next = [
         is_short
         or not _EDGE_ROWS - 1 <= index < len(rows) - _EDGE_ROWS
@@ -240,6 +247,9 @@ def _row_xml(table: Data, row: Data, group: _ColumnGroup, state: RenderState, *,
         props = '<w:vAlign w:val="bottom"/>'
     cells = ""
     for column, width in columns:
+        if table["kolumner"][column].get("staplar") and row.get("stapel"):
+            cells += _bar_cell_xml(row["stapel"], width, state, keep=keep)
+            continue
         text = _run_xml(row["celler"][column], _STATUS_FORMATS.get(row["celler"][column][:2], ""))
         if column == 1 and "not" in row:
             text = _link_xml(row["not"], text)
@@ -254,3 +264,17 @@ def _row_xml(table: Data, row: Data, group: _ColumnGroup, state: RenderState, *,
         )
     header = "<w:tblHeader/>" if row.get("huvud") else ""
     return f"<w:tr><w:trPr><w:cantSplit/>{header}</w:trPr>{cells}</w:tr>"
+
+
+def _bar_cell_xml(span: Sequence[int], width: int, state: RenderState, *, keep: bool) -> str:
+    """Draw a bar as a shaded empty paragraph; ``span`` is its start and length in per cent."""
+    room = width - _CELL_MARGINS
+    start, length = (room * share // 100 for share in span)
+    return (
+        f'<w:tc><w:tcPr><w:tcW w:w="{width}" w:type="dxa"/><w:vAlign w:val="center"/></w:tcPr>'
+        f"<w:p><w:pPr>{'<w:keepNext/>' * keep}"
+        f'<w:shd w:val="clear" w:color="auto" w:fill="{state.look.colour("Diagram")}"/>'
+        '<w:spacing w:before="0" w:after="0" w:line="150" w:lineRule="exact"/>'
+        f'<w:ind w:left="{start}" w:right="{max(0, room - start - max(length, _MIN_BAR))}"/>'
+        '<w:rPr><w:sz w:val="2"/></w:rPr></w:pPr></w:p></w:tc>'
+    )

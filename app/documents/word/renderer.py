@@ -1,13 +1,13 @@
 """Render a template: look up, sanitise and escape values, and report the missing ones."""
 
 import hashlib
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import lru_cache
 
 from lxml import etree
 
-from app.documents.word import charts, compiler, ooxml
+from app.documents.word import charts, compiler, ooxml, pictures
 from app.documents.word.compiler import Numbering, Step
 from app.documents.word.preprocessor import Preprocessor
 from app.documents.word.vocabulary import RenderState, Shape, TemplateStyles, Value, Vocabulary
@@ -38,10 +38,12 @@ def render(
     *,
     properties: ooxml.Properties,
     vocabulary: Vocabulary,
+    read_picture: Callable[[str], bytes] | None = None,
 ) -> Rendered:
     """Render a template. The same template, context and properties give identical bytes.
 
     ``vocabulary`` says which fields are lists, and which may be empty without counting as a gap.
+    ``read_picture`` returns the bytes with a SHA-256; a context with pictures needs it.
 
     Raises:
         NotWordError: if the template is not a Word document.
@@ -70,6 +72,8 @@ def render(
         numbering = compiled.numbering.build_part(state.new_lists)
         changed |= dict.fromkeys(compiled.parts.names_by_type("numbering+xml"), numbering)
     parts = charts.add_chart_parts(compiled.parts, changed, state.charts)
+    if read_picture:
+        parts = pictures.add_picture_parts(parts, state.images, read_picture)
     content = ooxml.build_docx(parts, properties)
     return Rendered(content, hashlib.sha256(content).hexdigest(), tuple(state.gaps))
 

@@ -28,7 +28,10 @@ class NewList(NamedTuple):
 Value: TypeAlias = "str | int | bool | Mapping[str, Value] | Sequence[Value] | None"
 
 BLOCK_KEYS = ("mellanrubrik", "stycke", "punkt")
-BLOCK_EXTRA_KEYS = ("utseende", "nummer", "niva", "tabell", "bokmarke", "uppstallning", "poster")
+BLOCK_EXTRA_KEYS = (
+    *("utseende", "nummer", "niva", "tabell", "bokmarke", "uppstallning", "poster"),
+    *("bild", "ny_sida"),
+)
 
 
 class Empty(Enum):
@@ -247,6 +250,7 @@ class RenderState:
     links: dict[str, str] | None = None  # the current part's links; None if it has no .rels
     look: TemplateStyles = field(default_factory=TemplateStyles)
     charts: list[str] = field(default_factory=list)  # the XML of each
+    images: dict[str, str] = field(default_factory=dict)  # media type by SHA-256
     bookmarks: set[int] = field(default_factory=set)  # already written
 
     def get(self, field_path: ValuePath) -> Value | Missing:

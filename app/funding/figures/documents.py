@@ -3,7 +3,7 @@
 import io
 import re
 from collections.abc import Container, Iterable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Any
 
@@ -12,10 +12,13 @@ from xlsxwriter.worksheet import Worksheet
 
 from app.association.organisation.domain import Letterhead, letterhead
 from app.documents.word import parse_prose
+from app.documents.word.charts import MAX_LABEL_CHARS
 from app.funding.figures.domain.exhibits import (
+    Caption,
     Cell,
     Chapter,
     Chart,
+    Picture,
     Row,
     RowWeight,
     Table,
@@ -44,6 +47,8 @@ def context(paper: WholeDocument, association: Letterhead, body: str) -> Block:
     signing = [outline.heading("Underskrifter", 1, annexes=False)] if paper.signers else []
     annexes = list(outline.blocks(paper.annexes, annexes=True))
     outline.link_notes([*chapters, *annexes])
+    cover = paper.cover
+    above_signatures = "\n".join(filter(None, (paper.attestation, paper.signing)))
     return {
         "forbund": letterhead(association),
         "dokumenttyp": paper.kind,
@@ -54,9 +59,14 @@ def context(paper: WholeDocument, association: Letterhead, body: str) -> Block:
         "underrubrik": paper.subtitle,
         "lage": paper.state,
         "framsida": not paper.is_brief,
+        "omslag": [{"beskrivning": cover.alt_text, "bild": _picture(cover) | {"omslag": True}}]
+        if cover
+        else [],
+        "omslagstext": cover.caption if cover else "",
+        "medlemmar": " · ".join(name.replace(" ", "\u00a0") for name in paper.members),
         "innehall": [{"forteckning": "Innehåll", "poster": outline.entries}],
         "kapitel": (chapters[1:] if paper.is_brief else chapters) + signing,
-        "underskrift": paper.signing if paper.signers else "",
+        "underskrift": above_signatures if paper.signers else "",
         "underskrifter": [
             {"namn": one.name, "funktion": one.function, "undertecknat": one.signed}
             for one in paper.signers
@@ -76,12 +86,18 @@ class _Outline:
 
     def blocks(self, chapters: Iterable[Chapter], *, annexes: bool) -> Iterator[Block]:
         for chapter in chapters:
-            yield self.heading(chapter.heading, chapter.level, annexes=annexes)
+            heading = self.heading(chapter.heading, chapter.level, annexes=annexes)
+            yield heading | ({"ny_sida": True} if chapter.starts_page else {})
             level = len(self.numbers[annexes])
             found: list[Block] = []
             for part in chapter.parts:
                 if isinstance(part, str):
                     found += self._text(part, level, annexes=annexes)
+                elif isinstance(part, Caption):
+                    found.append({"tabellrubrik": part.text, **self._place(part.text)})
+                elif isinstance(part, Picture):
+                    found.append({"stycke": part.alt_text, "bild": _picture(part)})
+                    found += [{"anmarkning": part.caption}] if part.caption else []
                 else:
                     found += self._exhibit(part, chapter.heading)
             if found[1:] and found[0].keys() == {"stycke"} and "uppstallning" in found[1]:
@@ -115,9 +131,10 @@ class _Outline:
 
     def _exhibit(self, part: Table | Chart, heading: str) -> Iterator[Block]:
         table = part.table if isinstance(part, Chart) else part
-        laid_out = _table(table) | (_chart(part) if isinstance(part, Chart) else {})
+        laid_out = _chart(part) if isinstance(part, Chart) else _table(table)
         caption = " ".join(table.caption.split()) or heading
         laid_out |= {"namn": caption, "utan_rubrik": caption == heading}
+        laid_out["anmarkning_foljer"] = bool(table.remark.strip())
         yield {"tabellrubrik": caption, "uppstallning": laid_out, **self._place(caption)}
         if table.remark:
             yield {"anmarkning": table.remark}
@@ -125,12 +142,22 @@ class _Outline:
     def link_notes(self, blocks: Iterable[Block]) -> None:
         """Let the number of a note lead to what is called "Not" and that number."""
         for table in filter(None, (block.get("uppstallning") for block in blocks)):
-            for row in table["rader"] if table["kolumner"][1:2] == [_NOTE_COLUMN] else ():
+            for row in table["rader"] if table.get("kolumner", [])[1:2] == [_NOTE_COLUMN] else ():
                 if row["celler"][1] in self.notes:
                     row["not"] = self.notes[row["celler"][1]]
 
 
 _NOTE_COLUMN = {"rubrik": "Not", "tal": False}
+
+
+def _picture(picture: Picture) -> Block:
+    return {
+        "sha256": picture.sha256,
+        "typ": picture.media_type,
+        "bredd": picture.width,
+        "hojd": picture.height,
+        "bildtext_foljer": bool(picture.caption),
+    }
 
 
 def _table(table: Table) -> Block:
@@ -145,7 +172,6 @@ def _table(table: Table) -> Block:
     return {
         "kolumner": [columns[0], *[_NOTE_COLUMN] * noted, *columns[1:]],
         "rader": [{"celler": cells(row), **_flags(row)} for row in table.rows],
-        "anmarkning_foljer": bool(table.remark.strip()),
     }
 
 
@@ -159,18 +185,24 @@ def _flags(row: Row) -> dict[str, bool]:
 
 
 def _chart(chart: Chart) -> Block:
-    """Return the chart beside a table; none when there is nothing to draw."""
-    rows = [(row.label, drawn) for row in chart.table.rows if (drawn := chart.drawn(row))]
-    # What has cost nothing in the years that are drawn needs no bars; a share of nought does.
-    rows = [one for one in rows if any(cell.value or cell.unit is not Unit.ORE for cell in one[1])]
+    """Print each number once: in a chart if that shows them all, or else in a table with bars."""
+    table = chart.table
+    rows = [(row.label, chart.drawn(row)) for row in table.rows]
     cells = [cell for _, drawn in rows for cell in drawn]
     if not any(cell.value for cell in cells):
-        return {}
+        return _table(table)
+    shows_all = len(chart.series) == len(table.columns) - 1 and not table.has_notes
+    if not shows_all or any(not drawn or len(label) > MAX_LABEL_CHARS for label, drawn in rows):
+        return _table_with_bars(chart)
+    numbers = "; ".join(
+        f"{label}: {', '.join(cell.text for cell in drawn)}" for label, drawn in rows
+    )
+    description = chart.description or table.caption
     return {
         "diagram": {
-            "beskrivning": chart.description or chart.table.caption,
+            "beskrivning": f"{description} {', '.join(chart.names)}. {numbers}.",
             "procent": any(cell.unit is Unit.PER_CENT for cell in cells),
-            "nyckel": len(chart.series) > 1 or sum(chart.table.numeric) > 1,
+            "nyckel": len(chart.series) > 1,
             "etiketter": [label for label, _ in rows],
             "serier": [
                 {
@@ -182,6 +214,19 @@ def _chart(chart: Chart) -> Block:
             ],
         }
     }
+
+
+def _table_with_bars(chart: Chart) -> Block:
+    """Return the table with a bar beside each number of the chart's first series."""
+    laid_out = _table(chart.table)
+    position = chart.series[0] + 2 + chart.table.has_notes
+    laid_out["kolumner"].insert(position, {"rubrik": "", "tal": True, "staplar": True})
+    first_series = replace(chart, series=chart.series[:1])
+    for row, spans in zip(laid_out["rader"], first_series.spans, strict=True):
+        row["celler"].insert(position, "")
+        if spans and spans[0][1]:
+            row["stapel"] = list(spans[0])
+    return laid_out
 
 
 def _value(cell: Cell) -> float | None:

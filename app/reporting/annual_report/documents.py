@@ -13,11 +13,22 @@ from app.reporting.annual_report.domain.outline import Draft
 from app.reporting.annual_report.models import YearDocument, YearSignature
 
 DRAFT = "Utkast"
+ATTESTATION = (
+    "Med våra underskrifter intygar vi att denna årsredovisning visar en rättvisande bild av hur "
+    "förbundets verksamhet har gått, av årets resultat och av den ekonomiska ställningen."
+)
+EDITION = 2  # the first printed the goals thrice, and a table for each question of the surveys
 _ENDED = "Skriver inte under: uppdraget har upphört"
 
 
 def paper(
-    found: YearDocument, draft: Draft, board: Sequence[Signatory], day: date, state: str = ""
+    found: YearDocument,
+    draft: Draft,
+    board: Sequence[Signatory],
+    day: date,
+    state: str = "",
+    *,
+    members: tuple[str, ...],
 ) -> WholeDocument:
     """Return the document with lines to sign on; the frozen one says nothing of its state."""
     signers = board if found.kind is PaperKind.ANNUAL else ()
@@ -31,7 +42,10 @@ def paper(
         state=_stating(state, found),
         case_number=found.case.number if found.case else "",
         signers=tuple(DocumentSigner(one.name, _function(one)) for one in signers),
-        signing="Årsredovisningen skrivs under av styrelsens ledamöter." if signers else "",
+        attestation=ATTESTATION if signers else "",
+        cover=draft.cover,
+        members=members,
+        edition=EDITION,
     )
 
 

@@ -19,6 +19,7 @@ from app.kernel.http.forms import (
     TextField,
     coerce_id,
 )
+from app.reporting.annual_report.domain.initiatives import TEXT_HEADINGS
 from app.reporting.annual_report.services import Upload
 from app.reporting.annual_report.services.sending import Answer, Recipient
 
@@ -64,6 +65,49 @@ class NewSectionForm(Form):
         coerce=coerce_id,
         default=1,
     )
+
+
+class NewAnnexForm(Form):
+    prevent_double_submit = True
+
+    heading = TextField("Rubrik", "Skriv en rubrik.", limit=200)
+
+
+class _PictureWords(Form):
+    alt_text = TextField(
+        "Alternativtext",
+        "Beskriv vad bilden visar.",
+        limit=300,
+        description="Vad bilden visar, för den som inte ser den. Läses upp av skärmläsare.",
+    )
+    caption = TextField("Bildtext", limit=300, description="Skrivs ut. Ange gärna fotografen.")
+
+
+class PictureForm(_PictureWords, forms.InlineConflictForm):
+    """The words of a picture that is there."""
+
+
+class NewPictureForm(_PictureWords, _FileForm):
+    file = FileField(
+        "Bild",
+        [FileRequired("Välj en bild.")],
+        description="JPEG eller PNG, högst 25 MB och 50 megapixlar. Bilden vänds rätt och "
+        "förminskas, och uppgifter om plats och kamera tas bort.",
+        render_kw={"accept": "image/jpeg,image/png"},
+    )
+
+
+class InitiativeForm(forms.InlineConflictForm):
+    """What is printed of an owner's words; an emptied field is left out."""
+
+    description = forms.RichTextField(TEXT_HEADINGS["description"])
+    target_group = forms.RichTextField(TEXT_HEADINGS["target_group"])
+    events = forms.RichTextField(TEXT_HEADINGS["events"])
+    outcome = forms.RichTextField(TEXT_HEADINGS["outcome"])
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        return {"texts": {name: self[name].data or "" for name in TEXT_HEADINGS}}
 
 
 class AnnexForm(forms.InlineConflictForm):
@@ -167,14 +211,24 @@ def send_form(offered: Mapping[str, Recipient], ticked: Iterable[str], version: 
     return SendForm.with_fields(rows, version=version)
 
 
-class AuditForm(_FileForm, forms.VersionForm):
-    """The revisionsberättelse."""
+class PublishAuditForm(Form):
+    release_reason = forms.ApprovalReasonField()
 
+
+class AuditForm(_FileForm):
+    """One revisionsberättelse."""
+
+    auditor = TextField(
+        "Revisor",
+        "Skriv vem som har skrivit under berättelsen.",
+        limit=200,
+        description="Den eller de som har skrivit under, gärna med vem som har utsett dem.",
+    )
     day = DateField("Berättelsens datum", "Ange den dag då revisionsberättelsen skrevs under.")
     file = FileField(
         "Revisionsberättelse",
         [FileRequired("Välj filen med revisionsberättelsen.")],
-        description="Helst en underskriven PDF, högst 25 MB. Flera berättelser läggs i samma fil.",
+        description="Helst en underskriven PDF, högst 25 MB.",
         render_kw={"accept": ACCEPT},
     )
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import date, datetime
+from typing import Any
 
 from sqlalchemy import JSON, CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
@@ -14,6 +15,7 @@ from app.kernel.database.db import Base, enum_check
 from app.kernel.mail.outbox import OutboxMessage
 from app.reporting.annual_report import domain
 from app.reporting.annual_report.domain import DocumentState, PaperKind, SignatureAnswer
+from app.reporting.annual_report.domain.outline import is_own_annex
 
 _CURRENT = text("replaced_on IS NULL")
 
@@ -46,8 +48,10 @@ class YearDocument(Base):
     year: Mapped[int]  # that it is about
     state: Mapped[DocumentState] = mapped_column(default=DocumentState.DRAFTING)
     until: Mapped[date | None]  # the last day of a delårsrapport's books, which newer ones leave
-    annexes: Mapped[list[str]] = mapped_column(JSON)  # the keys of those chosen
+    annexes: Mapped[list[str]] = mapped_column(JSON)  # the keys of those chosen, in order
     explanations: Mapped[dict[str, str]] = mapped_column(JSON)  # by what a failed check said
+    # By initiative id: the checksum of the owner's words that the office read, and its edits.
+    initiative_reviews: Mapped[dict[str, Any]] = mapped_column(default=dict)
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), unique=True)
     frozen_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # the latest
     chapters: Mapped[str] = mapped_column(default="", deferred=True)  # as frozen, in JSON
@@ -61,6 +65,7 @@ class YearDocument(Base):
     adopted_on: Mapped[date | None]
     final_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # what is sealed
     signed_on: Mapped[date | None]
+    # The newest file among ``audits``: whoever was sent that one was sent them all.
     audit_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     audited_on: Mapped[date | None]
     published_on: Mapped[date | None]
@@ -71,7 +76,12 @@ class YearDocument(Base):
     case: Mapped[Case | None] = relationship()
     frozen: Mapped[FileVersion | None] = relationship(foreign_keys=[frozen_id])
     final: Mapped[FileVersion | None] = relationship(foreign_keys=[final_id])
-    audit: Mapped[FileVersion | None] = relationship(foreign_keys=[audit_id])
+    audits: Mapped[list[AuditReport]] = relationship(
+        order_by="AuditReport.id", cascade="all, delete-orphan"
+    )
+    pictures: Mapped[list[YearPicture]] = relationship(
+        order_by="YearPicture.position", cascade="all, delete-orphan"
+    )
     sections: Mapped[list[YearSection]] = relationship(
         order_by="YearSection.position", cascade="all, delete-orphan"
     )
@@ -80,6 +90,11 @@ class YearDocument(Base):
     discharges: Mapped[list[Discharge]] = relationship(
         order_by="Discharge.id", cascade="all, delete-orphan"
     )
+
+    @property
+    def body_sections(self) -> list[YearSection]:
+        """The sections that are not annexes."""
+        return [section for section in self.sections if not is_own_annex(section.key)]
 
     @property
     def title(self) -> str:
@@ -101,7 +116,7 @@ class YearSection(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     document_id: Mapped[int] = mapped_column(ForeignKey("year_document.id"), index=True)
     position: Mapped[int]
-    key: Mapped[str] = mapped_column(default="")  # none for one of the association's own
+    key: Mapped[str] = mapped_column(default="")  # an own section has none, an own annex "annex-1"
     heading: Mapped[str]
     level: Mapped[int]
     text: Mapped[str] = mapped_column(default="")
@@ -109,6 +124,41 @@ class YearSection(Base):
     version_id: Mapped[int] = mapped_column()
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+class YearPicture(Base):
+    """A picture in a section or, without one, on the cover. Its size is in pixels."""
+
+    __tablename__ = "year_picture"
+    __table_args__ = (CheckConstraint("alt_text <> ''", name="has_alt_text"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    document_id: Mapped[int] = mapped_column(ForeignKey("year_document.id"), index=True)
+    section_id: Mapped[int | None] = mapped_column(ForeignKey("year_section.id"))
+    position: Mapped[int]
+    file_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
+    width: Mapped[int]
+    height: Mapped[int]
+    alt_text: Mapped[str]
+    caption: Mapped[str] = mapped_column(default="")
+
+    section: Mapped[YearSection | None] = relationship()
+    file: Mapped[FileVersion] = relationship(lazy="joined")
+
+
+class AuditReport(Base):
+    """A revisionsberättelse. The members' auditors may write one each, or one together."""
+
+    __tablename__ = "audit_report"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    document_id: Mapped[int] = mapped_column(ForeignKey("year_document.id"), index=True)
+    auditor: Mapped[str]
+    dated_on: Mapped[date]
+    file_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
+    published_on: Mapped[date | None]
+
+    file: Mapped[FileVersion] = relationship(lazy="joined")
 
 
 class YearSignature(Base):

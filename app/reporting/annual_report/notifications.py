@@ -63,9 +63,15 @@ def covering(
         message,
         f"Med vänlig hälsning\n{association}\n",
     ]
-    both = " och revisionsberättelse" if found.audit_id else ""
     title = f"Rättad {found.title.lower()}" if found.replaces else found.title
-    return f"{title}{both}, {association}", "\n\n".join(filter(None, parts))
+    return f"{name_papers(found, title)}, {association}", "\n\n".join(filter(None, parts))
+
+
+def name_papers(document: YearDocument, title: str) -> str:
+    """Return the title with the revisionsberättelser that go with it."""
+    if not document.audits:
+        return title
+    return f"{title} och revisionsberättelse{'r' if document.audits[1:] else ''}"
 
 
 def _asked(session: Session, found: YearDocument, member_id: int | None) -> str:
@@ -73,7 +79,11 @@ def _asked(session: Session, found: YearDocument, member_id: int | None) -> str:
         return ""
     if found.audit_id:
         done = member_id in {None, *(one.member_id for one in found.discharges)}
-        return "Revisionsberättelsen följer med." + ("" if done else f" {_answer(session, found)}")
+        auditors = join_words(report.auditor for report in found.audits)
+        papers = "Revisionsberättelserna" if found.audits[1:] else "Revisionsberättelsen"
+        return f"{papers} från {auditors} följer med." + (
+            "" if done else f" {_answer(session, found)}"
+        )
     if member_id is None:
         return (
             "Saldon, utbetalningar och protokoll finns här:\n"

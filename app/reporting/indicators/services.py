@@ -12,7 +12,6 @@ from app.kernel.database import audit_log, counters, editing
 from app.kernel.text import sensitive
 from app.kernel.text.swedish import join_words, pluralize
 from app.reporting.indicators import queries
-from app.reporting.indicators.documents import report_chapters
 from app.reporting.indicators.domain import DETAILS, OVERVIEW, Offer, entries, report
 from app.reporting.indicators.domain.entries import LABELS, FigureEntry, Source
 from app.reporting.indicators.models import IndicatorComment, IndicatorFigure, IndicatorYear
@@ -20,7 +19,7 @@ from app.reporting.surveys import queries as survey_queries
 from app.reporting.surveys import services as surveys
 from app.reporting.surveys.domain import SurveyEvent, SurveyState
 
-__all__ = ["choose_public", "comment", "enter", "offers", "public_offers", "report_chapters"]
+__all__ = ["choose_public", "comment", "enter", "offers", "public_offers"]
 
 _note = audit_log.Recorder("indicators")
 

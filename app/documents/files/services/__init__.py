@@ -3,6 +3,7 @@
 from app.documents.files.domain import detect_incoming_type, validate_upload
 from app.documents.files.services.branding import (
     Upload,
+    clean_picture,
     read_active_template,
     read_custom_template,
     remove_branding,
@@ -12,6 +13,7 @@ from app.documents.files.services.branding import (
 )
 from app.documents.files.services.rendering import (
     RenderedFile,
+    is_field_omitted,
     list_omitted_texts,
     register_renderer,
     render_and_store,

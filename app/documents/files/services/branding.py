@@ -133,6 +133,16 @@ def reset_template(session: Session, *, actor: Actor, kind: DocumentKind) -> Non
     _audit(session, actor, row, "stationery_removed", f"tog bort {_template_label(kind)}")
 
 
+def clean_picture(filename: str, uploaded: bytes, *, field: str) -> images.CleanPicture:
+    """Return an uploaded picture as documents print it.
+
+    Raises:
+        DomainError: on ``field``, with why the file cannot be used.
+    """
+    with _upload_errors(field, filename, uploaded):
+        return images.clean_picture(uploaded)
+
+
 def _template_label(kind: DocumentKind) -> str:
     return f"den egna mallen för {kind.title.lower()}"
 

@@ -23,9 +23,11 @@ from app.documents.word import (
     iter_texts,
     render,
 )
+from app.documents.word.validation import list_omitted_fields
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.database.storage import get_storage
 
 _EXAMPLE_CREATED_AT = datetime(2017, 1, 1, tzinfo=UTC)  # fixed, so that previews can be cached
 
@@ -52,7 +54,13 @@ def render_document(
     """
     properties = properties or kind.properties(context, clock.now())
     docx = read_branded_template(queries.get_current_stationery(session), kind, context)
-    return render(docx, context, properties=properties, vocabulary=kind.vocabulary)
+    return render(
+        docx, context, properties=properties, vocabulary=kind.vocabulary, read_picture=_read_picture
+    )
+
+
+def _read_picture(sha256: str) -> bytes:
+    return get_storage().get(sha256)
 
 
 def render_and_store(
@@ -97,6 +105,15 @@ def list_omitted_texts(
     custom = render_document(session, kind, context, properties)
     return find_missing_texts(
         iter_texts(among), document=custom.content, reference=standard.content
+    )
+
+
+def is_field_omitted(session: Session, kind: DocumentKind, path: str) -> bool:
+    """Tell whether the office's own template lacks a field that the delivered one prints."""
+    custom = read_custom_template(queries.get_current_stationery(session), kind)
+    return custom is not None and any(
+        f"{path}.".startswith(f"{omitted}.")
+        for omitted in list_omitted_fields(custom, read_delivered_template(kind))
     )
 
 

@@ -16,13 +16,14 @@ from sqlalchemy.exc import IntegrityError
 from app.documents.files import domain
 from app.documents.files import services as files
 from app.documents.files.domain import CSV, PDF
+from app.documents.files.models import FileVersion
 from app.documents.pdf.flattening import flatten_pdf, list_hidden_layers
 from app.documents.screening import queries
 from app.documents.screening.models import FileScan
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.text.safe_xml import parse_untrusted_xml
-from app.kernel.text.sensitive import SensitiveKind, scan_text
+from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, scan_text
 
 FileFinding = tuple[SensitiveKind, str, str]  # kind, location in the file, detail
 
@@ -45,6 +46,12 @@ def scan_file(content: bytes, media_type: str) -> list[FileFinding]:
         return list(dict.fromkeys(reader(content))) if reader else []
     except Exception:  # noqa: BLE001 -- a corrupt file can make a parser raise anything
         return [(SensitiveKind.UNREAD, "", "")]
+
+
+def scan_stored_file(file: FileVersion) -> list[SensitiveFinding]:
+    """Scan a file now, for an act that cannot wait for the worker."""
+    rows = scan_file(files.read_content(file), file.media_type)
+    return [queries.to_file_finding(file.sha256, file.filename, *row) for row in rows]
 
 
 def _scan_text(text: str, place: str = "") -> Iterator[FileFinding]:

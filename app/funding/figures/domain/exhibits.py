@@ -7,7 +7,7 @@ from datetime import date
 from enum import StrEnum
 from typing import NamedTuple
 
-from app.funding.figures.domain.showing import number
+from app.funding.figures.domain.showing import HIDDEN, number
 
 _FIGURE = re.compile(r"[-–−+±\d\s,.]*(?:%|t?kr|av\s\d+)?|dolt")
 
@@ -75,6 +75,12 @@ class Table:
         return any(row.note for row in self.rows)
 
     @property
+    def is_all_hidden(self) -> bool:
+        """Tell whether rule SMALL has left nothing but dashes and zeros to read."""
+        texts = {cell.text for row in self.rows for cell in row.cells}
+        return HIDDEN in texts and texts <= {HIDDEN, "", "–", "0"}
+
+    @property
     def numeric(self) -> tuple[bool, ...]:
         """Say of each column after the labels whether it holds numbers, and so stands right."""
         rows = [self.cells_of(row) for row in self.rows]
@@ -119,7 +125,7 @@ def _are_numbers(cells: Sequence[Cell]) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Chart:
-    """Bars for the plain rows of a table, which is always shown with them."""
+    """Bars for the plain rows of a table."""
 
     table: Table
     series: tuple[int, ...]  # which of a row's cells are drawn
@@ -155,12 +161,36 @@ class Chart:
 
 
 @dataclass(frozen=True, slots=True)
+class Picture:
+    """A stored picture; its size is in pixels, and pages fetch it from ``href``."""
+
+    sha256: str
+    media_type: str
+    width: int
+    height: int
+    alt_text: str
+    caption: str = ""
+    href: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Caption:
+    """A line that looks like a table's caption, above text: the heading of a typed note."""
+
+    text: str
+
+
+Part = str | Table | Chart | Picture | Caption
+
+
+@dataclass(frozen=True, slots=True)
 class Chapter:
     """A heading and what stands under it; a string is running text."""
 
     heading: str
-    parts: tuple[str | Table | Chart, ...] = ()
+    parts: tuple[Part, ...] = ()
     level: int = 1
+    starts_page: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -186,11 +216,15 @@ class WholeDocument:
     case_number: str = ""
     signers: tuple[DocumentSigner, ...] = ()
     signing: str = ""  # the sentence above their names
+    attestation: str = ""  # what they certify; it stands before ``signing``
+    cover: Picture | None = None
+    members: tuple[str, ...] = ()  # on the front page
+    edition: int = 1  # raised when the same figures come to be printed in other tables
 
     @property
     def is_brief(self) -> bool:
         """Say whether it is one chapter, which needs no front page, contents or heading."""
-        return len(self.chapters) == 1 and not (self.annexes or self.signers)
+        return len(self.chapters) == 1 and not (self.annexes or self.signers or self.cover)
 
 
 def as_annex(heading: str, chapters: Sequence[Chapter]) -> tuple[Chapter, ...]:
@@ -204,5 +238,21 @@ def tables_in(chapters: Iterable[Chapter]) -> Iterator[Table]:
     """Yield every table, also those of the charts."""
     for chapter in chapters:
         for part in chapter.parts:
-            if not isinstance(part, str):
+            if isinstance(part, (Table, Chart)):
                 yield part.table if isinstance(part, Chart) else part
+
+
+def iter_words(part: Part) -> Iterator[str]:
+    """Yield the texts of a part, except the cells that hold a computed number."""
+    if isinstance(part, str):
+        yield part
+    elif isinstance(part, Caption):
+        yield part.text
+    elif isinstance(part, Picture):
+        yield from (part.alt_text, part.caption)
+    else:
+        table = part.table if isinstance(part, Chart) else part
+        yield from (table.caption, table.remark, *table.columns)
+        for row in table.rows:
+            yield row.label
+            yield from (cell.text for cell in row.cells if cell.value is None)

@@ -20,6 +20,8 @@ def read(text: str) -> exhibits.WholeDocument:
     kept = json.loads(text)
     kept["day"] = date.fromisoformat(kept["day"])
     kept["signers"] = tuple(exhibits.DocumentSigner(**one) for one in kept["signers"])
+    kept["cover"] = exhibits.Picture(**kept["cover"]) if kept.get("cover") else None
+    kept["members"] = tuple(kept.get("members", ()))
     for name in ("chapters", "annexes"):
         kept[name] = tuple(
             exhibits.Chapter(**one | {"parts": tuple(map(_part, one["parts"]))})
@@ -28,9 +30,13 @@ def read(text: str) -> exhibits.WholeDocument:
     return exhibits.WholeDocument(**kept)
 
 
-def _part(kept: str | dict[str, Any]) -> str | exhibits.Table | exhibits.Chart:
+def _part(kept: str | dict[str, Any]) -> exhibits.Part:
     if isinstance(kept, str):
         return kept
+    if "sha256" in kept:
+        return exhibits.Picture(**kept)
+    if "text" in kept:
+        return exhibits.Caption(**kept)
     if "table" in kept:
         return exhibits.Chart(
             **kept | {"table": _table(kept["table"]), "series": tuple(kept["series"])}

@@ -4,7 +4,10 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from difflib import get_close_matches
+from itertools import pairwise
+from typing import Any
 
+from app.documents.word.prose import cell_text, parse_prose, parse_table
 from app.kernel.text.swedish import join_words
 
 _FIELD = re.compile(r"\{\{([^{}\n]{0,80})\}\}")
@@ -20,6 +23,8 @@ _TYPED = re.compile(
     r"(?:%|:-|(?:procent|kronor|[tm]?kr|mnkr|[kmt]?sek|miljon(?:er)?)\b)",
     re.IGNORECASE,
 )
+# A row of a table that has lost its tabs, as when it is copied from a PDF.
+_ENDS_IN_NUMBER = re.compile(r"\s[-–−+(]?\d[\d,.]*(?<!\.)\)?$")
 _MOST_NAMED = 5
 
 
@@ -91,4 +96,24 @@ def remarks(text: str, fields: Mapping[str, ProseField]) -> list[Remark]:
             "Sådana tal följer inte tabellerna. Använd ett fält där det finns ett."
         )
         found.append(Remark(told, stops=False))
+    if _has_typed_table(_FIELD.sub("fält", text)):
+        found.append(Remark(TYPED_TABLE, stops=False))
     return found
+
+
+TYPED_TABLE = (
+    "Skrivet för hand: en tabell med tal. Den följer inte bokföringen, och dess summor "
+    "kontrolleras inte. Stäm av den själv."
+)
+
+
+def _has_typed_table(text: str) -> bool:
+    blocks: list[Any] = parse_prose(text, marked=True)
+    for table in (parse_table(block) for block in blocks if "tabell" in block):
+        cells = (cell_text(cell) for row in table.rows for cell in row[1:])
+        if table.amounts or any(character.isdigit() for character in "".join(cells)):
+            return True
+    rows = (
+        _ENDS_IN_NUMBER.search(block.get("stycke") or block.get("punkt", "")) for block in blocks
+    )
+    return any(above and below for above, below in pairwise(rows))

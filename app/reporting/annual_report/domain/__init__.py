@@ -84,6 +84,21 @@ def last_year_to_begin(kind: PaperKind, today: date) -> int:
     return today.year + (kind is PaperKind.PLAN)
 
 
+def check_interim_period(last_day: date) -> str:
+    """Return a remark if a delårsrapport covers less than half or over two thirds of the year."""
+    if date(last_day.year, 6, 30) <= last_day <= date(last_day.year, 8, 31):
+        return ""
+    return (
+        f"Rapporten gäller 1 januari–{format_day(last_day)}. Årets obligatoriska delårsrapport ska "
+        "omfatta minst hälften och högst två tredjedelar av året (RKR R17), och alltså sluta "
+        "mellan den 30 juni och den 31 augusti."
+    )
+
+
+MAX_PICTURES = 30  # so that the document can still be sent by e-mail
+MIN_COVER_WIDTH = 600  # pixels
+
+
 class DocumentEvent(StrEnum):
     """What can happen to a document."""
 
@@ -205,7 +220,15 @@ SENTENCES = {
         "Avsnittet hör till dokumentets form och tas inte bort. Utan text och tabeller skrivs det "
         "inte ut."
     ),
-    "year_document.other_order": "Avsnitten har ändrats under tiden. Ladda om sidan.",
+    "year_document.other_order": "Listan har ändrats under tiden. Ladda om sidan.",
+    "year_document.no_alt_text": "Beskriv vad bilden visar.",
+    "year_document.many_pictures": (
+        f"Dokumentet har redan {MAX_PICTURES} bilder, och fler ryms inte. Ta bort en först."
+    ),
+    "year_document.small_cover": (
+        "Bilden är {width} bildpunkter bred och skulle bli suddig på omslaget. Välj en som är "
+        f"minst {MIN_COVER_WIDTH} bildpunkter bred, helst liggande."
+    ),
     "year_document.check_gone": (
         "Siffrorna har ändrats sedan sidan visades, och avvikelsen är inte längre densamma. "
         "Förklaringen är inte sparad."
@@ -242,9 +265,14 @@ SENTENCES = {
     "year_document.no_recipient": "Välj minst en mottagare.",
     "year_document.not_signed": "Revisionsberättelsen lämnas när årsredovisningen är underskriven.",
     "year_document.audit_came": (
-        "Någon annan har lämnat en revisionsberättelse sedan du öppnade sidan. Välj din fil igen "
-        "om den ska ersätta den."
+        "Revisionsberättelsen har bytts ut eller tagits bort sedan du öppnade sidan. Gå till "
+        "årsredovisningens sida och se vilka som finns nu."
     ),
+    "year_document.no_auditor": "Skriv vem som har skrivit under berättelsen.",
+    "year_document.audit_twice": "Den här filen är redan lämnad, som berättelse från {auditor}.",
+    "year_document.only_audit": "Den enda revisionsberättelsen kan bytas ut, men inte tas bort.",
+    "year_document.not_published": "Publicera årsredovisningen först.",
+    "year_document.audit_sensitive": "Skriv varför filen kan publiceras, eller be om en ny fil.",
     "year_document.answer_came": (
         "Någon annan har fört in beslutet sedan du öppnade sidan: ansvarsfrihet {said} den {day}. "
         "Spara igen om ditt ska gälla i stället."

@@ -1,20 +1,30 @@
 """What a document is made of: usual sections, tables and annexes, and its flaws. Pure."""
 
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from itertools import takewhile
 from typing import TypeVar
 
-from app.finance.statements.domain import HEADINGS, Exhibit, FailedCheck, PaperKind, Statements
+from app.finance.statements.domain import HEADINGS, FailedCheck, PaperKind, Statements
 from app.funding.figures.domain import prose
-from app.funding.figures.domain.exhibits import Chapter, Table, tables_in
+from app.funding.figures.domain.exhibits import (
+    Caption,
+    Chapter,
+    Part,
+    Picture,
+    Table,
+    iter_words,
+    tables_in,
+)
 from app.kernel.text import sensitive
 from app.kernel.text.swedish import join_words
+from app.reporting.annual_report.domain import initiatives, notes
 
 T = TypeVar("T")
 
 GOALS = "goals"  # the table of the association's own goals
+BOARD = "board"  # the table of the board and the auditors
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,7 +65,11 @@ _ECONOMY = _asked(
     GOALS,
     "costs",
 )
-_NOTES = _computed("notes", "Noterna räknas fram. Skriv här om någon post behöver förklaras.")
+_NOTES = _computed(
+    "notes",
+    "Noterna räknas fram. Varje rubrik som du skriver här blir en egen not, som får nästa lediga "
+    "nummer. Text utan rubrik blir en kommentar efter noterna.",
+)
 
 OUTLINES = {
     PaperKind.ANNUAL: (
@@ -72,6 +86,7 @@ OUTLINES = {
             "governance",
             "Styrning och uppföljning av verksamheten",
             "Hur styrelsen styr, följer upp insatserna och sköter den interna kontrollen.",
+            BOARD,
         ),
         _ECONOMY,
         _asked(
@@ -135,6 +150,10 @@ OUTLINES = {
     ),
 }
 OWN = Usual("", "", "Ett eget avsnitt. Det följer med till nästa års dokument.")
+_OWN_ANNEX = Usual(
+    "", "", "En egen bilaga. Rubriken och texten följer med till nästa års dokument."
+)
+_ANNEX_PREFIX = "annex-"
 
 # Without these there is no document, whatever a note says.
 ESSENTIAL = {
@@ -146,7 +165,17 @@ ESSENTIAL = {
 
 def usual(kind: PaperKind, key: str) -> Usual:
     """Return what a section is; one without a known key is the association's own."""
-    return next((one for one in OUTLINES[kind] if one.key == key), OWN)
+    own = _OWN_ANNEX if is_own_annex(key) else OWN
+    return next((one for one in OUTLINES[kind] if one.key == key), own)
+
+
+def is_own_annex(key: str) -> bool:
+    return key.startswith(_ANNEX_PREFIX)
+
+
+def next_annex_key(keys: Collection[str]) -> str:
+    numbers = [int(key.removeprefix(_ANNEX_PREFIX)) for key in keys if is_own_annex(key)]
+    return f"{_ANNEX_PREFIX}{max(numbers, default=0) + 1}"
 
 
 class AnnexKind(StrEnum):
@@ -160,7 +189,7 @@ class AnnexKind(StrEnum):
 
 
 ANNEX_WORDS = {
-    AnnexKind.INITIATIVES: HEADINGS["initiatives"],
+    AnnexKind.INITIATIVES: "Insatserna",
     AnnexKind.INDICATORS: "Indikatorrapport",
     AnnexKind.SOCIAL: "Socialt bokslut",
     AnnexKind.SCORECARD: "Styrkort",
@@ -199,6 +228,10 @@ class Written:
     text: str = ""
     from_year: int | None = None
 
+    @property
+    def is_annex(self) -> bool:
+        return is_own_annex(self.key)
+
 
 @dataclass(frozen=True, slots=True)
 class Flaw:
@@ -209,6 +242,7 @@ class Flaw:
     section_id: int | None = None
     check: bool = False
     href: str = ""
+    initiative_id: int | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -218,8 +252,29 @@ class Draft:
     sections: Sequence[Written]
     computed: Statements
     goals: Table | None
-    annexes: Mapping[AnnexKind, tuple[Chapter, ...]]  # those chosen, also when they are empty
+    annexes: Mapping[str, tuple[Chapter, ...]]  # the computed ones that are chosen, even if empty
     explanations: Mapping[str, str]
+    annex_order: Sequence[str] = ()  # the keys of those chosen, the association's own included
+    pictures: Mapping[int | None, Sequence[Picture]] = field(default_factory=dict)  # by section
+    board: Table | None = None
+    pages: Sequence[initiatives.InitiativePage] = ()
+    secret_names: Sequence[str] = ()
+
+    @property
+    def cover(self) -> Picture | None:
+        return next(iter(self.pictures.get(None, ())), None)
+
+    @property
+    def body(self) -> list[Written]:
+        """The sections that are printed where they stand: neither annexes nor own notes."""
+        return [
+            section for section in self.sections if not (section.is_annex or self.is_note(section))
+        ]
+
+    def is_note(self, section: Written) -> bool:
+        """Tell whether an own section is headed as a note, and so is printed among the notes."""
+        has_notes = any(other.key == "notes" for other in self.sections)
+        return has_notes and not section.key and notes.has_note_label(section.heading)
 
     @property
     def checks(self) -> tuple[FailedCheck, ...]:
@@ -230,12 +285,38 @@ class Draft:
         )
         return (*lacking, *self.computed.faults)
 
-    def parts(self, section: Written) -> tuple[Exhibit, ...]:
-        """Return what is printed under a heading: the prose, then its tables."""
-        known = {**self.computed.exhibits, GOALS: (self.goals,) if self.goals else ()}
+    def parts(self, section: Written) -> tuple[Part, ...]:
+        """Return what is printed under a heading: the prose, its pictures, then its tables."""
         keys = usual(self.computed.kind, section.key).exhibits
-        text = (prose.filled(section.text, self.computed.fields),) if section.text else ()
-        return (*text, *(part for key in keys for part in known.get(key, ())))
+        tables = self._publishable([part for key in keys for part in self._exhibits(key)])
+        text = prose.filled(section.text, self.computed.fields)
+        pictures = self.pictures.get(section.id, ())
+        if section.key != "notes":
+            return (*filter(None, [text]), *pictures, *tables)
+        comment, own_notes = notes.split_notes(text)
+        own_notes += [
+            notes.OwnNote(chapter.heading, chapter.parts)
+            for chapter in map(self.chapter, filter(self.is_note, self.sections))
+            if chapter.parts
+        ]
+        closing = (Caption(notes.COMMENT), comment) if comment.strip() else ()
+        return (*tables, *notes.number_notes(own_notes, tables), *closing, *pictures)
+
+    def _exhibits(self, key: str) -> Sequence[Part]:
+        if key == GOALS and self.goals and AnnexKind.SCORECARD in self.annex_order:
+            return [f"Förbundets mål redovisas i bilagan {ANNEX_WORDS[AnnexKind.SCORECARD]}."]
+        if key in {GOALS, BOARD}:
+            table = self.goals if key == GOALS else self.board
+            return [table] if table else []
+        return self.computed.exhibits.get(key, ())
+
+    def _publishable(self, computed: Sequence[Part]) -> tuple[Part, ...]:
+        """Leave out the tables that rule SMALL has emptied, and the names that are secret."""
+        return tuple(
+            initiatives.mask_names(part, self.secret_names)
+            for part in computed
+            if not any(table.is_all_hidden for table in tables_in([Chapter("", (part,))]))
+        )
 
     def chapter(self, section: Written) -> Chapter:
         """Return one section as it is printed."""
@@ -245,9 +326,9 @@ class Draft:
     @property
     def chapters(self) -> tuple[Chapter, ...]:
         """Return the document without its annexes; a heading over nothing is left out."""
-        every = [self.chapter(one) for one in self.sections]
+        every = [self.chapter(one) for one in self.body]
         if explained := self._explained():
-            keys = [one.key for one in self.sections]
+            keys = [one.key for one in self.body]
             after = keys.index("notes") + 1 if "notes" in keys else len(keys)
             every.insert(after, Chapter(EXPLAINED, explained, 2 if "notes" in keys else 1))
         kept = [one for at, one in enumerate(every) if _is_printed(every, at)]
@@ -256,9 +337,9 @@ class Draft:
     @property
     def numbers(self) -> dict[int, str]:
         """Return "2.1" for each section that is printed, by its id."""
-        every = [self.chapter(one) for one in self.sections]
+        every = [self.chapter(one) for one in self.body]
         found, chapter, part = {}, 0, 0
-        for at, one in enumerate(self.sections):
+        for at, one in enumerate(self.body):
             if _is_printed(every, at):
                 chapter, part = (
                     (chapter, part + 1) if chapter and one.level > 1 else (chapter + 1, 0)
@@ -274,9 +355,33 @@ class Draft:
         )
 
     @property
+    def chosen_annexes(self) -> dict[str, tuple[Chapter, ...]]:
+        """The chapters of each chosen annex in order; none for an empty one."""
+        annexes = {
+            key: tuple(
+                replace(chapter, parts=self._publishable(chapter.parts)) for chapter in annex
+            )
+            for key, annex in self.annexes.items()
+        }
+        for section in self.sections:
+            if section.is_annex and section.key in self.annex_order:
+                chapter = self.chapter(section)
+                annexes[section.key] = (chapter,) if chapter.parts else ()
+        return {key: annexes[key] for key in (*self.annex_order, *annexes) if key in annexes}
+
+    @property
+    def annex_numbers(self) -> dict[str, int]:
+        printed = (key for key, chapters in self.chosen_annexes.items() if chapters)
+        return {key: number for number, key in enumerate(printed, start=1)}
+
+    def get_annex_name(self, key: str) -> str:
+        own = (section.heading for section in self.sections if section.key == key)
+        return next(own) if is_own_annex(key) else ANNEX_WORDS[AnnexKind(key)]
+
+    @property
     def annexed(self) -> tuple[Chapter, ...]:
         """Return the annexes that have something in them."""
-        return tuple(chapter for chapters in self.annexes.values() for chapter in chapters)
+        return tuple(chapter for chapters in self.chosen_annexes.values() for chapter in chapters)
 
     @property
     def tables(self) -> tuple[Table, ...]:
@@ -286,10 +391,19 @@ class Draft:
     def in_text(self, section: Written) -> list[prose.Remark]:
         """Return what there is to say about the very words of a section."""
         text = f"{section.heading}\n{section.text}"
-        return prose.remarks(text, self.computed.fields) + [
+        remarks = prose.remarks(text, self.computed.fields) + [
             prose.Remark(f"{number} ser ut som ett personnummer.", stops=False)
             for number in sensitive.truncated_personal_numbers(text)
         ]
+        if self.secret_names and initiatives.compile_names(self.secret_names).search(text):
+            remarks.append(prose.Remark("Texten nämner en insats med sekretess.", stops=False))
+        if self.computed.kind is not PaperKind.PLAN and section.key != "notes":
+            remarks += [
+                prose.Remark(f"”{note.heading}” är en not. Flytta den till avsnittet Noter.")
+                for note in notes.split_notes(section.text)[1]
+                if notes.has_note_label(note.heading) and not section.is_annex
+            ]
+        return remarks
 
     def remarks(self, section: Written) -> list[prose.Remark]:
         """Return the same, and whether its text is missing or last year's."""
@@ -307,13 +421,25 @@ class Draft:
         in_sections = (
             Flaw(f"{one.heading}: {remark.text}", remark.stops, one.id)
             for one in self.sections
+            if not one.is_annex or one.key in self.annex_order
             for remark in self.remarks(one)
         )
         names = join_words(
-            ANNEX_WORDS[key] for key, chapters in self.annexes.items() if not chapters
+            self.get_annex_name(key)
+            for key, chapters in self.chosen_annexes.items()
+            if not chapters
         )
         empty = [Flaw(f"Tomma bilagor kommer inte med: {names}.", stops=False)] if names else []
-        return sorted([*self._in_figures(), *in_sections, *empty], key=lambda one: not one.stops)
+        flaws = [*self._in_figures(), *in_sections, *self._list_unreviewed(), *empty]
+        return sorted(flaws, key=lambda one: not one.stops)
+
+    def _list_unreviewed(self) -> list[Flaw]:
+        unread = [page.facts for page in self.pages if page.needs_review]
+        text = (
+            f"Insatsägarens text om {join_words(facts.name for facts in unread)} är inte granskad. "
+            "Dokumentet blir offentligt, så läs att ingen deltagare kan kännas igen."
+        )
+        return [Flaw(text, stops=False, initiative_id=unread[0].id)] if unread else []
 
     @property
     def unmade(self) -> list[str]:
@@ -336,11 +462,12 @@ class Draft:
 
     def finds(self, place: str) -> list[sensitive.SensitiveFinding]:
         """Return the personnummer in what would be printed (rule GDPR)."""
+        cover = Chapter("Omslag", tuple(self.pictures.get(None, ())))
         return [
             find
-            for one in (*self.chapters, *self.annexed)
-            for text in (one.heading, *one.parts)
-            if isinstance(text, str)
+            for one in (cover, *self.chapters, *self.annexed)
+            for part in (one.heading, *one.parts)
+            for text in iter_words(part)
             for find in sensitive.scan_text(text, place=place, where=f"avsnittet {one.heading}")
         ]
 

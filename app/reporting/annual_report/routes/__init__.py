@@ -40,6 +40,7 @@ from app.reporting.annual_report.domain import (
     journey,
     outline,
 )
+from app.reporting.annual_report.domain.initiatives import InitiativePage
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.services.writing import begin
 
@@ -67,6 +68,12 @@ def only_in(found: YearDocument, *states: DocumentState) -> YearDocument:
     if found.state not in states:
         abort(redirect_to("annual_report.document", **_at(found)))
     return found
+
+
+def load_draft(year: int, name: str) -> YearDocument:
+    """Return a document to write in; what is sent to a frozen one is refused and shown again."""
+    found = load(year, name, domain.WRITE_DOCUMENT)
+    return found if request.method == "POST" else only_in(found, DocumentState.DRAFTING)
 
 
 def _at(found: YearDocument) -> dict[str, Any]:
@@ -169,6 +176,8 @@ def flaw_lines(found: YearDocument, flaws: list[outline.Flaw]) -> list[dict[str,
     def where(one: outline.Flaw) -> str:
         if one.section_id:
             return address(found, "section", section_id=one.section_id)
+        if one.initiative_id:
+            return address(found, "initiative", initiative_id=one.initiative_id)
         return address(found, "checks") if one.check else one.href
 
     return [
@@ -183,7 +192,7 @@ def section_state(draft: outline.Draft, one: outline.Written) -> tuple[str, str]
         return "missing", f"Från {one.from_year}, se fälten" if one.from_year else "Rätta ett fält"
     if one.from_year:
         return "warning", f"Från {one.from_year}"
-    if one.text:
+    if one.text or one.id in draft.pictures:
         return "done", "Skrivet"
     usual = outline.usual(draft.computed.kind, one.key)
     if usual.required:
@@ -194,12 +203,13 @@ def section_state(draft: outline.Draft, one: outline.Written) -> tuple[str, str]
 def _drafted(session: Session, found: YearDocument) -> dict[str, Any]:
     draft = services.draft_of(session, found)
     rows, numbers = [], draft.numbers
-    for one in draft.sections:
+    for one in (section for section in draft.sections if not section.is_annex):
         kind, state = section_state(draft, one)
         href = address(found, "section", section_id=one.id)
         rows.append(
             {"id": one.id, "anchor": f"avsnitt-{one.id}", "text": one.heading, "href": href}
             | {"kind": kind, "state": state, "number": numbers.get(one.id, "")}
+            | {"note": "Skrivs ut bland noterna" if draft.is_note(one) else ""}
         )
     # What the list of sections says already is not said twice.
     flaws = [one for one in draft.flaws if one.stops or not one.section_id]
@@ -210,9 +220,34 @@ def _drafted(session: Session, found: YearDocument) -> dict[str, Any]:
         "sent_back": queries.sent_back(session, found),
         "until": found.until if found.until in days else max(days, default=None),
         "flaws": flaw_lines(found, flaws),
-        "annexes": [outline.ANNEX_WORDS[one] for one in draft.annexes],
+        "annexes": _list_annex_rows(found, draft),
+        "initiatives": [_build_initiative_row(found, page) for page in draft.pages],
+        "cover": draft.cover,
         "checks": len(draft.checks),
     }
+
+
+def _list_annex_rows(document: YearDocument, draft: outline.Draft) -> list[dict[str, Any]]:
+    own = {section.key: section for section in draft.sections if section.is_annex}
+    rows, numbers = [], draft.annex_numbers
+    for key in draft.chosen_annexes:
+        kind, state, href = "coming", "Räknas fram" if key in numbers else "Tom", ""
+        if key in own:
+            kind, state = section_state(draft, own[key])
+            href = address(document, "section", section_id=own[key].id)
+        rows.append(
+            {"id": key, "text": draft.get_annex_name(key), "href": href}
+            | {"kind": kind, "state": state, "number": numbers.get(key, "")}
+        )
+    return rows
+
+
+def _build_initiative_row(document: YearDocument, page: InitiativePage) -> dict[str, str]:
+    kind, state = ("done", "Granskad") if page.is_reviewed else ("coming", "Ingen text")
+    if page.needs_review:
+        kind, state = "warning", "Inte granskad"
+    href = address(document, "initiative", initiative_id=page.facts.id)
+    return {"text": page.facts.name, "href": href, "kind": kind, "state": state}
 
 
 def _frozen(session: Session, found: YearDocument) -> dict[str, Any]:

@@ -105,6 +105,7 @@ def sign(year: int, name: str) -> ViewResponse:
         "reporting/annual_report/sign.html",
         found=found,
         me=me[0],
+        attestation=queries.frozen_paper(found).attestation,
         changed=services.changed_since(session, found),
         has=accounts.second_factors(session, actor.user_id),
     )
@@ -205,18 +206,6 @@ def send(year: int, name: str) -> ViewResponse:
     return form.render("reporting/annual_report/send.html", found=found, file=file, changed=changed)
 
 
-@pages.route(f"{ONE}/revisionsberattelse", methods=GET_POST)
-@requires(domain.HAND_IN_AUDIT)
-def audit(year: int, name: str) -> ViewResponse:
-    """Hand in the revisionsberättelse."""
-    found = only_in(load(year, name, domain.HAND_IN_AUDIT), DocumentState.SIGNED, *_AUDITED)
-    form = forms.AuditForm()
-    if form.run_on_submit(sending.take_audit, document_id=found.id):
-        return done("Revisionsberättelsen är lämnad och registrerad.", found)
-    form.version.data = found.audit_id
-    return form.render("reporting/annual_report/audit.html", found=found)
-
-
 @pages.get(f"{ONE}/ansvarsfrihet")
 @requires(domain.READ_DOCUMENT)
 def discharges(year: int, name: str) -> ViewResponse:
@@ -262,6 +251,9 @@ def publish(year: int, name: str) -> ViewResponse:
     if shown and not found.published_on and form.is_stale():
         return web.redirect_to("annual_report.document", year=year, name=name)
     routes.act(sending.publish, found, public=shown)
+    if shown and not all(report.published_on for report in found.audits):
+        sentence = "Dokumentet är publicerat. En revisionsberättelse behöver granskas först."
+        return done(sentence, found, _anchor="revision")
     return done("Dokumentet är publicerat." if shown else "Dokumentet visas inte längre.", found)
 
 

@@ -8,18 +8,13 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse
 from app.reporting.annual_report import forms, queries, routes, services
-from app.reporting.annual_report.domain import WRITE_DOCUMENT, DocumentState, outline
+from app.reporting.annual_report.domain import WRITE_DOCUMENT, outline
 from app.reporting.annual_report.models import YearDocument
-from app.reporting.annual_report.routes import ONE, done, load, only_in, pages, section_state
+from app.reporting.annual_report.queries import contents
+from app.reporting.annual_report.routes import ONE, done, load_draft, pages, section_state
 from app.reporting.annual_report.services import writing
 
 _SECTION = f"{ONE}/avsnitt/<int:section_id>"
-
-
-def _draft(year: int, name: str) -> YearDocument:
-    """Return a document to write in; what is sent to a frozen one is refused and shown again."""
-    found = load(year, name, WRITE_DOCUMENT)
-    return found if request.method == "POST" else only_in(found, DocumentState.DRAFTING)
 
 
 def _written(found: YearDocument, section_id: int) -> tuple[outline.Draft, outline.Written]:
@@ -40,7 +35,7 @@ def _remarks(draft: outline.Draft, written: outline.Written) -> dict[str, str]:
 @requires(WRITE_DOCUMENT)
 def section(year: int, name: str, section_id: int) -> ViewResponse:
     """Write one section, with the fields to choose from and how it will read."""
-    found = _draft(year, name)
+    found = load_draft(year, name)
     row = queries.section(found, section_id)
     form = forms.SectionForm(obj=row)
     go_on = request.form.get("do") == "next"
@@ -66,6 +61,7 @@ def section(year: int, name: str, section_id: int) -> ViewResponse:
         told=_remarks(draft, written),
         fields=list(draft.computed.fields.values()),
         others=[(one, *section_state(draft, one)) for one in draft.sections],
+        pictures=contents.list_pictures(found, section_id),
         entries=audit_log.list_entries(db.session(), row),
     )
 
@@ -84,9 +80,9 @@ def _saved(found: YearDocument, section_id: int, *, go_on: bool) -> ViewResponse
 @requires(WRITE_DOCUMENT)
 def new_section(year: int, name: str) -> ViewResponse:
     """Add a section of one's own."""
-    found = _draft(year, name)
-    form = forms.NewSectionForm(data={"after_id": found.sections[-1].id})
-    form.after_id.choices = {str(one.id): one.heading for one in found.sections}
+    found = load_draft(year, name)
+    form = forms.NewSectionForm(data={"after_id": found.body_sections[-1].id})
+    form.after_id.choices = {str(one.id): one.heading for one in found.body_sections}
     if form.validate_on_submit() and (
         made := form.run_for_result(
             writing.add_section, actor=require_actor(), document_id=found.id, **form.service_kwargs
@@ -100,7 +96,7 @@ def new_section(year: int, name: str) -> ViewResponse:
 @requires(WRITE_DOCUMENT)
 def remove_section(year: int, name: str, section_id: int) -> ViewResponse:
     """Ask, then remove a section of one's own."""
-    found = _draft(year, name)
+    found = load_draft(year, name)
     heading = queries.section(found, section_id).heading
     if request.method != "POST":
         told = "Texten går att läsa under Händelser efteråt."
@@ -113,7 +109,7 @@ def remove_section(year: int, name: str, section_id: int) -> ViewResponse:
 @requires(WRITE_DOCUMENT)
 def discard(year: int, name: str) -> ViewResponse:
     """Ask, then remove a draft that was begun by mistake."""
-    found = _draft(year, name)
+    found = load_draft(year, name)
     if request.method != "POST":
         told = "All text i utkastet försvinner. Bokföring, budget och rapporter påverkas inte."
         return _asking(found, "Ta bort utkastet?", told, "Ta bort utkastet")
@@ -130,12 +126,13 @@ def _asking(found: YearDocument, question: str, consequence: str, label: str) ->
 @requires(WRITE_DOCUMENT)
 def order(year: int, name: str) -> ViewResponse:
     """Move one section ("up:5", "down:5"), or put all in the order that was dragged."""
-    found = _draft(year, name)
+    found = load_draft(year, name)
     wanted = [coerce_id(part) for part in request.form.get("order", "").split(",") if part]
     act, _, number = request.form.get("do", "").partition(":")
     if not wanted:
-        one = queries.section(found, coerce_id(number)).id
-        wanted = outline.moved([row.id for row in found.sections], one, -1 if act == "up" else 1)
+        ids = [row.id for row in found.body_sections]
+        moved_id = db.or_404(coerce_id(number) if coerce_id(number) in ids else None)
+        wanted = outline.moved(ids, moved_id, -1 if act == "up" else 1)
     routes.act(writing.order_sections, found, order=wanted)
     if web.wants_json():
         numbers = services.draft_of(db.session(), found, annexes=False).numbers
@@ -144,27 +141,11 @@ def order(year: int, name: str) -> ViewResponse:
     return web.redirect_to("annual_report.document", year=year, name=name, _anchor=anchor)
 
 
-@pages.route(f"{ONE}/bilagor", methods=GET_POST)
-@requires(WRITE_DOCUMENT)
-def annexes(year: int, name: str) -> ViewResponse:
-    """Choose the annexes."""
-    found = _draft(year, name)
-    form = forms.AnnexForm(data={"annexes": found.annexes})
-    form.annexes.choices = {
-        one.value: outline.ANNEX_WORDS[one] for one in outline.ANNEXES[found.kind]
-    }
-    if form.run_on_submit(
-        writing.choose_annexes, document_id=found.id, annexes=form.annexes.data or ()
-    ):
-        return done("Bilagorna är valda.", found)
-    return form.render("reporting/annual_report/annexes.html", found=found)
-
-
 @pages.post(f"{ONE}/period")
 @requires(WRITE_DOCUMENT)
 def period(year: int, name: str) -> ViewResponse:
     """Choose which part of the year a delårsrapport is about."""
-    found, until = _draft(year, name), request.form.get("until", "")
+    found, until = load_draft(year, name), request.form.get("until", "")
     routes.act(writing.choose_period, found, until=until)
     return done("Perioden är ändrad. Läs att texten stämmer med de nya siffrorna.", found)
 
@@ -173,7 +154,7 @@ def period(year: int, name: str) -> ViewResponse:
 @requires(WRITE_DOCUMENT)
 def checks(year: int, name: str) -> ViewResponse:
     """Show the failed checks, each with where it is mended and a note to explain it in."""
-    found = _draft(year, name)
+    found = load_draft(year, name)
     form = forms.ExplainForm(data={"text": found.explanations.get(request.form.get("key", ""), "")})
     if form.run_on_submit(writing.explain, document_id=found.id):
         told = "Förklaringen är sparad." if form.text.data else "Avvikelsen har ingen förklaring."

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import date
@@ -14,7 +15,7 @@ from app.association.register.domain import RecordDirection
 from app.documents.files.services import store, validate_upload
 from app.finance.budget import queries as budget
 from app.finance.statements.domain import MissingInput, Statements, checks
-from app.finance.statements.queries import statements
+from app.finance.statements.queries import part_years, statements
 from app.funding.figures.domain import keeping
 from app.funding.figures.domain.exhibits import Chapter, WholeDocument, as_annex, tables_in
 from app.kernel.core import clock
@@ -32,9 +33,10 @@ from app.reporting.annual_report.domain.outline import (
     Written,
 )
 from app.reporting.annual_report.models import YearDocument
+from app.reporting.annual_report.queries import contents
+from app.reporting.annual_report.services.annexes import build_annex, build_initiative_pages
 from app.reporting.goals import domain as goals_domain
 from app.reporting.goals import queries as goal_queries
-from app.reporting.indicators.services import report_chapters
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -113,22 +115,50 @@ def take_in(
 _BEFORE_THE_BOARD = {DocumentState.DRAFTING, DocumentState.PROPOSED}
 
 
+def find_last_day(session: Session, document: YearDocument) -> date:
+    """Return the last day that a document is about; for a delårsrapport, that of its books."""
+    days = part_years(session, document.year) if document.kind is PaperKind.INTERIM else []
+    if document.until and document.until in days:
+        return document.until
+    return max(days, default=date(document.year, 12, 31))
+
+
 def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> Draft:
     """Return the text with today's figures; a page about one section does without ``annexes``."""
     signed = queries.signed_tables(session, found.year - 1)
+    last_day = find_last_day(session, found)
     computed = statements(session, found.kind, found.year, signed=signed, until=found.until)
     goals = goal_queries.goals_table(session, found.year, results=found.kind is not PaperKind.PLAN)
     annual = goals and found.kind is PaperKind.ANNUAL
     if annual and (text := _goals_lack(session, found, whole=annexes)):
         open_goals = MissingInput(text, f"/mal/{found.year}", stops=False)
         computed = replace(computed, lacks=(*computed.lacks, open_goals))
+    has_period = found.kind is PaperKind.INTERIM and "income_statement" in computed.exhibits
+    if has_period and (text := domain.check_interim_period(last_day)):
+        period = MissingInput(text, "/bokforing", stops=False)
+        computed = replace(computed, lacks=(*computed.lacks, period))
     chosen = [one for one in ANNEXES[found.kind] if annexes and one in found.annexes]
+    pages = []
+    if AnnexKind.INITIATIVES in chosen:
+        pages = build_initiative_pages(session, found, computed, last_day)
+    pictures = defaultdict(list)
+    for picture in found.pictures:
+        pictures[picture.section_id].append(contents.to_exhibit(found, picture))
+    is_annual = found.kind is PaperKind.ANNUAL
     return Draft(
         [db.from_row(Written, one) for one in found.sections],
         computed,
         goals,
-        {one: _annex(session, one, computed) for one in chosen},
+        {
+            annex: build_annex(session, found, annex, computed=computed, goals=goals, pages=pages)
+            for annex in chosen
+        },
         found.explanations,
+        annex_order=found.annexes,
+        pictures=dict(pictures),
+        board=contents.build_board_table(session, found.year) if is_annual else None,
+        pages=pages,
+        secret_names=sorted(contents.list_secret_names(session)),
     )
 
 
@@ -144,29 +174,21 @@ def _goals_lack(session: Session, found: YearDocument, *, whole: bool) -> str:
     return ""
 
 
-def _annex(session: Session, annex: AnnexKind, computed: Statements) -> tuple[Chapter, ...]:
-    heading, year = ANNEX_WORDS[annex], computed.year
-    if annex is AnnexKind.INITIATIVES:
-        parts = computed.exhibits.get("initiatives")
-        return (Chapter(heading, parts),) if parts else ()
-    if annex is AnnexKind.VIEWS:
-        return tuple(budget.views_chapters(session, year))
-    if annex is AnnexKind.INDICATORS:
-        chapters = report_chapters(session, year)
-    else:
-        papers = goals_domain.GoalDocument
-        which = papers.ACCOUNTS if annex is AnnexKind.SOCIAL else papers.SCORECARD
-        chapters = goal_queries.chapters(session, year, which)
-    return as_annex(heading, chapters) if chapters else ()
+def build_paper(
+    session: Session, document: YearDocument, draft: Draft, state: str = ""
+) -> WholeDocument:
+    """Return a draft as it is printed today."""
+    today = clock.today()
+    members = contents.list_member_names(session, document.year)
+    board = queries.regulars(session, today)
+    return documents.paper(document, draft, board, today, state, members=members)
 
 
 def paper_of(session: Session, found: YearDocument) -> WholeDocument:
     """Return a draft as it stands now, and any other document as it was frozen."""
     if found.state is not DocumentState.DRAFTING:
         return queries.frozen_paper(found)
-    today = clock.today()
-    board = queries.regulars(session, today)
-    return documents.paper(found, draft_of(session, found), board, today, documents.DRAFT)
+    return build_paper(session, found, draft_of(session, found), documents.DRAFT)
 
 
 def plan_for_members(session: Session, year: int) -> WholeDocument | None:
@@ -197,5 +219,9 @@ def changed_since(session: Session, found: YearDocument) -> Changes | None:
         return None
     frozen = queries.frozen_paper(found)
     then = [*tables_in((*frozen.chapters, *frozen.annexes))]
+    if frozen.edition < documents.EDITION:  # a table that came or went says nothing of the figures
+        shared = {table.key for table in then} & {table.key for table in now}
+        then = [table for table in then if table.key in shared]
+        now = tuple(table for table in now if table.key in shared)
     captions = keeping.changed(then, now)
     return Changes(captions, [*checks.moved(then, now)]) if captions else None

@@ -26,10 +26,17 @@ from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.services.annexes import add_stored, edit_annex
-from app.reporting.annual_report import documents, domain, notifications, queries
+from app.reporting.annual_report import domain, notifications, queries
 from app.reporting.annual_report.domain import DocumentEvent, DocumentState, PaperKind
 from app.reporting.annual_report.models import YearDocument
-from app.reporting.annual_report.services import advance, draft_of, locked_in, note, signing
+from app.reporting.annual_report.services import (
+    advance,
+    build_paper,
+    draft_of,
+    locked_in,
+    note,
+    signing,
+)
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import AgendaItem
@@ -55,8 +62,7 @@ def freeze(session: Session, *, actor: Actor, document_id: int, release_reason: 
         found.budget_id = budget.freeze(session, actor=actor, year=found.year)
         draft = draft_of(session, found)  # the budget is no longer called a draft
     found.case = found.case or register.open_case(session, actor=actor, heading=found.title)
-    today = clock.today()
-    paper = documents.paper(found, draft, queries.regulars(session, today), today)
+    paper = build_paper(session, found, draft)
     found.frozen = keep_as_word(
         session, paper, actor=actor, filename=f"{found.title}.docx", after=found.frozen
     )

@@ -12,9 +12,8 @@ from sqlalchemy.orm import Session
 
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
-from app.association.reminders.services.arriving import arrived
 from app.kernel.core import clock
-from app.kernel.core.actor import Actor, is_office
+from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db, editing
 from app.kernel.mail import outbox
@@ -22,7 +21,7 @@ from app.kernel.text.swedish import format_day, join_words
 from app.reporting.annual_report import notifications, queries
 from app.reporting.annual_report.domain import DocumentEvent, DocumentState
 from app.reporting.annual_report.models import Discharge, YearDocument, YearSending
-from app.reporting.annual_report.services import Upload, advance, check_day, note, take_in
+from app.reporting.annual_report.services import Upload, advance, audits, check_day, note, take_in
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -52,7 +51,7 @@ def send(
     recipients: Iterable[Recipient],
     message: str = "",
 ) -> int:
-    """Mail the document, with the revisionsberättelse once there is one; return to how many.
+    """Mail the document, with every revisionsberättelse that has come; return to how many.
 
     Nobody gets the same papers at the same address twice in a day.
 
@@ -67,10 +66,10 @@ def send(
     new = [one for one in dict.fromkeys(chosen) if one not in had]
     if not new:
         return 0
-    files = [queries.best_file(session, found), *filter(None, [found.audit])]
+    files = [queries.best_file(session, found), *(report.file for report in found.audits)]
     for one in new:
         found.sendings.append(_mail(session, found, one, files, message))
-    what = f"{found.title} och revisionsberättelse" if found.audit else found.title
+    what = notifications.name_papers(found, found.title)
     register.register_record(
         session,
         actor=actor,
@@ -120,48 +119,19 @@ def _mail(
 def publish(session: Session, *, actor: Actor, document_id: int, public: bool) -> None:
     """Let everybody read a final document, or take it off the web again.
 
+    A revisionsberättelse goes with it, unless the screening finds something in the file.
+
     Raises:
         DomainError: ``year_document.not_final``.
     """
     found = _final(session, document_id)
     if public != bool(found.published_on):
         found.published_on = clock.today() if public else None
+        for report in found.audits:
+            is_clear = public and not audits.list_findings(session, report)
+            report.published_on = found.published_on if is_clear else None
         sentence = "publicerade dokumentet" if public else "tog bort dokumentet från webben"
         note(session, actor, found, "published" if public else "unpublished", sentence)
-
-
-def take_audit(
-    session: Session, *, actor: Actor, document_id: int, day: date, file: Upload, version: int = 0
-) -> None:
-    """Register the revisionsberättelse; another takes its place until a member has answered.
-
-    ``version`` is the id of the file that the page said would be replaced.
-
-    Raises:
-        DomainError: ``year_document.not_signed``, ``.audit_stays``, ``.audit_came``;
-            on ``day``; on ``file``.
-    """
-    found = queries.document(session, document_id, locked=True)
-    if found.signed_on is None:
-        raise DomainError("year_document.not_signed")
-    same = found.audit is not None and found.audit.sha256 == sha256(file.content).hexdigest()
-    if same and found.audited_on == day:
-        return
-    if found.discharges:
-        raise DomainError("year_document.audit_stays")
-    if not same and version != (found.audit_id or 0):
-        raise DomainError("year_document.audit_came")
-    check_day(day, db.or_404(found.adopted_on))
-    what = f"Revisionsberättelse för {found.year}"
-    sender = "Revisorerna" if is_office(actor, None) else actor.name
-    if not same:
-        found.audit = take_in(session, actor, found, file, what=what, sender=sender)
-    found.audited_on = day
-    if found.state is DocumentState.SIGNED:
-        advance(session, actor, found, DocumentEvent.AUDIT, "lämnade revisionsberättelsen")
-    else:
-        note(session, actor, found, "audit_replaced", "bytte ut revisionsberättelsen")
-    arrived(session, actor=actor, text=f"{what} har kommit.", place=found.path)
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,6 +1,6 @@
 """Beginning a document of the year, or a corrected one, and writing it."""
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from datetime import timedelta
 
 from sqlalchemy import update
@@ -13,12 +13,12 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db, editing
-from app.kernel.text.swedish import format_day, join_words
+from app.kernel.text.swedish import format_day
 from app.meetings.calendar.domain import DutyKind
 from app.meetings.calendar.services import unmark_duty
 from app.reporting.annual_report import domain, notifications, queries
 from app.reporting.annual_report.domain import DocumentState, PaperKind, outline
-from app.reporting.annual_report.models import YearDocument, YearSection
+from app.reporting.annual_report.models import YearDocument, YearPicture, YearSection
 from app.reporting.annual_report.services import draft_of, locked_in, note
 
 _LABELS = {"heading": "Rubrik", "text": "Text"}
@@ -189,9 +189,10 @@ def order_sections(
         DomainError: ``year_document.frozen``; ``.other_order`` when these are not its sections.
     """
     found = locked_in(session, document_id, DocumentState.DRAFTING)
-    if sorted(order) != sorted(one.id for one in found.sections):
+    if sorted(order) != sorted(section.id for section in found.body_sections):
         raise DomainError("year_document.other_order")
-    _put_in_order(session, found, order)
+    annex_ids = [section.id for section in found.sections if section.id not in order]
+    _put_in_order(session, found, [*order, *annex_ids])
     note(session, actor, found, "ordered", "ändrade avsnittens ordning")
 
 
@@ -203,17 +204,19 @@ def _put_in_order(session: Session, found: YearDocument, order: Sequence[int]) -
 
 
 def remove_section(session: Session, *, actor: Actor, document_id: int, section_id: int) -> None:
-    """Remove a section of the association's own; its text can be read in the log.
+    """Remove a section or an annex of the association's own; its text can be read in the log.
 
     Raises:
         DomainError: ``year_document.frozen``, ``.usual_section``.
     """
     found = locked_in(session, document_id, DocumentState.DRAFTING)
     section = queries.section(found, section_id)
-    if section.key:
+    if section.key and not outline.is_own_annex(section.key):
         raise DomainError("year_document.usual_section")
     sentence = _note_gone(session, actor, section)
     note(session, actor, found, "section_removed", sentence, replaced=[("Text", section.text)])
+    found.annexes = [key for key in found.annexes if key != section.key]
+    found.pictures = [picture for picture in found.pictures if picture.section_id != section.id]
     found.sections.remove(section)
 
 
@@ -221,21 +224,6 @@ def _note_gone(session: Session, actor: Actor, section: YearSection) -> str:
     sentence = f"tog bort avsnittet ”{section.heading}”"
     note(session, actor, section, "removed", sentence, gone=True)
     return sentence
-
-
-def choose_annexes(
-    session: Session, *, actor: Actor, document_id: int, annexes: Collection[str]
-) -> None:
-    """Let these of the annexes that its kind may have follow the document.
-
-    Raises:
-        DomainError: ``year_document.frozen``.
-    """
-    found = locked_in(session, document_id, DocumentState.DRAFTING)
-    chosen = [one for one in outline.ANNEXES[found.kind] if one in annexes]
-    found.annexes = list(chosen)
-    names = join_words(outline.ANNEX_WORDS[one] for one in chosen) or "inga"
-    note(session, actor, found, "annexes_chosen", f"valde bilagor: {names}")
 
 
 def explain(session: Session, *, actor: Actor, document_id: int, key: str, text: str) -> None:
@@ -282,10 +270,12 @@ def begin_correction(
         until=old.until,
         annexes=list(old.annexes),
         explanations=dict(old.explanations),
+        initiative_reviews=dict(old.initiative_reviews),
         clauses=[],
         replaces=domain.decided_in(old.paragraph_label, old.adopted_on),
         sections=_carried_over(old, old.year),
     )
+    made.pictures = _copy_pictures(old, made)
     session.add(made)
     sentence = f"började på en rättad version av den från {made.replaces}: {reason.strip()}"
     note(session, actor, made, "begun", sentence, reason=reason.strip())
@@ -293,3 +283,20 @@ def begin_correction(
     if old.kind is PaperKind.ANNUAL and old.signed_on:
         unmark_duty(session, actor=actor, year=old.year + 1, kind=DutyKind.ANNUAL_REPORT)
     return made
+
+
+def _copy_pictures(old: YearDocument, new: YearDocument) -> list[YearPicture]:
+    """Copy to a correction. Next year's document gets none, since a picture is of its year."""
+    sections = dict(zip((section.id for section in old.sections), new.sections, strict=True))
+    return [
+        YearPicture(
+            section=sections[picture.section_id] if picture.section_id else None,
+            position=picture.position,
+            file=picture.file,
+            width=picture.width,
+            height=picture.height,
+            alt_text=picture.alt_text,
+            caption=picture.caption,
+        )
+        for picture in old.pictures
+    ]

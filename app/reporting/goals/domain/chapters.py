@@ -13,6 +13,7 @@ from app.reporting.goals.domain.examples import PARTS
 from app.reporting.goals.domain.goals import ASKED, NOTHING, Area, goals_in
 from app.reporting.goals.domain.participants import Participants
 
+_PARTICIPANTS, _RESULTS = "Deltagarna i siffror", "Mål och resultat"
 _EQUIVALENTS = (
     "En helårsekvivalent motsvarar en person som försörjs ett helt år av sjukpenning, sjuk- eller "
     "aktivitetsersättning, ersättning vid arbetslöshet, etableringsersättning eller ekonomiskt "
@@ -123,10 +124,10 @@ def accounts(
     if intro:
         yield Chapter("Inledning", (intro,))
     if participants:
-        yield Chapter("Deltagarna i siffror", tuple(participants))
+        yield Chapter(_PARTICIPANTS, tuple(participants))
     if equivalents:
         yield Chapter("Helårsekvivalenter", (_EQUIVALENTS, *equivalents))
-    yield Chapter("Mål och resultat", (summary(goals_in(areas)),))
+    yield Chapter(_RESULTS, (summary(goals_in(areas)),))
     yield from (_area(one, goals_in(before), year) for one in areas if one.goals or one.text)
     if measures:
         index = gender.index(measures)
@@ -136,6 +137,26 @@ def accounts(
     if examples:
         yield Chapter("Goda exempel")
         yield from map(example, examples)
+
+
+def without_repeats(chapters: Sequence[Chapter], *, has_initiatives: bool) -> list[Chapter]:
+    """Return the socialt bokslut without what an årsredovisning prints in other places.
+
+    That is the table of each area's goals and, with ``has_initiatives``, that of the initiatives.
+    """
+    kept = []
+    for chapter in chapters:
+        repeated = {chapter.heading, *["initiatives"] * has_initiatives}
+        parts = [
+            part for part in chapter.parts if not (isinstance(part, Table) and part.key in repeated)
+        ]
+        if has_initiatives and chapter.heading == _PARTICIPANTS:
+            parts = [part for part in parts if not isinstance(part, str)]
+        if chapter.heading == _RESULTS:
+            parts.append("Varje mål och dess resultat finns i tabellen över förbundets mål.")
+        if parts or not chapter.parts:
+            kept.append(replace(chapter, parts=tuple(parts)))
+    return kept
 
 
 # Called as in the årsredovisning, so that a text can be moved between the two.

@@ -57,6 +57,16 @@ def _result(among: Mapping[Margin, Share | None], margin: Margin) -> tuple[Cell,
     return _share(share.percent), Cell(of)
 
 
+def _combine(among: Mapping[Margin, Share | None], margin: Margin) -> Cell:
+    """Return per cent and the answers that it rests on in one cell, on two lines."""
+    share, answers = _result(among, margin)
+    return share if share.value is None else replace(share, text=f"{share.text}\n{answers.text}")
+
+
+def _number_question(ask: Ask) -> str:
+    return ". ".join(filter(None, [str(ask.indicator or ""), ask.text]))
+
+
 def _arrow(now: Share | None, other: Share | int | None, same: str) -> Cell:
     return _NONE if now is None or other is None else Cell(_ARROWS.get(trend(now, other), same))
 
@@ -96,6 +106,44 @@ class Report:
         details = [replace(self.chapter(key), level=2) for key in self.titles]
         under = [Chapter("Resultat per indikator")] if details else []
         return [] if self.is_empty else [*self.overview(), *under, *details, self.method()]
+
+    def build_annex(self) -> list[Chapter]:
+        """Return the report for an årsredovisning: each result once, and none that is hidden."""
+        if self.is_empty:
+            return []
+        chapters = self.overview()
+        if tables := tuple(self._build_breakdowns()):
+            chapters.append(Chapter("Resultat per kön och insats", tables))
+        unscaled = [figure for figure in self.now.answered if not figure.ask.positive]
+        if spreads := [self._spread(f"fordelning-{at}", ask) for at, ask in enumerate(unscaled)]:
+            chapters.append(Chapter(heading(OWN), tuple(spreads)))
+        lines = [
+            " ".join([f"**{heading(key)}.**", *[f"{title}."] * bool(title), *self._comment(key)])
+            for key, title in self.titles.items()
+            if title or self._comment(key)
+        ]
+        if lines:
+            chapters.append(Chapter("Indikatorerna", ("\n".join(lines),)))
+        return [*chapters, self.method()]
+
+    def _build_breakdowns(self) -> Iterator[Table]:
+        """Yield a table for each group, with the genders and initiatives that can be shown."""
+        figures = [figure for figure in self.now.answered if figure.ask.positive]
+        for group, word in {figure.ask.group: figure.ask.group_word for figure in figures}.items():
+            shares = {f.ask: _margins(f) for f in figures if f.ask.group == group}
+            margins = dict.fromkeys(
+                margin
+                for by_margin in shares.values()
+                for margin, share in by_margin.items()
+                if share and margin is not Gender.ALL
+            )
+            rows = tuple(
+                Row(str(at), _number_question(ask), tuple(_combine(by_margin, m) for m in margins))
+                for at, (ask, by_margin) in enumerate(shares.items())
+                if any(map(by_margin.get, margins))
+            )
+            if rows:
+                yield Table(f"delar-{group}", word, ("Fråga", *map(_label, margins)), rows)
 
     def overview(self) -> list[Chapter]:
         """Return the summary, the responses, and a chart for each group."""
@@ -206,7 +254,7 @@ class Report:
             rows = []
             for at, figure in enumerate(own):
                 share, of, last, _, moved, riket, _ = self._cells(figure, Gender.ALL)
-                label = ". ".join(filter(None, [str(figure.ask.indicator or ""), figure.ask.text]))
+                label = _number_question(figure.ask)
                 rows.append(Row(str(at), label, (share, of, last, moved, riket)))
             year, last_year = str(self.now.year), str(self.before.year)
             columns = ("Fråga", year, "Svar", last_year, f"Mot {last_year}", "Riket")

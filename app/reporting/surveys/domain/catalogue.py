@@ -1,19 +1,16 @@
 """The national indicators, their questions, scales and groups: what a new survey starts from. Pure.
 
-Indicators and questions are quoted from ``SOURCE``; docs/surveys.md says what is not.
+Indicators and questions are those of ``SOURCE``; docs/surveys.md says where they were read.
 """
 
 from dataclasses import dataclass
 
 from app.reporting.surveys.domain import AskedQuestion, Group
 
-SOURCE = (
-    "Indikatorer för finansiell samordning från Nationella Nätverket för Samordningsförbund (NNS), "
-    "så som de återges i Samordningsförbundet Södra Norrbottens årsredovisning 2021, bilaga 4"
-)
+SOURCE = "Indikatorer för finansiell samordning, Nationella Nätverket för Samordningsförbund (NNS)"
 NOT_QUOTED = (
-    "Källan anger bara de högre svarsalternativen. Aldrig, Sällan, Ibland och Inte alls är Klubbas "
-    "ord, liksom förklaringarna under frågorna. Källan har inga frågor till remittenter: "
+    "Frågorna är återgivna i andra hand. Svarsalternativen Aldrig, Sällan, Ibland och Inte alls är "
+    "Klubbas ord, liksom förklaringarna under frågorna. Remittenter har inga egna frågor: "
     "de får personalens fråga om indikator 6."
 )
 

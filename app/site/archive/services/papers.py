@@ -177,8 +177,11 @@ def _year_document(session: Session, one: YearDocument) -> Bundle:
     ]
     scans = dict.fromkeys(row.paper_id for row in one.signatures if row.paper_id)
     others += _scanned(file_queries.get_file_version(session, file_id) for file_id in scans)
-    if one.audit:
-        others.append(Other(one.audit, "revisionsberattelse", "Revisionsberättelse"))
+    for number, report in enumerate(one.audits, start=1):
+        name = "revisionsberattelse" if number == 1 else f"revisionsberattelse-{number}"
+        others.append(Other(report.file, name, f"Revisionsberättelse från {report.auditor}"))
+    for number, picture in enumerate(one.pictures, start=1):
+        others.append(Other(picture.file, f"bild-{number}", f"Bild: {picture.alt_text}"))
     for number, file in enumerate(filter(None, (row.extract for row in one.discharges)), start=1):
         others.append(Other(file, f"ansvarsfrihet-{number}", f"Beslut om ansvarsfrihet {number}"))
     signed = [row for row in one.signatures if row.way is not SignatureAnswer.EXCUSED]

@@ -41,13 +41,15 @@ def table(caption: str, rows: int = 2, columns: int = 2) -> Table:
     return Table("", caption, heads, (*plain, Row("", "Summa", cells(rows), RowWeight.SUM)))
 
 
+BARS = (Row("", "Staten", (Cell("8", 8),)), Row("", "Regionen", (Cell("4", 4),)))
+ONLY_BARS = Chart(Table("", "Bidrag", ("Medlem", "Antal"), BARS), (0,), "Staten gav mest.")
 PAPER = WholeDocument(
     "Årsredovisning",
     "Årsredovisning 2024",
     date(2025, 3, 21),
     (
         Chapter("Berättelse", ("# Händelser\nText.", table("Alla insatser", rows=60))),
-        Chapter("Noter", (Chart(table("Not 1 Intäkter"), (0, 1), "Staten gav mest."),)),
+        Chapter("Noter", (Chart(table("Not 1 Intäkter"), (0, 1), "Med summa."), ONLY_BARS)),
     ),
     annexes=(Chapter("Indikatorer", ("Text.",)),),
     signers=(DocumentSigner("Karin Åström", "ordförande"),),
@@ -144,7 +146,7 @@ def test_the_pdf_on_a_letterhead_has_the_right_pages_in_its_contents(session):
     assert faults(made) == []
     with pikepdf.open(BytesIO(made)) as pdf:
         said = [str(one.get("/Alt")) for one in pdf.objects if isinstance(one, pikepdf.Dictionary)]
-    assert "Staten gav mest." in said
+    assert "Staten gav mest. Antal. Staten: 8; Regionen: 4." in said
 
 
 def test_word_is_shown_no_dots_before_it_has_counted_pages(session):

@@ -15,7 +15,7 @@ from app.meetings.calendar import queries as calendar
 from app.meetings.calendar.domain import DutyKind
 from app.reporting.annual_report import notifications, queries, services
 from app.reporting.annual_report.domain import DocumentState, PaperKind
-from app.reporting.annual_report.services import adopting, sending, signing, writing
+from app.reporting.annual_report.services import audits, adopting, sending, signing, writing
 from app.site.archive import services as exporting
 from app.site.archive.services.papers import bundles
 from tests.factories import year_documents as make
@@ -25,6 +25,7 @@ from tests.integration.site.archive.conftest import make_pdfs
 from tests.support.second_factor import strong
 
 TODAY = date(2017, 2, 15)
+BY_AUDITOR = {"auditor": "Bo Ek", "day": TODAY, "file": make.AUDIT}
 
 
 def attached(upload):
@@ -96,7 +97,7 @@ def test_what_the_office_notes_is_checked_and_can_be_taken_back(
         signing.excuse(db_session, actor=director, document_id=found.id, person_id=one, reason="x")
     assert refusal(signing.excuse, found, person_id=ids[4], reason="x") == "nobody_signs"
     assert refusal(sending.send, found, recipients=[]) == "not_final"
-    assert refusal(sending.take_audit, found, day=TODAY, file=make.AUDIT) == "not_signed"
+    assert refusal(audits.take_audit, found, **BY_AUDITOR) == "not_signed"
     assert refusal(sending.remove_discharge, found, member_id=1) == "not_audited"
     office.post(f"{REPORT}/underskrifter/{found.signatures[0].id}/ta-bort")
     assert "underskrift av Bo Almqvist och Mats Lundvall" in office.get(REPORT).words
@@ -124,12 +125,13 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     auditor, hand_in = browser_of(world.auditor), f"{REPORT}/revisionsberattelse"
     assert "Lämna revisionsberättelsen för 2016" in auditor.get("/oversikt").words
     assert browser_of(world.chair).get(hand_in).status_code == 403
-    form = {"day": "2017-02-15"}
+    form = auditor.get(hand_in).form() | {"day": "2017-02-15"}
     auditor.post(hand_in, data=form | {"file": attached(make.SCAN)})
-    late = auditor.post(hand_in, data=form | {"file": attached(make.AUDIT)})
-    assert "Någon annan har lämnat" in late.words
+    replace_it = f"{hand_in}?ersatter={found.audit_id}"
     for _ in range(2):
-        auditor.post(hand_in, data=late.form() | {"file": attached(make.AUDIT)})
+        auditor.post(replace_it, data=form | {"file": attached(make.AUDIT)})
+    late = auditor.post(replace_it, data=form | {"file": attached(make.SCAN)})
+    assert "har bytts ut eller tagits bort" in late.words
     assert "5 medlemmar har inte fått berättelsen" in office.get(REPORT).words
     office.post(send, data=office.get(send).form())
     second = [one for one in outbox() if "och revisionsberättelse" in one.heading]
@@ -152,7 +154,8 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     waiting = notifications.awaited(db_session, TODAY)
     assert [one.who for one in waiting] == [one.name for one in world.members[1:]]
     assert "har inte fått ert beslut" in waiting[0].letter(TODAY).text
-    assert refusal(sending.take_audit, found, day=TODAY, file=make.SCAN) == "audit_stays"
+    other = BY_AUDITOR | {"file": make.SCAN, "replaces_id": found.audit_id}
+    assert refusal(audits.take_audit, found, **other) == "audit_stays"
     for one in ids[1:]:
         office.post(f"{REPORT}/ansvarsfrihet/{one}", data=answer)
     closed = f"prövat ansvarsfriheten. {world.members[0].name} har inte beviljat den."
@@ -230,7 +233,7 @@ def test_books_that_change_are_told_of_and_a_corrected_version_takes_the_whole_w
 def answered(session, world, members):
     found = make.signed(session, world)
     at = {"actor": make.office(world), "document_id": found.id}
-    sending.take_audit(session, **at, day=TODAY, file=make.AUDIT)
+    audits.take_audit(session, **at, **BY_AUDITOR)
     for one in members:
         answer = sending.Answer(TODAY, granted=True, extract=make.SCAN)
         sending.note_discharge(session, **at, member_id=one.id, answer=answer)
@@ -309,13 +312,13 @@ def test_members_who_got_an_audit_that_is_exchanged_have_not_got_the_new_one(
 ):
     found = make.signed(db_session, world)
     at = {"actor": director, "document_id": found.id}
-    sending.take_audit(db_session, day=TODAY, file=make.AUDIT, **at)
+    audits.take_audit(db_session, **BY_AUDITOR, **at)
     to = sending.Recipient("Kommunen", "kommun@klubba.example", world.members[0].id)
     sending.send(db_session, recipients=[to], **at)
     assert [one.sent_on for one in queries.discharges(db_session, found.year) if one.sent_on]
 
     other = services.Upload("Ny.pdf", make.one_page_pdf("Avstyrker"))
-    sending.take_audit(db_session, day=TODAY, file=other, version=found.audit_id, **at)
+    audits.take_audit(db_session, **BY_AUDITOR | {"file": other}, replaces_id=found.audit_id, **at)
 
     assert {one.sent_on for one in queries.discharges(db_session, found.year)} == {None}
 
@@ -324,13 +327,13 @@ def test_the_audit_gets_another_day_and_an_early_answer_is_taken_back(
     db_session, world, director, clock
 ):
     found = make.signed(db_session, world)
-    at = {"actor": director, "document_id": found.id, "file": make.AUDIT}
-    sending.take_audit(db_session, day=TODAY, **at)
-    first, later = found.audit.id, clock.move(days=1).date()
+    at = {"actor": director, "document_id": found.id, "file": make.AUDIT, "auditor": "Bo Ek"}
+    audits.take_audit(db_session, day=TODAY, **at)
+    first, later = found.audit_id, clock.move(days=1).date()
 
-    sending.take_audit(db_session, day=later, **at)
+    audits.take_audit(db_session, day=later, **at)
 
-    assert (found.audit.id, found.audited_on) == (first, later)
+    assert (found.audit_id, found.audited_on) == (first, later)
     member = {"actor": director, "document_id": found.id, "member_id": world.members[0].id}
     sending.note_discharge(db_session, answer=sending.Answer(later, granted=True), **member)
     sending.remove_discharge(db_session, **member)

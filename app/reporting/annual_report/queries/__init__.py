@@ -31,7 +31,13 @@ from app.reporting.annual_report.domain import (
     SignatureAnswer,
     journey,
 )
-from app.reporting.annual_report.models import Discharge, YearDocument, YearSection, YearSending
+from app.reporting.annual_report.models import (
+    AuditReport,
+    Discharge,
+    YearDocument,
+    YearSection,
+    YearSending,
+)
 
 
 def _current() -> Select[YearDocument]:
@@ -292,12 +298,18 @@ def sealed(session: Session, found: YearDocument) -> PdfExport | None:
 
 
 def file_of(session: Session, found: YearDocument, file_id: int) -> FileVersion:
-    """Return the frozen file, or one that has come in about this very document; raises NotFound."""
+    """Return the frozen file, a picture, or what has come in about it; raises NotFound."""
     scans = (one.paper_id for one in found.signatures)
     extracts = (one.extract_id for one in found.discharges)
-    if file_id not in {found.frozen_id, found.audit_id, *scans, *extracts}:
+    audits = (report.file_id for report in found.audits)
+    pictures = (picture.file_id for picture in found.pictures)
+    if file_id not in {found.frozen_id, *audits, *pictures, *scans, *extracts}:
         raise NotFound
     return session.get_one(FileVersion, file_id)
+
+
+def find_audit_report(document: YearDocument, file_id: int | None) -> AuditReport | None:
+    return next((report for report in document.audits if report.file_id == file_id), None)
 
 
 def auditors(session: Session) -> list[organisation.SeatRow]:

@@ -1,0 +1,242 @@
+"""The annex on initiatives: the overview, then a page for each. Pure.
+
+Participants and goals are taken from the computed tables, which have been through rule SMALL.
+"""
+
+import hashlib
+import json
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import date
+from typing import Any
+
+from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Part, Row, Table, tables_in
+from app.funding.figures.domain.showing import HIDDEN
+from app.funding.reports.domain.results import COLUMNS
+from app.kernel.text.swedish import capfirst, format_day, join_words
+
+TEXT_HEADINGS = {
+    "description": "Om insatsen",
+    "target_group": "Målgrupp",
+    "events": "Det här har hänt",
+    "outcome": "Resultat och fortsättning",
+}
+_FROM_REPORTS = ("events", "outcome")
+UNNAMED = "Insats med sekretess"
+
+
+@dataclass(frozen=True, slots=True)
+class AcceptedReport:
+    starts_on: date
+    ends_on: date
+    answers: Mapping[str, Any]
+
+
+@dataclass(frozen=True, slots=True)
+class InitiativeFacts:
+    """One initiative of a document's period; ``texts`` are the owner's, by ``TEXT_HEADINGS``."""
+
+    id: int
+    name: str
+    owner: str
+    direction: str
+    starts_on: date
+    ends_on: date
+    texts: Mapping[str, str] = field(default_factory=dict)
+    is_secret: bool = False  # its case is marked, or the minutes mask its name
+    has_secret_papers: bool = False  # then it has no texts, and its goals are not printed
+
+    @property
+    def checksum(self) -> str:
+        """Identifies the owner's words, so that it is known whether the office has read these."""
+        content = json.dumps([self.texts, self.has_secret_papers], sort_keys=True)
+        return hashlib.sha256(content.encode()).hexdigest()
+
+
+def collect_texts(
+    application: Mapping[str, Mapping[str, Any]], reports: Sequence[AcceptedReport], last_day: date
+) -> dict[str, str]:
+    """Return the owner's words, from the reports that end in the year and by ``last_day``."""
+    reports = [
+        report
+        for report in reports
+        if report.ends_on.year == last_day.year and report.ends_on <= last_day
+    ]
+    events: dict[str, AcceptedReport] = {}
+    for report in reports:
+        if happened := (report.answers.get("happened") or "").strip():
+            events.setdefault(happened, report)
+    paragraphs = [
+        f"**{_describe_months(report)}**\n{text}" if len(events) > 1 else text
+        for text, report in events.items()
+    ]
+    outcome = (report.answers.get(name) for report in reports for name in ("learned", "taken_over"))
+    texts = {
+        "description": application.get("initiative", {}).get("summary") or "",
+        "target_group": application.get("target_group", {}).get("description") or "",
+        "events": "\n".join(paragraphs),
+        "outcome": "\n".join(filter(None, outcome)),
+    }
+    return {name: normalise_text(text) for name, text in texts.items()}
+
+
+def normalise_text(text: str) -> str:
+    return "\n".join(text.strip().splitlines())
+
+
+def _describe_months(report: AcceptedReport) -> str:
+    pattern = "MMMM" if report.starts_on.year == report.ends_on.year else "MMMM y"
+    months = dict.fromkeys(format_day(day, pattern) for day in (report.starts_on, report.ends_on))
+    return capfirst("–".join(months))
+
+
+@dataclass(frozen=True, slots=True)
+class InitiativePage:
+    """What is printed about one initiative.
+
+    ``review`` is what the office saved: the ``checksum`` of the words it read, and its ``edits``.
+    """
+
+    facts: InitiativeFacts
+    participants: Mapping[str, Cell]  # by the keys of COLUMNS
+    goals: Table | None
+    review: Mapping[str, Any]
+    amounts: Table | None = None
+
+    @property
+    def is_reviewed(self) -> bool:
+        return self.review.get("checksum") == self.facts.checksum
+
+    @property
+    def has_small_groups(self) -> bool:
+        return any(cell.text == HIDDEN for cell in self.participants.values())
+
+    @property
+    def offered_texts(self) -> dict[str, str]:
+        """The owner's words with the office's edits, as the office gets them to review."""
+        return (
+            dict.fromkeys(TEXT_HEADINGS, "") | {**self.facts.texts} | self.review.get("edits", {})
+        )
+
+    @property
+    def printed_texts(self) -> dict[str, str]:
+        """Words can tell of a small group, which only a person can see (rule SMALL)."""
+        withheld: Collection[str] = ()
+        if not self.is_reviewed and self.facts.has_secret_papers:
+            withheld = TEXT_HEADINGS
+        elif not self.is_reviewed and self.has_small_groups:
+            withheld = _FROM_REPORTS
+        return {
+            name: text for name, text in self.offered_texts.items() if text and name not in withheld
+        }
+
+    @property
+    def needs_review(self) -> bool:
+        return not self.is_reviewed and any(self.offered_texts.values())
+
+    @property
+    def chapter(self) -> Chapter:
+        facts = self.facts
+        period = f"{format_day(facts.starts_on)}–{format_day(facts.ends_on)}"
+        parts: list[Part] = [
+            f"**Insatsägare:** {facts.owner}\n**Tid:** {period}\n**Inriktning:** {facts.direction}",
+            *(f"# {TEXT_HEADINGS[name]}\n{text}" for name, text in self.printed_texts.items()),
+        ]
+        if not facts.has_secret_papers:
+            if sentences := " ".join(_describe_participants(self.participants)):
+                parts.append(f"# Deltagare\n{sentences}")
+            parts += [self.goals] if self.goals else []
+        parts += [self.amounts] if self.amounts else []
+        return Chapter(facts.name, tuple(parts), level=2, starts_page=True)
+
+
+def _describe_participants(cells: Mapping[str, Cell]) -> Iterator[str]:
+    """Yield sentences of the numbers that may be shown; a hidden one is passed over."""
+    counts = {name: cell.text for name, cell in cells.items() if cell.value}
+    if "participants" in counts:
+        genders = join_words(
+            f"{counts[name]} {word}"
+            for name, word in (("women", "kvinnor"), ("men", "män"))
+            if name in counts
+        )
+        among = f", varav {genders}" if genders else ""
+        yield f"Insatsen hade {counts['participants']} deltagare{among}."
+    if "ended" in counts:
+        among = (
+            f", varav {counts['to_work']} till arbete eller studier" if "to_work" in counts else ""
+        )
+        yield f"Under perioden avslutades {counts['ended']} deltagare{among}."
+    if "volume" in counts:
+        yield f"{counts['volume']} deltagare är redovisade bara som antal."
+
+
+def build_pages(
+    initiatives: Sequence[InitiativeFacts],
+    computed: Sequence[Part],
+    reviews: Mapping[str, Mapping[str, Any]],
+    amounts: Mapping[int, Table],
+) -> list[InitiativePage]:
+    """Return a page for each initiative that is not secret (rule O3)."""
+    tables = {table.key: table for table in tables_in([Chapter("", tuple(computed))])}
+    return [
+        InitiativePage(
+            facts,
+            _find_participants(tables.get("participants"), facts.id),
+            tables.get(f"goals-{facts.id}"),
+            reviews.get(str(facts.id), {}),
+            amounts.get(facts.id),
+        )
+        for facts in initiatives
+        if not facts.is_secret
+    ]
+
+
+def _find_participants(table: Table | None, initiative_id: int) -> dict[str, Cell]:
+    for row in table.rows if table else ():
+        if table and row.key == f"initiative-{initiative_id}":
+            cells = dict(zip(table.columns[1:], table.cells_of(row), strict=True))
+            return {name: cells[heading] for name, heading in COLUMNS.items() if heading in cells}
+    return {}
+
+
+def build_annex(
+    heading: str, computed: Sequence[Part], pages: Sequence[InitiativePage]
+) -> tuple[Chapter, ...]:
+    """Return the overview of all initiatives, whose goals have moved to the pages, and those."""
+    overview = tuple(
+        part for part in computed if not (isinstance(part, Table) and part.key.startswith("goals-"))
+    )
+    chapters = [page.chapter for page in pages]
+    if chapters and all(isinstance(part, str) for part in overview):  # too little to fill a page
+        chapters[0] = replace(chapters[0], starts_page=False)
+    return (Chapter(heading, overview), *chapters) if overview or chapters else ()
+
+
+def compile_names(names: Collection[str]) -> re.Pattern[str]:
+    """Return a pattern that finds any of the names as whole words."""
+    longest_first = sorted(names, key=len, reverse=True)
+    return re.compile(rf"(?<!\w)(?:{'|'.join(map(re.escape, longest_first))})(?!\w)")
+
+
+def mask_names(part: Part, names: Collection[str]) -> Part:
+    """Return a computed part without the names of secret initiatives; the numbers stay."""
+    if not names:
+        return part
+    pattern = compile_names(names)
+
+    def mask(text: str) -> str:
+        return pattern.sub(UNNAMED, text)
+
+    def mask_row(row: Row) -> Row:
+        return replace(row, label=mask(row.label))
+
+    def mask_table(table: Table) -> Table:
+        rows = tuple(map(mask_row, table.rows))
+        return replace(table, caption=mask(table.caption), rows=rows, remark=mask(table.remark))
+
+    if isinstance(part, Chart):
+        return replace(part, table=mask_table(part.table))
+    if isinstance(part, Table):
+        return mask_table(part)
+    return mask(part) if isinstance(part, str) else part

@@ -1,0 +1,49 @@
+"""The association's own notes, which follow the computed ones and continue their numbers. Pure."""
+
+import re
+from collections.abc import Iterable, Iterator
+from typing import NamedTuple
+
+from app.funding.figures.domain.exhibits import Caption, Chapter, Part, tables_in
+
+_LABEL = re.compile(r"not\s*(\d+)\b[\s.:–—-]*", re.IGNORECASE)
+_HEADING = re.compile(r"\s*(?:#{1,6}\s+(.+)|\*\*(not\s*\d.*)\*\*\s*)", re.IGNORECASE)
+COMMENT = "Kommentar till noterna"
+
+
+class OwnNote(NamedTuple):
+    heading: str
+    parts: tuple[Part, ...]
+
+
+def has_note_label(heading: str) -> bool:
+    """Tell whether a heading begins with "Not" and a number."""
+    return _LABEL.match(heading.strip("* ")) is not None
+
+
+def split_notes(text: str) -> tuple[str, list[OwnNote]]:
+    """Return the text before the first heading, and a note for each heading."""
+    headings: list[str] = []
+    bodies: list[list[str]] = [[]]
+    for line in text.split("\n"):
+        if match := _HEADING.fullmatch(line):
+            headings.append((match[1] or match[2]).strip("* \r"))
+            bodies.append([])
+        else:
+            bodies[-1].append(line)
+    comment, *texts = ("\n".join(lines).strip("\r\n") for lines in bodies)
+    return comment, [
+        OwnNote(heading, (body,) if body.strip() else ())
+        for heading, body in zip(headings, texts, strict=True)
+    ]
+
+
+def number_notes(notes: Iterable[OwnNote], computed: Iterable[Part]) -> Iterator[Part]:
+    """Yield the notes under the numbers that follow the computed ones, whatever was typed."""
+    labels = (_LABEL.match(table.caption) for table in tables_in([Chapter("", tuple(computed))]))
+    last_number = max((int(label[1]) for label in labels if label), default=0)
+    for number, note in enumerate(notes, start=last_number + 1):
+        typed = _LABEL.match(note.heading)
+        name = note.heading[typed.end() :] if typed else note.heading
+        yield Caption(f"Not {number}. {name}" if name else f"Not {number}")
+        yield from note.parts

@@ -1,0 +1,156 @@
+"""What a document prints beside its prose and figures: pictures, the board, the initiatives."""
+
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+from datetime import date
+from typing import Any
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session, selectinload
+
+from app.association.organisation import queries as organisation
+from app.association.register.models import Record
+from app.funding.applications.domain import DIRECTION_WORDS
+from app.funding.applications.models import Application, ApplicationSection
+from app.funding.figures.domain.exhibits import Picture, Table
+from app.funding.initiatives import queries as initiative_queries
+from app.funding.initiatives.domain import InitiativeState
+from app.funding.initiatives.models import Initiative, InitiativeExtension
+from app.funding.reports import queries as report_queries
+from app.funding.rulings.queries import open_data
+from app.kernel.core.actor import Role
+from app.kernel.database import db
+from app.reporting.annual_report.domain import board, initiatives
+from app.reporting.annual_report.models import YearDocument, YearPicture
+
+
+def get_picture(document: YearDocument, picture_id: int) -> YearPicture:
+    """Return a picture of this very document; raises NotFound."""
+    return db.or_404(next((row for row in document.pictures if row.id == picture_id), None))
+
+
+def list_pictures(document: YearDocument, section_id: int | None) -> list[YearPicture]:
+    """Return the pictures of a section in order, or without a section that of the cover."""
+    return [row for row in document.pictures if row.section_id == section_id]
+
+
+def to_exhibit(document: YearDocument, picture: YearPicture) -> Picture:
+    return Picture(
+        picture.file.sha256,
+        picture.file.media_type,
+        picture.width,
+        picture.height,
+        picture.alt_text,
+        picture.caption,
+        f"{document.path}/filer/{picture.file_id}",
+    )
+
+
+def list_member_names(session: Session, year: int) -> tuple[str, ...]:
+    """Return the members on the last day of a year."""
+    last_day = date(year, 12, 31)
+    return tuple(
+        member.name
+        for member in organisation.members(session, last_day)
+        if (member.joined_on or date.min) <= last_day
+    )
+
+
+def build_board_table(session: Session, year: int) -> Table | None:
+    seats = organisation.seats_in(session, body_id=organisation.board(session).id)
+    others = organisation.seats_outside_bodies(session)
+    auditors = (seat for seat in others if seat.role is Role.AUDITOR)
+    return board.build_board_table(year, map(_to_term, seats), map(_to_term, auditors))
+
+
+def _to_term(seat: organisation.SeatRow) -> board.Term:
+    return board.Term(
+        seat.person_id,
+        seat.name,
+        seat.role_word,
+        seat.member_organisation or "",
+        seat.valid_from,
+        seat.valid_to or date.max,
+    )
+
+
+def list_secret_names(session: Session) -> frozenset[str]:
+    """Return the names that no public document may print (rule O3)."""
+    open_ids = {row.id for row in initiative_queries.open_initiatives(session).values()}
+    return frozenset(session.scalars(select(Initiative.name).where(Initiative.id.not_in(open_ids))))
+
+
+def list_initiatives(session: Session, last_day: date) -> list[initiatives.InitiativeFacts]:
+    """Return the initiatives that ran between New Year and ``last_day``, by name."""
+    running = session.scalars(
+        select(Initiative)
+        .where(Initiative.starts_on <= last_day, Initiative.ends_on >= date(last_day.year, 1, 1))
+        .where(Initiative.state != InitiativeState.CANCELLED)
+        .options(
+            selectinload(Initiative.application),
+            selectinload(Initiative.extensions).joinedload(InitiativeExtension.application),
+        )
+    ).all()
+    if not running:
+        return []
+    open_ids = {row.id for row in initiative_queries.open_initiatives(session).values()}
+    marked_ids = _list_marked_applications(session)
+    answers = _load_answers(session, (_find_describing(row, last_day).id for row in running))
+    facts = []
+    for schedule in report_queries.schedules(session, running):
+        initiative = schedule.initiative
+        is_marked = not marked_ids.isdisjoint(initiative_queries.application_ids(initiative))
+        texts = initiatives.collect_texts(
+            answers[_find_describing(initiative, last_day).id], _list_accepted(schedule), last_day
+        )
+        facts.append(
+            initiatives.InitiativeFacts(
+                initiative.id,
+                initiative.name,
+                initiative.owner,
+                DIRECTION_WORDS[initiative.direction],
+                initiative.starts_on,
+                initiative.ends_on,
+                {} if is_marked else texts,
+                is_secret=initiative.id not in open_ids,
+                has_secret_papers=is_marked,
+            )
+        )
+    return sorted(facts, key=lambda initiative: (initiative.name.casefold(), initiative.id))
+
+
+def _list_marked_applications(session: Session) -> set[int]:
+    """Return the applications with a marked record in their case, or with masks in their §."""
+    marked_cases = select(Record.case_id).where(Record.confidentiality_provision != "")
+    marked = session.scalars(select(Application.id).where(Application.case_id.in_(marked_cases)))
+    return {*marked, *open_data.masked(session)}
+
+
+def _find_describing(initiative: Initiative, last_day: date) -> Application:
+    """Return the latest whole application that was signed by a day; a short change has no text."""
+    whole = [
+        extension.application
+        for extension in initiative.extensions
+        if extension.agreement_signed_on <= last_day and extension.application.topic is None
+    ]
+    return whole[-1] if whole else initiative.application
+
+
+def _load_answers(session: Session, ids: Iterable[int]) -> dict[int, dict[str, dict[str, Any]]]:
+    answers: dict[int, dict[str, dict[str, Any]]] = defaultdict(dict)
+    for section in session.scalars(
+        select(ApplicationSection)
+        .where(ApplicationSection.application_id.in_(list(ids)))
+        .where(ApplicationSection.key.in_(["initiative", "target_group"]))
+    ):
+        answers[section.application_id][section.key] = section.content
+    return answers
+
+
+def _list_accepted(schedule: report_queries.Schedule) -> Sequence[initiatives.AcceptedReport]:
+    return [
+        initiatives.AcceptedReport(
+            schedule.period(number).starts_on, schedule.period(number).ends_on, version.answers
+        )
+        for number, version in schedule.accepted.items()
+    ]

@@ -1,0 +1,85 @@
+"""Handing in, replacing and publishing revisionsberättelser."""
+
+from flask import render_template, request
+
+from app.kernel.core.actor import is_auditor
+from app.kernel.core.errors import NotFound
+from app.kernel.database import db
+from app.kernel.http import web
+from app.kernel.http.authz import PUBLIC, require_actor, requires
+from app.kernel.http.forms import coerce_id
+from app.kernel.http.web import GET_POST, ViewResponse
+from app.reporting.annual_report import forms, queries, routes
+from app.reporting.annual_report.domain import HAND_IN_AUDIT, WRITE_DOCUMENT, DocumentState
+from app.reporting.annual_report.models import YearDocument
+from app.reporting.annual_report.routes import ONE, done, load, only_in, pages
+from app.reporting.annual_report.services import audits
+
+_REPORT = "revisionsberattelse/<int:file_id>"
+
+
+@pages.route(f"{ONE}/revisionsberattelse", methods=GET_POST)
+@requires(HAND_IN_AUDIT)
+def audit(year: int, name: str) -> ViewResponse:
+    """Hand in a revisionsberättelse; ``?ersatter=`` names the file whose place it takes."""
+    states = DocumentState.SIGNED, DocumentState.AUDITED, DocumentState.CLOSED
+    document = only_in(load(year, name, HAND_IN_AUDIT), *states)
+    replaces_id = coerce_id(request.args["ersatter"]) if "ersatter" in request.args else None
+    replaced = queries.find_audit_report(document, replaces_id)
+    form = forms.AuditForm(
+        data={"auditor": replaced.auditor if replaced else _guess_auditor(document)}
+    )
+    if form.run_on_submit(audits.take_audit, document_id=document.id, replaces_id=replaces_id):
+        return done("Revisionsberättelsen är lämnad och registrerad.", document)
+    return form.render("reporting/annual_report/audit.html", found=document, replaced=replaced)
+
+
+def _guess_auditor(document: YearDocument) -> str:
+    """Return the auditor who is logged in, or the only one who has not handed in a report."""
+    if is_auditor(actor := require_actor(), None):
+        return actor.name
+    names = {seat.name for seat in queries.auditors(db.session())}
+    names -= {report.auditor for report in document.audits}
+    return names.pop() if len(names) == 1 else ""
+
+
+@pages.route(f"{ONE}/{_REPORT}/ta-bort", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def remove_audit(year: int, name: str, file_id: int) -> ViewResponse:
+    document = load(year, name, WRITE_DOCUMENT)
+    report = db.or_404(queries.find_audit_report(document, file_id))
+    if request.method != "POST":
+        return render_template(
+            "reporting/annual_report/confirm.html",
+            found=document,
+            question=f"Ta bort revisionsberättelsen från {report.auditor}?",
+            consequence="Den skickas och publiceras inte längre. Filen finns kvar i diariet.",
+            label="Ta bort revisionsberättelsen",
+        )
+    routes.act(audits.remove_audit, document, file_id=file_id)
+    return done("Revisionsberättelsen är borttagen.", document)
+
+
+@pages.route(f"{ONE}/{_REPORT}/publicera", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def publish_audit(year: int, name: str, file_id: int) -> ViewResponse:
+    document, form = load(year, name, WRITE_DOCUMENT), forms.PublishAuditForm()
+    report = db.or_404(queries.find_audit_report(document, file_id))
+    if form.run_on_submit(audits.publish_audit, document_id=document.id, file_id=file_id):
+        return done("Revisionsberättelsen är publicerad.", document)
+    return form.render(
+        "reporting/annual_report/publish_audit.html",
+        found=document,
+        report=report,
+        finds=audits.list_findings(db.session(), report),
+    )
+
+
+@pages.get(f"/arsredovisningar/{routes.YEAR}/{routes.NAME}/{_REPORT}")
+@requires(PUBLIC)
+def public_audit(year: int, name: str, file_id: int) -> ViewResponse:
+    document = db.or_404(queries.find(db.session(), routes.KINDS[name], year))
+    report = db.or_404(queries.find_audit_report(document, file_id))
+    if not (document.published_on and report.published_on):
+        raise NotFound
+    return web.download_stored(report.file)

@@ -1,0 +1,142 @@
+"""A draft's cover, pictures, annexes and pages about initiatives."""
+
+from flask import jsonify, request
+
+from app.documents.files import services as files
+from app.documents.kinds import RAPPORT
+from app.kernel.database import db
+from app.kernel.http import web
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import GET_POST, ViewResponse
+from app.reporting.annual_report import forms, queries, routes, services
+from app.reporting.annual_report.domain import WRITE_DOCUMENT, initiatives, outline
+from app.reporting.annual_report.models import YearDocument
+from app.reporting.annual_report.queries import contents as content_queries
+from app.reporting.annual_report.routes import ONE, done, load_draft, pages
+from app.reporting.annual_report.services import contents
+
+_PICTURE = f"{ONE}/bilder/<int:picture_id>"
+
+
+def _return_to_place(sentence: str, document: YearDocument, section_id: int | None) -> ViewResponse:
+    if section_id is None:
+        return done(sentence, document, "cover")
+    return done(sentence, document, "section", section_id=section_id, _anchor="bilder")
+
+
+def _add_picture(document: YearDocument, section_id: int | None) -> ViewResponse:
+    section = queries.section(document, section_id) if section_id is not None else None
+    form = forms.NewPictureForm()
+    if form.run_on_submit(contents.add_picture, document_id=document.id, section_id=section_id):
+        return _return_to_place("Bilden är tillagd.", document, section_id)
+    return form.render(
+        "reporting/annual_report/new_picture.html",
+        found=document,
+        written=section,
+        pictures=[] if section else content_queries.list_pictures(document, None),
+        lacks_field=not section
+        and files.is_field_omitted(db.session(), RAPPORT, "omslag.beskrivning"),
+    )
+
+
+@pages.route(f"{ONE}/omslag", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def cover(year: int, name: str) -> ViewResponse:
+    return _add_picture(load_draft(year, name), None)
+
+
+@pages.route(f"{ONE}/avsnitt/<int:section_id>/bild", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def new_picture(year: int, name: str, section_id: int) -> ViewResponse:
+    return _add_picture(load_draft(year, name), section_id)
+
+
+@pages.route(_PICTURE, methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def picture(year: int, name: str, picture_id: int) -> ViewResponse:
+    """Change a picture's words, move it up, or remove it."""
+    document = load_draft(year, name)
+    row = content_queries.get_picture(document, picture_id)
+    section_id, action = row.section_id, request.form.get("do")
+    if action == "remove":
+        routes.act(contents.remove_picture, document, picture_id=picture_id)
+        return _return_to_place("Bilden är borttagen.", document, section_id)
+    if action == "up":
+        routes.act(contents.move_picture_up, document, picture_id=picture_id)
+        return _return_to_place("Bilden är flyttad.", document, section_id)
+    form = forms.PictureForm(data={"alt_text": row.alt_text, "caption": row.caption})
+    if form.run_on_submit(
+        contents.describe_picture, document_id=document.id, picture_id=picture_id
+    ):
+        return _return_to_place("Bildens texter är sparade.", document, section_id)
+    return form.render("reporting/annual_report/picture.html", found=document, picture=row)
+
+
+@pages.route(f"{ONE}/bilagor", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def annexes(year: int, name: str) -> ViewResponse:
+    """Choose the annexes."""
+    document = load_draft(year, name)
+    form = forms.AnnexForm(data={"annexes": document.annexes})
+    form.annexes.choices = contents.list_annex_names(document)
+    if form.run_on_submit(
+        contents.choose_annexes, document_id=document.id, annexes=form.annexes.data or ()
+    ):
+        return done("Bilagorna är valda.", document)
+    return form.render("reporting/annual_report/annexes.html", found=document)
+
+
+@pages.route(f"{ONE}/bilagor/ny", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def new_annex(year: int, name: str) -> ViewResponse:
+    document, form = load_draft(year, name), forms.NewAnnexForm()
+    if form.validate_on_submit() and (
+        annex := form.run_for_result(
+            contents.add_annex,
+            actor=require_actor(),
+            document_id=document.id,
+            **form.service_kwargs,
+        )
+    ):
+        return done("Bilagan är tillagd.", document, "section", section_id=annex.id)
+    return form.render("reporting/annual_report/new_annex.html", found=document)
+
+
+@pages.post(f"{ONE}/bilagor/ordning")
+@requires(WRITE_DOCUMENT)
+def order_annexes(year: int, name: str) -> ViewResponse:
+    """Move one annex ("up:social"), or put all in the order that was dragged."""
+    document = load_draft(year, name)
+    order = [key for key in request.form.get("order", "").split(",") if key]
+    direction, _, key = request.form.get("do", "").partition(":")
+    if not order and key in document.annexes:
+        order = outline.moved(document.annexes, key, -1 if direction == "up" else 1)
+    routes.act(contents.order_annexes, document, order=order)
+    if web.wants_json():
+        numbers = services.draft_of(db.session(), document).annex_numbers
+        return jsonify(rows={key: {"number": numbers.get(key, "")} for key in order})
+    return web.redirect_to("annual_report.document", year=year, name=name, _anchor="bilagor")
+
+
+@pages.route(f"{ONE}/insatser/<int:initiative_id>", methods=GET_POST)
+@requires(WRITE_DOCUMENT)
+def initiative(year: int, name: str, initiative_id: int) -> ViewResponse:
+    """Read, edit or leave out what an owner has written."""
+    document = load_draft(year, name)
+    by_id = {page.facts.id: page for page in services.draft_of(db.session(), document).pages}
+    page = db.or_404(by_id.get(initiative_id))
+    form = forms.InitiativeForm(data=page.offered_texts)
+    if form.run_on_submit(
+        contents.review_initiative, document_id=document.id, initiative_id=initiative_id
+    ):
+        sentence = f"Texten om {page.facts.name} är granskad."
+        unread = [key for key, other in by_id.items() if other.needs_review and other is not page]
+        if unread:
+            return done(sentence, document, "initiative", initiative_id=unread[0])
+        return done(sentence, document, _anchor="insatser")
+    return form.render(
+        "reporting/annual_report/initiative.html",
+        found=document,
+        page=page,
+        names=initiatives.TEXT_HEADINGS,
+    )

@@ -1,0 +1,64 @@
+"""The computed annexes of a document, without what the document prints elsewhere."""
+
+from collections.abc import Sequence
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.finance.budget import queries as budget
+from app.finance.statements.domain import Statements
+from app.funding.figures.domain.exhibits import Chapter, Table, as_annex
+from app.reporting.annual_report.domain import PaperKind, initiatives
+from app.reporting.annual_report.domain.outline import ANNEX_WORDS, AnnexKind
+from app.reporting.annual_report.models import YearDocument
+from app.reporting.annual_report.queries import contents
+from app.reporting.goals import queries as goal_queries
+from app.reporting.goals.domain import GoalDocument
+from app.reporting.goals.domain.chapters import without_repeats
+from app.reporting.indicators import queries as indicator_queries
+
+
+def build_initiative_pages(
+    session: Session, document: YearDocument, computed: Statements, last_day: date
+) -> list[initiatives.InitiativePage]:
+    amounts: dict[int, Table] = {}  # by initiative id; printed last on its page
+    return initiatives.build_pages(
+        contents.list_initiatives(session, last_day),
+        computed.exhibits.get("initiatives", ()),
+        document.initiative_reviews,
+        amounts,
+    )
+
+
+def build_annex(
+    session: Session,
+    document: YearDocument,
+    annex: AnnexKind,
+    *,
+    computed: Statements,
+    goals: Table | None,
+    pages: Sequence[initiatives.InitiativePage],
+) -> tuple[Chapter, ...]:
+    heading, year = ANNEX_WORDS[annex], document.year
+    if annex is AnnexKind.INITIATIVES:
+        return initiatives.build_annex(heading, computed.exhibits.get("initiatives", ()), pages)
+    if annex is AnnexKind.VIEWS:
+        return tuple(budget.views_chapters(session, year))
+    if annex is AnnexKind.SCORECARD:
+        return (Chapter(heading, (goals, *_list_comments(session, document))),) if goals else ()
+    if annex is AnnexKind.INDICATORS:
+        chapters = indicator_queries.report(session, year).build_annex()
+    else:
+        chapters = without_repeats(
+            goal_queries.chapters(session, year, GoalDocument.ACCOUNTS),
+            has_initiatives=AnnexKind.INITIATIVES in document.annexes,
+        )
+    return as_annex(heading, chapters) if chapters else ()
+
+
+def _list_comments(session: Session, document: YearDocument) -> list[str]:
+    """Return the styrkort's words about the whole year, unless the socialt bokslut has them."""
+    if document.kind is not PaperKind.ANNUAL or AnnexKind.SOCIAL in document.annexes:
+        return []
+    chapters = goal_queries.chapters(session, document.year, GoalDocument.SCORECARD)
+    return [part for chapter in chapters for part in chapter.parts if isinstance(part, str)]

@@ -1,0 +1,129 @@
+"""The revisionsberättelser of an årsredovisning: handed in, replaced, published."""
+
+from datetime import date
+from hashlib import sha256
+
+from sqlalchemy.orm import Session
+
+from app.association.reminders.services.arriving import arrived
+from app.documents.screening import queries as screening_queries
+from app.documents.screening import services as screening
+from app.documents.screening.services.scanning import scan_stored_file
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import db
+from app.kernel.text.sensitive import SensitiveFinding
+from app.reporting.annual_report import queries
+from app.reporting.annual_report.domain import DocumentEvent, DocumentState
+from app.reporting.annual_report.models import AuditReport, YearDocument
+from app.reporting.annual_report.services import Upload, advance, check_day, note, take_in
+
+
+def take_audit(
+    session: Session,
+    *,
+    actor: Actor,
+    document_id: int,
+    auditor: str,
+    day: date,
+    file: Upload,
+    replaces_id: int | None = None,
+) -> None:
+    """Register a revisionsberättelse beside the others, or for the one in the file ``replaces_id``.
+
+    The same file again only gets another day or auditor. Once a member has answered, reports can
+    be added but not changed.
+
+    Raises:
+        DomainError: ``year_document.not_signed``, ``.audit_stays``, ``.audit_came``; on
+            ``auditor``, ``day`` or ``file``.
+    """
+    document = queries.document(session, document_id, locked=True)
+    if document.signed_on is None:
+        raise DomainError("year_document.not_signed")
+    if not (auditor := auditor.strip()):
+        raise DomainError("year_document.no_auditor", field="auditor")
+    checksum = sha256(file.content).hexdigest()
+    same = next((report for report in document.audits if report.file.sha256 == checksum), None)
+    if same and (same.auditor, same.dated_on) == (auditor, day):
+        return
+    report = same or (_get_report(document, replaces_id) if replaces_id else None)
+    if report and document.discharges:
+        raise DomainError("year_document.audit_stays")
+    if same and (same.file_id != replaces_id if replaces_id else same.auditor != auditor):
+        raise DomainError("year_document.audit_twice", field="file", auditor=same.auditor)
+    check_day(day, db.or_404(document.adopted_on))
+    what = f"Revisionsberättelse för {document.year}"
+    stored = (
+        same.file if same else take_in(session, actor, document, file, what=what, sender=auditor)
+    )
+    action, verb = ("audit_replaced", "bytte ut") if report else ("audit_added", "lämnade")
+    if report is None:
+        document.audits.append(report := AuditReport())
+    if not same:
+        report.file, report.published_on = stored, None
+    report.auditor, report.dated_on = auditor, day
+    _note_latest(document)
+    sentence = f"{verb} revisionsberättelsen från {auditor}"
+    if document.state is DocumentState.SIGNED:
+        advance(session, actor, document, DocumentEvent.AUDIT, sentence)
+    else:
+        note(session, actor, document, action, sentence)
+    arrived(session, actor=actor, text=f"{what} har kommit från {auditor}.", place=document.path)
+
+
+def _get_report(document: YearDocument, file_id: int) -> AuditReport:
+    report = queries.find_audit_report(document, file_id)
+    if report is None:
+        raise DomainError("year_document.audit_came")
+    return report
+
+
+def _note_latest(document: YearDocument) -> None:
+    document.audit_id = max(report.file.id for report in document.audits)
+    document.audited_on = max(report.dated_on for report in document.audits)
+
+
+def remove_audit(session: Session, *, actor: Actor, document_id: int, file_id: int) -> None:
+    """Remove a report that was handed in by mistake; its file stays in the register.
+
+    Raises:
+        DomainError: ``year_document.audit_came``, ``.audit_stays``, ``.only_audit``.
+    """
+    document = queries.document(session, document_id, locked=True)
+    report = _get_report(document, file_id)
+    if document.discharges:
+        raise DomainError("year_document.audit_stays")
+    if len(document.audits) == 1:
+        raise DomainError("year_document.only_audit")
+    document.audits.remove(report)
+    _note_latest(document)
+    sentence = f"tog bort revisionsberättelsen från {report.auditor}"
+    note(session, actor, document, "audit_removed", sentence)
+
+
+def list_findings(session: Session, report: AuditReport) -> list[SensitiveFinding]:
+    """Return what keeps a report off the web, such as a personnummer in an e-signature."""
+    return screening_queries.list_unapproved_findings(session, scan_stored_file(report.file))
+
+
+def publish_audit(
+    session: Session, *, actor: Actor, document_id: int, file_id: int, release_reason: str = ""
+) -> None:
+    """Publish a report beside an årsredovisning that is already on the web (rule GDPR).
+
+    Raises:
+        DomainError: ``year_document.audit_came``, ``.not_published``; on ``release_reason``.
+    """
+    document = queries.document(session, document_id, locked=True)
+    report = _get_report(document, file_id)
+    if document.published_on is None:
+        raise DomainError("year_document.not_published")
+    findings = list_findings(session, report)
+    screening.approve_findings(session, actor=actor, findings=findings, reason=release_reason)
+    if screening_queries.list_unapproved_findings(session, findings):
+        raise DomainError("year_document.audit_sensitive", field="release_reason")
+    report.published_on = clock.today()
+    sentence = f"publicerade revisionsberättelsen från {report.auditor}"
+    note(session, actor, document, "audit_published", sentence)

@@ -1,0 +1,197 @@
+"""What the office adds to a draft beside its sections: pictures, annexes, initiatives' texts."""
+
+from collections.abc import Collection, Mapping, Sequence
+from pathlib import PurePath
+
+from sqlalchemy.orm import Session
+
+from app.documents.files import services as files
+from app.documents.files.domain import clean_filename
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import db
+from app.kernel.text.swedish import join_words
+from app.reporting.annual_report import domain, queries
+from app.reporting.annual_report.domain import DocumentState, initiatives, outline
+from app.reporting.annual_report.models import YearDocument, YearPicture, YearSection
+from app.reporting.annual_report.queries import contents
+from app.reporting.annual_report.services import Upload, find_last_day, locked_in, note
+
+
+def add_picture(
+    session: Session,
+    *,
+    actor: Actor,
+    document_id: int,
+    section_id: int | None,
+    file: Upload,
+    alt_text: str,
+    caption: str = "",
+) -> None:
+    """Add a picture last in a section; without a section it takes the cover picture's place.
+
+    Only the cleaned picture is stored. The same picture again in the same place gets the new words.
+
+    Raises:
+        DomainError: ``year_document.frozen``; on ``file`` or ``alt_text``.
+    """
+    words = _clean_words(alt_text, caption)
+    cleaned = files.clean_picture(file.filename, file.content, field="file")
+    if section_id is None and cleaned.width < domain.MIN_COVER_WIDTH:
+        raise DomainError("year_document.small_cover", field="file", width=cleaned.width)
+    document = locked_in(session, document_id, DocumentState.DRAFTING)
+    place = f"avsnittet ”{queries.section(document, section_id).heading}”" if section_id else ""
+    extension = cleaned.media_type.removeprefix("image/")
+    stored = files.store(
+        session,
+        actor=actor,
+        kind="bild",
+        title=f"Bild i {document.title.lower()}",
+        filename=f"{PurePath(clean_filename(file.filename)).stem}.{extension}",
+        media_type=cleaned.media_type,
+        content=cleaned.content,
+    )
+    for earlier in contents.list_pictures(document, section_id):
+        if section_id is None or earlier.file.sha256 == stored.sha256:
+            document.pictures.remove(earlier)
+    if len(document.pictures) >= domain.MAX_PICTURES:
+        raise DomainError("year_document.many_pictures", field="file")
+    position = max((row.position for row in document.pictures), default=0) + 1
+    document.pictures.append(
+        YearPicture(
+            section_id=section_id,
+            position=position,
+            file=stored,
+            width=cleaned.width,
+            height=cleaned.height,
+            **words,
+        )
+    )
+    sentence = f"lade till en bild i {place}" if place else "valde omslagsbild"
+    note(session, actor, document, "picture_added", sentence)
+
+
+def _clean_words(alt_text: str, caption: str) -> dict[str, str]:
+    if not alt_text.strip():
+        raise DomainError("year_document.no_alt_text", field="alt_text")
+    return {"alt_text": " ".join(alt_text.split()), "caption": " ".join(caption.split())}
+
+
+def describe_picture(
+    session: Session,
+    *,
+    actor: Actor,
+    document_id: int,
+    picture_id: int,
+    alt_text: str,
+    caption: str,
+) -> None:
+    document = locked_in(session, document_id, DocumentState.DRAFTING)
+    picture, words = contents.get_picture(document, picture_id), _clean_words(alt_text, caption)
+    replaced = [("Alternativtext", picture.alt_text), ("Bildtext", picture.caption)]
+    picture.alt_text, picture.caption = words["alt_text"], words["caption"]
+    sentence = "ändrade texten till en bild"
+    note(session, actor, document, "picture_described", sentence, replaced=replaced)
+
+
+def move_picture_up(session: Session, *, actor: Actor, document_id: int, picture_id: int) -> None:
+    document = locked_in(session, document_id, DocumentState.DRAFTING)
+    picture = contents.get_picture(document, picture_id)
+    siblings = contents.list_pictures(document, picture.section_id)
+    above = siblings[max(0, siblings.index(picture) - 1)]
+    above.position, picture.position = picture.position, above.position
+    note(session, actor, document, "picture_moved", "flyttade en bild")
+    session.flush()
+    session.expire(document, ["pictures"])
+
+
+def remove_picture(session: Session, *, actor: Actor, document_id: int, picture_id: int) -> None:
+    document = locked_in(session, document_id, DocumentState.DRAFTING)
+    picture = contents.get_picture(document, picture_id)
+    document.pictures.remove(picture)
+    note(session, actor, document, "picture_removed", f"tog bort bilden {picture.file.filename}")
+
+
+def list_annex_names(document: YearDocument) -> dict[str, str]:
+    """Return what may follow a document by key: the chosen annexes in order, then the others."""
+    names = {str(kind): outline.ANNEX_WORDS[kind] for kind in outline.ANNEXES[document.kind]}
+    names |= {row.key: row.heading for row in document.sections if outline.is_own_annex(row.key)}
+    return {key: names[key] for key in (*document.annexes, *names) if key in names}
+
+
+def choose_annexes(
+    session: Session, *, actor: Actor, document_id: int, annexes: Collection[str]
+) -> None:
+    """Let these annexes follow the document; those that already do keep their order.
+
+    Raises:
+        DomainError: ``year_document.frozen``.
+    """
+    document = locked_in(session, document_id, DocumentState.DRAFTING)
+    chosen = {key: name for key, name in list_annex_names(document).items() if key in annexes}
+    document.annexes = list(chosen)
+    names = join_words(chosen.values()) or "inga"
+    note(session, actor, document, "annexes_chosen", f"valde bilagor: {names}")
+
+
+def order_annexes(
+    session: Session, *, actor: Actor, document_id: int, order: Sequence[str]
+) -> None:
+    """Put the chosen annexes in another order.
+
+    Raises:
+        DomainError: ``year_document.frozen``; ``.other_order`` when these are not its annexes.
+    """
+    document = locked_in(session, document_id, DocumentState.DRAFTING)
+    if sorted(order) != sorted(document.annexes):
+        raise DomainError("year_document.other_order")
+    document.annexes = list(order)
+    note(session, actor, document, "annexes_ordered", "ändrade bilagornas ordning")
+
+
+def add_annex(session: Session, *, actor: Actor, document_id: int, heading: str) -> YearSection:
+    """Add an annex of the association's own, last. It is written as a section is.
+
+    Raises:
+        DomainError: ``year_document.frozen``; on ``heading`` when there is none.
+    """
+    document = locked_in(session, document_id, DocumentState.DRAFTING)
+    if not heading.strip():
+        raise DomainError("year_document.no_heading", field="heading")
+    key = outline.next_annex_key([section.key for section in document.sections])
+    annex = YearSection(position=len(document.sections), key=key, heading=heading.strip(), level=1)
+    document.sections.append(annex)
+    document.annexes = [*document.annexes, key]
+    note(session, actor, document, "annex_added", f"lade till bilagan ”{annex.heading}”")
+    return annex
+
+
+def review_initiative(
+    session: Session,
+    *,
+    actor: Actor,
+    document_id: int,
+    initiative_id: int,
+    texts: Mapping[str, str],
+) -> None:
+    """Note that the office has read the owner's words, and keep what it changed or emptied.
+
+    Raises:
+        DomainError: ``year_document.frozen``.
+        NotFound: when the initiative has no page in the document.
+    """
+    document = locked_in(session, document_id, DocumentState.DRAFTING)
+    listed = contents.list_initiatives(session, find_last_day(session, document))
+    facts = db.or_404({row.id: row for row in listed if not row.is_secret}.get(initiative_id))
+    typed = {name: initiatives.normalise_text(text) for name, text in texts.items()}
+    edits = {name: text for name, text in typed.items() if text != facts.texts.get(name, "")}
+    earlier = document.initiative_reviews.get(str(initiative_id), {}).get("edits", {})
+    review = {"checksum": facts.checksum, "edits": edits}
+    document.initiative_reviews = {**document.initiative_reviews, str(initiative_id): review}
+    replaced = [
+        (initiatives.TEXT_HEADINGS[name], text)
+        for name, text in earlier.items()
+        if text != edits.get(name)
+    ]
+    sentence = f"granskade texten om {facts.name}"
+    note(session, actor, document, "initiative_reviewed", sentence, replaced=replaced)
