@@ -271,10 +271,10 @@ def _bar_cell_xml(span: Sequence[int], width: int, state: RenderState, *, keep: 
     room = width - _CELL_MARGINS
     start, length = (room * share // 100 for share in span)
     return (
-        f'<w:tc><w:tcPr><w:tcW w:w="{width}" w:type="dxa"/><w:vAlign w:val="center"/></w:tcPr>'
+        f'<w:tc><w:tcPr><w:tcW w:w="{width}" w:type="dxa"/></w:tcPr>'
         f"<w:p><w:pPr>{'<w:keepNext/>' * keep}"
         f'<w:shd w:val="clear" w:color="auto" w:fill="{state.look.colour("Diagram")}"/>'
-        '<w:spacing w:before="0" w:after="0" w:line="150" w:lineRule="exact"/>'
+        '<w:spacing w:before="70" w:after="0" w:line="150" w:lineRule="exact"/>'
         f'<w:ind w:left="{start}" w:right="{max(0, room - start - max(length, _MIN_BAR))}"/>'
         '<w:rPr><w:sz w:val="2"/></w:rPr></w:pPr></w:p></w:tc>'
     )

@@ -37,6 +37,7 @@ _FLAGS = {
     RowWeight.HEADING: {"rubrikrad": True},
     RowWeight.SUM: {"summa": True},
 }
+_MAX_COLUMNS_WITH_BARS = 4  # of numbers; more leave no room for bars
 _LISTED, _DEEPEST = 2, 4  # levels of headings: in the contents, and at all
 
 
@@ -219,6 +220,8 @@ def _chart(chart: Chart) -> Block:
 def _table_with_bars(chart: Chart) -> Block:
     """Return the table with a bar beside each number of the chart's first series."""
     laid_out = _table(chart.table)
+    if sum(chart.table.numeric) > _MAX_COLUMNS_WITH_BARS:
+        return laid_out
     position = chart.series[0] + 2 + chart.table.has_notes
     laid_out["kolumner"].insert(position, {"rubrik": "", "tal": True, "staplar": True})
     first_series = replace(chart, series=chart.series[:1])

@@ -14,7 +14,7 @@ from app.reporting.annual_report.models import YearDocument, YearSignature
 
 DRAFT = "Utkast"
 ATTESTATION = (
-    "Med våra underskrifter intygar vi att denna årsredovisning visar en rättvisande bild av hur "
+    "Med våra underskrifter intygar vi att denna årsredovisning ger en rättvisande bild av hur "
     "förbundets verksamhet har gått, av årets resultat och av den ekonomiska ställningen."
 )
 EDITION = 2  # the first printed the goals thrice, and a table for each question of the surveys

@@ -140,7 +140,7 @@ class InitiativePage:
         facts = self.facts
         period = f"{format_day(facts.starts_on)}–{format_day(facts.ends_on)}"
         parts: list[Part] = [
-            f"**Insatsägare:** {facts.owner}\n**Tid:** {period}\n**Inriktning:** {facts.direction}",
+            f"{facts.direction} insats, {period}. Insatsägare: {facts.owner}.",
             *(f"# {TEXT_HEADINGS[name]}\n{text}" for name, text in self.printed_texts.items()),
         ]
         if not facts.has_secret_papers:
@@ -161,12 +161,12 @@ def _describe_participants(cells: Mapping[str, Cell]) -> Iterator[str]:
             if name in counts
         )
         among = f", varav {genders}" if genders else ""
-        yield f"Insatsen hade {counts['participants']} deltagare{among}."
+        yield f"Under redovisningsperioden hade insatsen {counts['participants']} deltagare{among}."
     if "ended" in counts:
         among = (
             f", varav {counts['to_work']} till arbete eller studier" if "to_work" in counts else ""
         )
-        yield f"Under perioden avslutades {counts['ended']} deltagare{among}."
+        yield f"Av deltagarna avslutades {counts['ended']}{among}."
     if "volume" in counts:
         yield f"{counts['volume']} deltagare är redovisade bara som antal."
 

@@ -327,7 +327,7 @@ class Draft:
     def chapters(self) -> tuple[Chapter, ...]:
         """Return the document without its annexes; a heading over nothing is left out."""
         every = [self.chapter(one) for one in self.body]
-        if explained := self._explained():
+        if explained := self._publishable(self._explained()):
             keys = [one.key for one in self.body]
             after = keys.index("notes") + 1 if "notes" in keys else len(keys)
             every.insert(after, Chapter(EXPLAINED, explained, 2 if "notes" in keys else 1))

@@ -33,7 +33,7 @@ from app.reporting.annual_report.domain.outline import (
     Written,
 )
 from app.reporting.annual_report.models import YearDocument
-from app.reporting.annual_report.queries import contents
+from app.reporting.annual_report.queries import contents as content_queries
 from app.reporting.annual_report.services.annexes import build_annex, build_initiative_pages
 from app.reporting.goals import domain as goals_domain
 from app.reporting.goals import queries as goal_queries
@@ -143,7 +143,7 @@ def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> 
         pages = build_initiative_pages(session, found, computed, last_day)
     pictures = defaultdict(list)
     for picture in found.pictures:
-        pictures[picture.section_id].append(contents.to_exhibit(found, picture))
+        pictures[picture.section_id].append(content_queries.to_exhibit(found, picture))
     is_annual = found.kind is PaperKind.ANNUAL
     return Draft(
         [db.from_row(Written, one) for one in found.sections],
@@ -156,9 +156,9 @@ def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> 
         found.explanations,
         annex_order=found.annexes,
         pictures=dict(pictures),
-        board=contents.build_board_table(session, found.year) if is_annual else None,
+        board=content_queries.build_board_table(session, found.year) if is_annual else None,
         pages=pages,
-        secret_names=sorted(contents.list_secret_names(session)),
+        secret_names=sorted(content_queries.list_secret_names(session)),
     )
 
 
@@ -179,7 +179,7 @@ def build_paper(
 ) -> WholeDocument:
     """Return a draft as it is printed today."""
     today = clock.today()
-    members = contents.list_member_names(session, document.year)
+    members = content_queries.list_member_names(session, document.year)
     board = queries.regulars(session, today)
     return documents.paper(document, draft, board, today, state, members=members)
 

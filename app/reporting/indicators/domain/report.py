@@ -111,7 +111,8 @@ class Report:
         """Return the report for an årsredovisning: each result once, and none that is hidden."""
         if self.is_empty:
             return []
-        chapters = self.overview()
+        summary, *results = self.overview()
+        chapters = [summary, self.method(), *results]
         if tables := tuple(self._build_breakdowns()):
             chapters.append(Chapter("Resultat per kön och insats", tables))
         unscaled = [figure for figure in self.now.answered if not figure.ask.positive]
@@ -124,7 +125,7 @@ class Report:
         ]
         if lines:
             chapters.append(Chapter("Indikatorerna", ("\n".join(lines),)))
-        return [*chapters, self.method()]
+        return chapters
 
     def _build_breakdowns(self) -> Iterator[Table]:
         """Yield a table for each group, with the genders and initiatives that can be shown."""

@@ -105,6 +105,18 @@ def test_a_table_too_wide_for_the_page_goes_on_in_another_and_loses_nothing(sess
     assert max(sum(one.width.twips for one in piece.columns) for piece in file.tables) == 9070
 
 
+def test_a_number_is_printed_once_in_a_chart_or_in_a_table_with_bars(session):
+    with_sum = Chart(replace(ONLY_BARS.table, rows=(*BARS, table("").rows[-1])), (0,), "")
+
+    charted = docx.Document(BytesIO(as_word(session, only(ONLY_BARS))))
+    tabled = docx.Document(BytesIO(as_word(session, only(with_sum))))
+
+    assert (len(charted.inline_shapes), len(charted.tables)) == (1, 0)
+    assert (len(tabled.inline_shapes), len(tabled.tables)) == (0, 1)
+    bars = [row.cells[2].paragraphs[0].paragraph_format for row in tabled.tables[0].rows[1:3]]
+    assert [bar.right_indent.twips for bar in bars] == [0, 790]
+
+
 def test_one_chapter_has_no_front_page_and_a_chart_of_nothing_is_its_table(session):
     made = as_word(session, only(Chart(table("Tomt", rows=1), (0,), "Inget.")))
 

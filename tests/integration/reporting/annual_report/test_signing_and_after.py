@@ -15,7 +15,7 @@ from app.meetings.calendar import queries as calendar
 from app.meetings.calendar.domain import DutyKind
 from app.reporting.annual_report import notifications, queries, services
 from app.reporting.annual_report.domain import DocumentState, PaperKind
-from app.reporting.annual_report.services import audits, adopting, sending, signing, writing
+from app.reporting.annual_report.services import adopting, audits, sending, signing, writing
 from app.site.archive import services as exporting
 from app.site.archive.services.papers import bundles
 from tests.factories import year_documents as make

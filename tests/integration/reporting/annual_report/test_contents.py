@@ -1,0 +1,166 @@
+"""Pictures, own annexes, initiatives' pages and several revisionsberättelser, through the pages."""
+
+from dataclasses import replace
+from datetime import date
+from io import BytesIO
+
+import docx
+from PIL import Image
+
+from app.funding.figures.domain import keeping
+from app.reporting.annual_report import documents, domain, queries, services
+from app.reporting.annual_report.domain import PaperKind
+from app.reporting.annual_report.services import adopting, audits, contents, sending, writing
+from app.site.archive.services import papers
+from tests.factories import year_documents as make
+from tests.integration.reporting.annual_report.conftest import REPORT
+
+TODAY = date(2017, 2, 15)
+
+
+def draw(colour: str, width: int = 900) -> bytes:
+    stream = BytesIO()
+    Image.new("RGB", (width, 600), colour).save(stream, "PNG")
+    return stream.getvalue()
+
+
+def upload(client, path: str, content: bytes, alt_text: str):
+    return client.post(path, data={"file": (BytesIO(content), "bild.png"), "alt_text": alt_text})
+
+
+def list_alt_texts(content: bytes) -> list[str]:
+    return docx.Document(BytesIO(content)).element.xpath("//wp:docPr/@descr")
+
+
+def test_pictures_and_an_own_annex_are_frozen_archived_corrected_and_carried_over(
+    office, db_session, world, director, clock, refusal
+):
+    make.book(db_session, world)
+    document = make.written(db_session, world)
+    annex = office.post(f"{REPORT}/bilagor/ny", data={"heading": "Konferensen"}).location
+    office.post(annex, data=office.get(annex).form() | {"text": "Hundra kom."})
+    for path, content, alt_text in (
+        (f"{annex}/bild", draw("red"), " "),
+        (f"{annex}/bild", b"ingen bild", "Text"),
+        (f"{REPORT}/omslag", draw("red", 300), "Liten"),
+    ):
+        assert upload(office, path, content, alt_text).status_code == 422
+    for colour, alt_text in (("red", "Först"), ("green", "Omslag")):
+        upload(office, f"{REPORT}/omslag", draw(colour), alt_text)
+    for colour, alt_text in (("red", "Salen"), ("red", "Salen"), ("blue", "Talaren")):
+        upload(office, f"{annex}/bild", draw(colour), alt_text)
+    db_session.expire_all()
+    last = f"{REPORT}/bilder/{document.pictures[-1].id}"
+    office.post(last, data=office.get(last).form() | {"caption": "Foto: Bo"})
+    office.post(last, data={"do": "up"})
+    office.post(f"{REPORT}/bilagor/ordning", data={"do": "up:annex-1"})
+    assert [office.get(path).status_code for path in (REPORT, annex, f"{REPORT}/omslag")] == [
+        200
+    ] * 3
+    db_session.expire_all()
+    at = {"actor": director, "document_id": document.id}
+    assert refusal(contents.order_annexes, document, order=["annex-1"]) == "other_order"
+
+    adopting.freeze(db_session, **at)
+    assert (
+        refusal(contents.remove_picture, document, picture_id=document.pictures[0].id) == "frozen"
+    )
+    make.place(db_session, world, document)
+    make.decide(db_session, document)
+    make.on_paper(db_session, world, document, slice(None))
+
+    paper = queries.frozen_paper(document)
+    assert document.annexes == ["annex-1", "initiatives"]
+    assert paper.annexes[0].parts[1].caption == "Foto: Bo"
+    assert list_alt_texts(office.get(f"{REPORT}/dokument.docx").data) == [
+        "Omslag",
+        "Talaren",
+        "Salen",
+    ]
+    assert office.get(paper.cover.href).mimetype == "image/png"
+    assert document.final.data["underskrift"].startswith(documents.ATTESTATION)
+    assert {row["funktion"] for row in document.final.data["underskrifter"]} == {
+        *("Ordförande", "Vice ordförande", "Ledamot")
+    }
+    archived = papers.bundles(db_session, 2017)[-1].papers[0].others
+    assert [other.name for other in archived][-3:] == ["bild-1", "bild-2", "bild-3"]
+
+    corrected = writing.begin_correction(db_session, **at, reason="Fel siffra.")
+    assert services.paper_of(db_session, corrected).annexes == paper.annexes
+    assert services.paper_of(db_session, corrected).cover == paper.cover
+    following = writing.begin(db_session, actor=director, kind=PaperKind.ANNUAL, year=2017)
+    assert following.pictures == []
+    assert services.paper_of(db_session, following).annexes[0].parts == ("Hundra kom.",)
+
+    at["document_id"] = corrected.id
+    writing.remove_section(db_session, **at, section_id=corrected.sections[-1].id)
+    db_session.flush()
+    assert (corrected.annexes, len(corrected.pictures)) == (["initiatives"], 1)
+
+
+def test_a_draft_with_the_most_pictures_takes_no_more_and_can_be_discarded(
+    db_session, world, director, refusal, monkeypatch
+):
+    monkeypatch.setattr(domain, "MAX_PICTURES", 1)
+    document = writing.begin(db_session, actor=director, kind=PaperKind.PLAN, year=2017)
+    at = {"actor": director, "document_id": document.id}
+    picture = {"file": services.Upload("a.png", draw("red")), "alt_text": "Röd"}
+    contents.add_picture(db_session, **at, **picture, section_id=document.sections[0].id)
+
+    assert refusal(contents.add_picture, document, **picture, section_id=None) == "many_pictures"
+    writing.discard(db_session, **at)
+    db_session.flush()
+
+
+def test_a_document_frozen_with_other_tables_is_not_said_to_have_changed(db_session, world):
+    document = make.frozen(db_session, world)
+    paper = queries.frozen_paper(document)
+    chapters = tuple(chapter for chapter in paper.chapters if chapter.heading != "Noter")
+    document.figures_sha256 = "of other tables"
+
+    document.chapters = keeping.written(replace(paper, chapters=chapters))
+    assert services.changed_since(db_session, document) is not None
+    document.chapters = keeping.written(replace(paper, chapters=chapters, edition=1))
+    assert services.changed_since(db_session, document) is None
+
+
+def test_every_audit_report_is_kept_sent_published_and_archived(
+    office, new_client, db_session, world, director, outbox, refusal
+):
+    document = make.signed(db_session, world)
+    at = {"actor": director, "document_id": document.id}
+    texts = {"Staten": "Tillstyrker", "Fel": "Fel fil", "Kommunerna": "Signerat 121212-1212"}
+    for auditor, text in texts.items():
+        file = (BytesIO(make.one_page_pdf(text)), f"{auditor}.pdf")
+        form = {"auditor": auditor, "day": "2017-02-15", "file": file}
+        office.post(f"{REPORT}/revisionsberattelse", data=form)
+    db_session.expire_all()
+    office.post(f"{REPORT}/revisionsberattelse/{document.audits[1].file_id}/ta-bort")
+    db_session.expire_all()
+    member = world.members[0]
+    sending.send(db_session, **at, recipients=[sending.Recipient("K", "k@k.example", member.id)])
+    sending.publish(db_session, **at, public=True)
+
+    assert [report.auditor for report in document.audits] == ["Staten", "Kommunerna"]
+    assert [file["filename"] for file in outbox()[-1].attachments[1:]] == [
+        *("Staten.pdf", "Kommunerna.pdf")
+    ]
+    archived = papers.bundles(db_session, 2017)[-1].papers[0].others
+    assert [other.file for other in archived[-2:]] == [report.file for report in document.audits]
+    visitor, ids = new_client(), [report.file_id for report in document.audits]
+    paths = [f"/arsredovisningar/2016/arsredovisning/revisionsberattelse/{key}" for key in ids]
+    assert [visitor.get(path).status_code for path in paths] == [200, 404]
+    release = f"{REPORT}/revisionsberattelse/{ids[1]}/publicera"
+    assert office.post(release).status_code == 422
+    office.post(release, data={"release_reason": "Ett påhittat nummer."})
+    assert [path in visitor.get("/arsredovisningar").text for path in paths] == [True, True]
+
+    answer = sending.Answer(TODAY, granted=True)
+    sending.note_discharge(db_session, **at, member_id=member.id, answer=answer)
+    assert refusal(audits.remove_audit, document, file_id=ids[0]) == "audit_stays"
+    audits.take_audit(db_session, **at, auditor="Regionen", day=TODAY, file=make.AUDIT)
+    assert refusal(audits.publish_audit, document, file_id=0) == "audit_came"
+    assert [bool(report.published_on) for report in document.audits] == [True, True, False]
+    assert {row.sent_on for row in queries.discharges(db_session, 2016)} == {None}
+    sending.publish(db_session, **at, public=False)
+    assert [visitor.get(path).status_code for path in paths] == [404, 404]
