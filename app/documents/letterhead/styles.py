@@ -218,10 +218,9 @@ def apply_typography(styles: Styles, wanted: Typography, default: Typography) ->
         accent = changes.get(("heading 1", "colour"))
         if accent and find_text(style, "w:rPr/w:color/@w:val") == current["heading 1", "colour"]:
             _set_property(style, "colour", accent)
-        for panel_part in find(style, "./w:pPr/w:shd | ./w:pPr/w:pBdr/*") if accent else ():
-            attribute = qname("w:fill" if panel_part.tag == qname("w:shd") else "w:color")
-            if accent and panel_part.get(attribute) == current["heading 1", "colour"]:
-                panel_part.set(attribute, accent)
+        for shading in find(style, "./w:pPr/w:shd"):  # the panel of a report's cover
+            if accent and find_text(shading, "@w:fill") == current["heading 1", "colour"]:
+                shading.set(qname("w:fill"), accent)
     for (style_name, prop), setting in changes.items():
         _set_property(styles.by_id[styles.ids[style_name]], prop, setting)
         for run_defaults in find(styles.root, ".//w:rPrDefault") if style_name == "normal" else ():

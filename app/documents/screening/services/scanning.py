@@ -16,12 +16,12 @@ from sqlalchemy.exc import IntegrityError
 from app.documents.files import domain
 from app.documents.files import services as files
 from app.documents.files.domain import CSV, PDF
-from app.documents.files.models import FileVersion
 from app.documents.pdf.flattening import flatten_pdf, list_hidden_layers
 from app.documents.screening import queries
 from app.documents.screening.models import FileScan
 from app.kernel.core import clock
 from app.kernel.database import db
+from app.kernel.database.storage import get_storage
 from app.kernel.text.safe_xml import parse_untrusted_xml
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, scan_text
 
@@ -48,10 +48,10 @@ def scan_file(content: bytes, media_type: str) -> list[FileFinding]:
         return [(SensitiveKind.UNREAD, "", "")]
 
 
-def scan_stored_file(file: FileVersion) -> list[SensitiveFinding]:
+def scan_stored_file(sha256: str, media_type: str, name: str) -> list[SensitiveFinding]:
     """Scan a file now, for an act that cannot wait for the worker."""
-    rows = scan_file(files.read_content(file), file.media_type)
-    return [queries.to_file_finding(file.sha256, file.filename, *row) for row in rows]
+    rows = scan_file(get_storage().get(sha256), media_type)
+    return [queries.to_file_finding(sha256, name, *row) for row in rows]
 
 
 def _scan_text(text: str, place: str = "") -> Iterator[FileFinding]:

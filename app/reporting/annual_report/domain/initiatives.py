@@ -115,9 +115,11 @@ class InitiativePage:
     @property
     def offered_texts(self) -> dict[str, str]:
         """The owner's words with the office's edits, as the office gets them to review."""
-        return (
-            dict.fromkeys(TEXT_HEADINGS, "") | {**self.facts.texts} | self.review.get("edits", {})
-        )
+        return {
+            **dict.fromkeys(TEXT_HEADINGS, ""),
+            **self.facts.texts,
+            **self.review.get("edits", {}),
+        }
 
     @property
     def printed_texts(self) -> dict[str, str]:

@@ -229,15 +229,22 @@ def _drafted(session: Session, found: YearDocument) -> dict[str, Any]:
 
 def _list_annex_rows(document: YearDocument, draft: outline.Draft) -> list[dict[str, Any]]:
     own = {section.key: section for section in draft.sections if section.is_annex}
-    rows, numbers = [], draft.annex_numbers
+    rows: list[dict[str, Any]] = []
+    numbers = draft.annex_numbers
     for key in draft.chosen_annexes:
         kind, state, href = "coming", "Räknas fram" if key in numbers else "Tom", ""
         if key in own:
             kind, state = section_state(draft, own[key])
             href = address(document, "section", section_id=own[key].id)
         rows.append(
-            {"id": key, "text": draft.get_annex_name(key), "href": href}
-            | {"kind": kind, "state": state, "number": numbers.get(key, "")}
+            {
+                "id": key,
+                "text": draft.get_annex_name(key),
+                "href": href,
+                "kind": kind,
+                "state": state,
+                "number": numbers.get(key, ""),
+            }
         )
     return rows
 

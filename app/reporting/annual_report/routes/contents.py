@@ -127,7 +127,10 @@ def initiative(year: int, name: str, initiative_id: int) -> ViewResponse:
     page = db.or_404(by_id.get(initiative_id))
     form = forms.InitiativeForm(data=page.offered_texts)
     if form.run_on_submit(
-        contents.review_initiative, document_id=document.id, initiative_id=initiative_id
+        contents.review_initiative,
+        document_id=document.id,
+        initiative_id=initiative_id,
+        checksum=request.args.get("underlag", ""),
     ):
         sentence = f"Texten om {page.facts.name} är granskad."
         unread = [key for key, other in by_id.items() if other.needs_review and other is not page]

@@ -105,7 +105,8 @@ def remove_audit(session: Session, *, actor: Actor, document_id: int, file_id: i
 
 def list_findings(session: Session, report: AuditReport) -> list[SensitiveFinding]:
     """Return what keeps a report off the web, such as a personnummer in an e-signature."""
-    return screening_queries.list_unapproved_findings(session, scan_stored_file(report.file))
+    findings = scan_stored_file(report.file.sha256, report.file.media_type, report.file.filename)
+    return screening_queries.list_unapproved_findings(session, findings)
 
 
 def publish_audit(

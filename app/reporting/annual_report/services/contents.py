@@ -173,8 +173,11 @@ def review_initiative(
     document_id: int,
     initiative_id: int,
     texts: Mapping[str, str],
+    checksum: str = "",
 ) -> None:
     """Note that the office has read the owner's words, and keep what it changed or emptied.
+
+    ``checksum`` is that of the words that its page showed, so newer ones remain to be read.
 
     Raises:
         DomainError: ``year_document.frozen``.
@@ -186,7 +189,7 @@ def review_initiative(
     typed = {name: initiatives.normalise_text(text) for name, text in texts.items()}
     edits = {name: text for name, text in typed.items() if text != facts.texts.get(name, "")}
     earlier = document.initiative_reviews.get(str(initiative_id), {}).get("edits", {})
-    review = {"checksum": facts.checksum, "edits": edits}
+    review = {"checksum": checksum or facts.checksum, "edits": edits}
     document.initiative_reviews = {**document.initiative_reviews, str(initiative_id): review}
     replaced = [
         (initiatives.TEXT_HEADINGS[name], text)

@@ -7,11 +7,15 @@ from io import BytesIO
 import docx
 from PIL import Image
 
+from app.association.register import services as register
+from app.association.register.domain import Confidentiality
 from app.funding.figures.domain import keeping
 from app.reporting.annual_report import documents, domain, queries, services
 from app.reporting.annual_report.domain import PaperKind
+from app.reporting.annual_report.queries import contents as content_queries
 from app.reporting.annual_report.services import adopting, audits, contents, sending, writing
 from app.site.archive.services import papers
+from tests.factories import reports
 from tests.factories import year_documents as make
 from tests.integration.reporting.annual_report.conftest import REPORT
 
@@ -164,3 +168,36 @@ def test_every_audit_report_is_kept_sent_published_and_archived(
     assert {row.sent_on for row in queries.discharges(db_session, 2016)} == {None}
     sending.publish(db_session, **at, public=False)
     assert [visitor.get(path).status_code for path in paths] == [404, 404]
+
+
+def test_an_initiatives_page_has_accepted_words_as_the_office_left_them_and_no_secrets(
+    office, db_session, director
+):
+    initiative = reports.create_initiative(db_session, director, "Bron", year=2016, summary="Kort.")
+    accepted = reports.send_report(db_session, director, initiative, accept=True)
+    unaccepted = reports.send_report(db_session, director, initiative)
+    document = writing.begin(db_session, actor=director, kind=PaperKind.ANNUAL, year=2016)
+    path = f"{REPORT}/insatser/{initiative.id}"
+
+    (page,) = services.draft_of(db_session, document).pages
+    assert unaccepted.ends_on.year == 2016
+    assert page.facts.texts["description"] == "Kort."
+    assert page.facts.texts["events"] == accepted.answers["happened"]
+    assert content_queries.list_initiatives(db_session, date(2016, 6, 29))[0].texts["events"] == ""
+
+    office.post(f"{path}?underlag=aldre", data=office.get(path).form())
+    db_session.expire_all()
+    assert services.draft_of(db_session, document).pages[0].needs_review
+    office.post(path, data=office.get(path).form() | {"events": "Omskrivet.", "target_group": ""})
+    db_session.expire_all()
+    (page,) = services.draft_of(db_session, document).pages
+    assert page.is_reviewed
+    assert page.printed_texts == {"description": "Kort.", "events": "Omskrivet."}
+    assert office.get(path).value("events") == "Omskrivet."
+
+    mark = {"actor": director, "mark": Confidentiality("26 kap. 1 § OSL", "Förbundet", TODAY)}
+    register.mark_case(db_session, **mark, case_id=initiative.case_id, serial=1)
+    assert services.draft_of(db_session, document).pages[0].printed_texts == {}
+    register.mark_case(db_session, **mark, case_id=initiative.case_id)
+    assert "Bron" not in keeping.written(services.paper_of(db_session, document))
+    assert office.get(path).status_code == 404

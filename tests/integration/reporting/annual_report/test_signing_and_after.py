@@ -130,8 +130,9 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     replace_it = f"{hand_in}?ersatter={found.audit_id}"
     for _ in range(2):
         auditor.post(replace_it, data=form | {"file": attached(make.AUDIT)})
-    late = auditor.post(replace_it, data=form | {"file": attached(make.SCAN)})
-    assert "har bytts ut eller tagits bort" in late.words
+    assert (
+        "har bytts ut" in auditor.post(replace_it, data=form | {"file": attached(make.SCAN)}).words
+    )
     assert "5 medlemmar har inte fått berättelsen" in office.get(REPORT).words
     office.post(send, data=office.get(send).form())
     second = [one for one in outbox() if "och revisionsberättelse" in one.heading]
@@ -154,8 +155,12 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     waiting = notifications.awaited(db_session, TODAY)
     assert [one.who for one in waiting] == [one.name for one in world.members[1:]]
     assert "har inte fått ert beslut" in waiting[0].letter(TODAY).text
-    other = BY_AUDITOR | {"file": make.SCAN, "replaces_id": found.audit_id}
-    assert refusal(audits.take_audit, found, **other) == "audit_stays"
+    assert (
+        refusal(
+            audits.take_audit, found, **BY_AUDITOR | {"file": make.SCAN}, replaces_id=found.audit_id
+        )
+        == "audit_stays"
+    )
     for one in ids[1:]:
         office.post(f"{REPORT}/ansvarsfrihet/{one}", data=answer)
     closed = f"prövat ansvarsfriheten. {world.members[0].name} har inte beviljat den."
