@@ -38,6 +38,7 @@ _FLAGS = {
     RowWeight.SUM: {"summa": True},
 }
 _MAX_COLUMNS_WITH_BARS = 4  # of numbers; more leave no room for bars
+_MONEY = {Unit.ORE, Unit.ORE_AS_TKR}
 _LISTED, _DEEPEST = 2, 4  # levels of headings: in the contents, and at all
 
 
@@ -144,8 +145,8 @@ class _Outline:
         """Let the number of a note lead to what is called "Not" and that number."""
         for table in filter(None, (block.get("uppstallning") for block in blocks)):
             for row in table["rader"] if table.get("kolumner", [])[1:2] == [_NOTE_COLUMN] else ():
-                if row["celler"][1] in self.notes:
-                    row["not"] = self.notes[row["celler"][1]]
+                if (first := row["celler"][1].partition(",")[0]) in self.notes:
+                    row["not"] = self.notes[first]
 
 
 _NOTE_COLUMN = {"rubrik": "Not", "tal": False}
@@ -235,16 +236,25 @@ def _table_with_bars(chart: Chart) -> Block:
 def _value(cell: Cell) -> float | None:
     if cell.value and cell.unit is Unit.PER_MILLE:
         return cell.value / 10
+    if cell.value and cell.unit is Unit.ORE_AS_TKR:
+        return cell.value / _PARTS[cell.unit]
     return round(cell.value / 100) if cell.value and cell.unit is Unit.ORE else cell.value
 
 
 _FORMATS = {
     Unit.ORE: "#,##0",
+    Unit.ORE_AS_TKR: "#,##0",
     Unit.COUNT: "#,##0",
     Unit.PER_CENT: "0\\ %",
     Unit.PER_MILLE: "0.0\\ %",
 }
-_PARTS = {Unit.ORE: 100, Unit.COUNT: 1, Unit.PER_CENT: 100, Unit.PER_MILLE: 1000}
+_PARTS = {
+    Unit.ORE: 100,
+    Unit.ORE_AS_TKR: 100_000,
+    Unit.COUNT: 1,
+    Unit.PER_CENT: 100,
+    Unit.PER_MILLE: 1000,
+}
 _LOOKS: dict[RowWeight, dict[str, object]] = {
     RowWeight.PLAIN: {},
     RowWeight.HEADING: {"bold": True},

@@ -6,11 +6,12 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from app.finance.books.domain.lines import (
     ASSETS,
     DEBTS,
-    NOTES,
+    MAIN_SECTIONS,
     RESULTS,
     SECTION_WORDS,
     BookLine,
     StatementSection,
+    line_address,
 )
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, period_words, whole_kronor
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table, Unit
@@ -60,7 +61,10 @@ def by_line(years: Sequence[BookOutcome], lines: Mapping[str, BookLine], way: Wa
                     key,
                     line.name,
                     tuple(
-                        printed(sign * ore.get(key, 0), way(one, key) if ore.get(key) else "")
+                        printed(
+                            sign * ore.get(key, 0),
+                            way(one, line_address(key)) if ore.get(key) else "",
+                        )
                         for one, ore in zip(years, amounts, strict=True)
                     ),
                 )
@@ -70,7 +74,7 @@ def by_line(years: Sequence[BookOutcome], lines: Mapping[str, BookLine], way: Wa
             if section is StatementSection.EQUITY:
                 own.append(Row("result", _RESULT, tuple(printed(one.result) for one in years)))
             yield from own
-            if own and section in NOTES:
+            if own[1:] or (own and section in MAIN_SECTIONS):
                 sums = tuple(printed(sign * one.total(section)) for one in years)
                 yield Row(section, f"Summa {SECTION_WORDS[section].lower()}", sums, RowWeight.SUM)
 
@@ -88,28 +92,6 @@ def by_line(years: Sequence[BookOutcome], lines: Mapping[str, BookLine], way: Wa
         Table("result", "Resultat", _columns("Rad", years), tuple(result)),
         Table("balance", "Balans", _columns("Rad", years), tuple(balance), ROUNDED),
     ]
-
-
-def by_initiative(
-    year: BookOutcome, names: Mapping[int, str], paid: Mapping[int, int], way: Way
-) -> Table | None:
-    """Return what is booked on each initiative beside what Klubba has paid it (rule PAID)."""
-    booked, rows = year.initiatives, []
-    for key, name in names.items():
-        if booked.get(key) or paid.get(key):
-            apart = booked.get(key, 0) - paid.get(key, 0)
-            verdict = Cell("Stämmer", mark="done")
-            if abs(apart) >= 100:  # noqa: PLR2004 -- less than a krona is rounding
-                told = f"{format_kronor(abs(apart))} {'mer' if apart > 0 else 'mindre'} bokfört"
-                verdict = Cell(told, mark="warning")
-            amounts = printed(booked.get(key, 0), way(year, str(key))), printed(paid.get(key, 0))
-            rows.append(Row(str(key), name, (*amounts, verdict)))
-    rows += [
-        Row(name, name, (printed(ore), Cell(""), Cell("Ingen insats i Klubba")))
-        for name, ore in year.other_objects.items()
-    ]
-    columns = ("Insats eller projekt", "Bokfört", "Utbetalt", "Jämförelse")
-    return Table("initiatives", "Insatser och projekt", columns, tuple(rows)) if rows else None
 
 
 def accounts(
@@ -143,7 +125,7 @@ def accounts(
     return Table("accounts", caption, _columns("Konto", years), tuple(rows))
 
 
-def every_account(year: BookOutcome, initiatives: Mapping[int, str]) -> Table:
+def every_account(year: BookOutcome) -> Table:
     """Return every post with its place, signed as in the books: for whoever checks in Excel."""
     rows = (
         Row(
@@ -152,7 +134,7 @@ def every_account(year: BookOutcome, initiatives: Mapping[int, str]) -> Table:
             (
                 Cell(post.object_name),
                 Cell(post.line.name),
-                Cell(initiatives.get(post.initiative_id or 0, "")),
+                Cell(post.activity.name if post.activity else ""),
                 to_the_ore(post.ore * post.line.section.sign),
             ),
         )
@@ -185,7 +167,8 @@ def balances(outcome: BookOutcome) -> Table:
             Cell(post.line.name),
             to_the_ore(opening[key] if known else None),
             to_the_ore(
-                closing[key], f"/bokforing/{outcome.year}/rader/{key[1]}" if printed else ""
+                closing[key],
+                f"/bokforing/{outcome.year}/rader/{line_address(key[1])}" if printed else "",
             ),
         )
         rows.append(Row("-".join(key), post.account_words, cells))

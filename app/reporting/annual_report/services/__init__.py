@@ -13,11 +13,10 @@ from sqlalchemy.orm import Session
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.documents.files.services import store, validate_upload
-from app.finance.budget import queries as budget
-from app.finance.statements.domain import MissingInput, Statements, checks
-from app.finance.statements.queries import part_years, statements
+from app.finance.statements.domain import MissingInput, checks, thousands
+from app.finance.statements.queries import statements
 from app.funding.figures.domain import keeping
-from app.funding.figures.domain.exhibits import Chapter, WholeDocument, as_annex, tables_in
+from app.funding.figures.domain.exhibits import WholeDocument, tables_in
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -26,7 +25,6 @@ from app.kernel.text.swedish import format_day
 from app.reporting.annual_report import documents, domain, queries
 from app.reporting.annual_report.domain import DOCUMENT_MACHINE, DocumentState, PaperKind
 from app.reporting.annual_report.domain.outline import (
-    ANNEX_WORDS,
     ANNEXES,
     AnnexKind,
     Draft,
@@ -35,7 +33,6 @@ from app.reporting.annual_report.domain.outline import (
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import contents as content_queries
 from app.reporting.annual_report.services.annexes import build_annex, build_initiative_pages
-from app.reporting.goals import domain as goals_domain
 from app.reporting.goals import queries as goal_queries
 
 if TYPE_CHECKING:
@@ -115,20 +112,15 @@ def take_in(
 _BEFORE_THE_BOARD = {DocumentState.DRAFTING, DocumentState.PROPOSED}
 
 
-def find_last_day(session: Session, document: YearDocument) -> date:
-    """Return the last day that a document is about; for a delårsrapport, that of its books."""
-    days = part_years(session, document.year) if document.kind is PaperKind.INTERIM else []
-    if document.until and document.until in days:
-        return document.until
-    return max(days, default=date(document.year, 12, 31))
-
-
 def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> Draft:
     """Return the text with today's figures; a page about one section does without ``annexes``."""
     signed = queries.signed_tables(session, found.year - 1)
-    last_day = find_last_day(session, found)
     computed = statements(session, found.kind, found.year, signed=signed, until=found.until)
-    goals = goal_queries.goals_table(session, found.year, results=found.kind is not PaperKind.PLAN)
+    computed = thousands.convert_statements(computed) if found.in_thousands else computed
+    goals = goal_queries.goals_table(
+        session, found.year, results=found.kind is not PaperKind.PLAN, as_of=computed.as_of
+    )
+    last_day = computed.as_of or date(found.year, 12, 31)
     annual = goals and found.kind is PaperKind.ANNUAL
     if annual and (text := _goals_lack(session, found, whole=annexes)):
         open_goals = MissingInput(text, f"/mal/{found.year}", stops=False)
@@ -223,5 +215,5 @@ def changed_since(session: Session, found: YearDocument) -> Changes | None:
         shared = {table.key for table in then} & {table.key for table in now}
         then = [table for table in then if table.key in shared]
         now = tuple(table for table in now if table.key in shared)
-    captions = keeping.changed(then, now)
+    captions = keeping.changed(then, checks.drop_newer_tables(now, then))
     return Changes(captions, [*checks.moved(then, now)]) if captions else None

@@ -15,7 +15,7 @@ from app.reporting.annual_report import domain, queries
 from app.reporting.annual_report.domain import DocumentState, initiatives, outline
 from app.reporting.annual_report.models import YearDocument, YearPicture, YearSection
 from app.reporting.annual_report.queries import contents
-from app.reporting.annual_report.services import Upload, find_last_day, locked_in, note
+from app.reporting.annual_report.services import Upload, draft_of, locked_in, note
 
 
 def add_picture(
@@ -184,8 +184,8 @@ def review_initiative(
         NotFound: when the initiative has no page in the document.
     """
     document = locked_in(session, document_id, DocumentState.DRAFTING)
-    listed = contents.list_initiatives(session, find_last_day(session, document))
-    facts = db.or_404({row.id: row for row in listed if not row.is_secret}.get(initiative_id))
+    pages = draft_of(session, document).pages
+    facts = db.or_404({page.facts.id: page.facts for page in pages}.get(initiative_id))
     typed = {name: initiatives.normalise_text(text) for name, text in texts.items()}
     edits = {name: text for name, text in typed.items() if text != facts.texts.get(name, "")}
     earlier = document.initiative_reviews.get(str(initiative_id), {}).get("edits", {})

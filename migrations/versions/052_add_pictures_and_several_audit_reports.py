@@ -1,6 +1,6 @@
 """Add pictures and several audit reports.
 
-Revision: 050, after 049
+Revision: 052, after 051
 """
 
 from __future__ import annotations
