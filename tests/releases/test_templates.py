@@ -142,7 +142,7 @@ def test_a_folder_that_is_no_checkout_is_refused(shared_app, home: Path, checkou
                 "overenskommelse": ["andring"],
             },
         ),
-        (2, {}),
+        (2, {"rapport": ["omslag", "medlemmar", "omslagstext"]}),
     ],
 )
 def test_check_passes_old_templates_and_names_what_they_omit(

@@ -119,7 +119,7 @@ def test_a_draft_with_the_most_pictures_takes_no_more_and_can_be_discarded(
 def test_a_document_frozen_with_other_tables_is_not_said_to_have_changed(db_session, world):
     document = make.frozen(db_session, world)
     paper = queries.frozen_paper(document)
-    chapters = tuple(chapter for chapter in paper.chapters if chapter.heading != "Noter")
+    chapters = tuple(chapter for chapter in paper.chapters if chapter.heading != "Driftredovisning")
     document.figures_sha256 = "of other tables"
 
     document.chapters = keeping.written(replace(paper, chapters=chapters))

@@ -42,7 +42,7 @@ def test_tkr_is_frozen_with_the_document_and_inherited(
 
     frozen = [*tables_in(queries.frozen_paper(document).chapters)]
     assert printed(frozen, "balance_requirement.total") == ["100", "–"]
-    assert {table.columns[0] for table in frozen} == {"Belopp i tkr"}
+    assert {table.columns[0] for table in frozen if table.key != "board"} == {"Belopp i tkr"}
     assert services.changed_since(db_session, document) is None
     assert refusal(writing.choose_unit, document, in_thousands=False) == "frozen"
     assert writing.begin(db_session, actor=director, kind=PaperKind.ANNUAL, year=2017).in_thousands

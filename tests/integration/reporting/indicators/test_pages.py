@@ -16,7 +16,7 @@ from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
-from app.reporting.indicators import queries, services
+from app.reporting.indicators import documents, queries, services
 from app.reporting.indicators.domain import COMMENTS, DETAILS, OVERVIEW
 from app.reporting.indicators.domain.entries import FigureEntry, Source
 from app.reporting.surveys import queries as survey_queries
@@ -119,9 +119,9 @@ def test_a_comment_stands_in_the_report_and_two_writers_are_told(db_session, cli
     assert "kommentaren nämner 80 %" in send(client, path, text="Hela 80 % är nöjda.").words
     assert client.post(path, data=stale | {"text": "Min text"}).status_code == 409
     assert "Kommentaren är sparad" in send(client, path).text
-    chapters = {one.heading: one for one in services.report_chapters(db_session, 2016)}
+    chapters = {one.heading: one for one in documents.report_chapters(db_session, 2016)}
     assert chapters["Indikator 1"].parts[-1] == "**Kommentar:** Hela 80 % är nöjda."
-    assert services.report_chapters(db_session, 2015) == []
+    assert documents.report_chapters(db_session, 2015) == []
 
 
 def test_nothing_is_public_until_it_is_chosen(db_session, client, new_client, office):

@@ -49,7 +49,7 @@ def test_the_national_survey_starts_with_links_and_next_years_from_it(db_session
         ("ended", "Vägen vidare"),
         ("staff", ""),
     ]
-    assert "bilaga 4" in client.get(f"{page.request.path}/grupp/staff").words
+    assert "(NNS)" in client.get(f"{page.request.path}/grupp/staff").words
     assert "finns redan en enkät" in send(client, "/enkater/ny").words
 
     send(client, f"{page.request.path}/grupp/referrers/fraga/ny", text="Fick du svar?")
