@@ -9,6 +9,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session, selectinload
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.domain import BodyKind
 from app.association.register.models import Record
 from app.funding.applications.domain import DIRECTION_WORDS
 from app.funding.applications.models import Application, ApplicationSection
@@ -57,7 +58,8 @@ def list_member_names(session: Session, year: int) -> tuple[str, ...]:
 
 
 def build_board_table(session: Session, year: int) -> Table | None:
-    seats = organisation.seats_in(session, body_id=organisation.board(session).id)
+    boards = (body for body in organisation.bodies(session) if body.kind is BodyKind.BOARD)
+    seats = [seat for body in boards for seat in organisation.seats_in(session, body_id=body.id)]
     others = organisation.seats_outside_bodies(session)
     auditors = (seat for seat in others if seat.role is Role.AUDITOR)
     return board.build_board_table(year, map(_to_term, seats), map(_to_term, auditors))
