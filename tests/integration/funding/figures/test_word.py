@@ -41,13 +41,15 @@ def table(caption: str, rows: int = 2, columns: int = 2) -> Table:
     return Table("", caption, heads, (*plain, Row("", "Summa", cells(rows), RowWeight.SUM)))
 
 
+BARS = (Row("", "Staten", (Cell("8", 8),)), Row("", "Regionen", (Cell("4", 4),)))
+ONLY_BARS = Chart(Table("", "Bidrag", ("Medlem", "Antal"), BARS), (0,), "Staten gav mest.")
 PAPER = WholeDocument(
     "Årsredovisning",
     "Årsredovisning 2024",
     date(2025, 3, 21),
     (
         Chapter("Berättelse", ("# Händelser\nText.", table("Alla insatser", rows=60))),
-        Chapter("Noter", (Chart(table("Not 1 Intäkter"), (0, 1), "Staten gav mest."),)),
+        Chapter("Noter", (Chart(table("Not 1 Intäkter"), (0, 1), "Med summa."), ONLY_BARS)),
     ),
     annexes=(Chapter("Indikatorer", ("Text.",)),),
     signers=(DocumentSigner("Karin Åström", "ordförande"),),
@@ -103,6 +105,18 @@ def test_a_table_too_wide_for_the_page_goes_on_in_another_and_loses_nothing(sess
     assert max(sum(one.width.twips for one in piece.columns) for piece in file.tables) == 9070
 
 
+def test_a_number_is_printed_once_in_a_chart_or_in_a_table_with_bars(session):
+    with_sum = Chart(replace(ONLY_BARS.table, rows=(*BARS, table("").rows[-1])), (0,), "")
+
+    charted = docx.Document(BytesIO(as_word(session, only(ONLY_BARS))))
+    tabled = docx.Document(BytesIO(as_word(session, only(with_sum))))
+
+    assert (len(charted.inline_shapes), len(charted.tables)) == (1, 0)
+    assert (len(tabled.inline_shapes), len(tabled.tables)) == (0, 1)
+    bars = [row.cells[2].paragraphs[0].paragraph_format for row in tabled.tables[0].rows[1:3]]
+    assert [bar.right_indent.twips for bar in bars] == [0, 790]
+
+
 def test_one_chapter_has_no_front_page_and_a_chart_of_nothing_is_its_table(session):
     made = as_word(session, only(Chart(table("Tomt", rows=1), (0,), "Inget.")))
 
@@ -144,7 +158,7 @@ def test_the_pdf_on_a_letterhead_has_the_right_pages_in_its_contents(session):
     assert faults(made) == []
     with pikepdf.open(BytesIO(made)) as pdf:
         said = [str(one.get("/Alt")) for one in pdf.objects if isinstance(one, pikepdf.Dictionary)]
-    assert "Staten gav mest." in said
+    assert "Staten gav mest. Antal. Staten: 8; Regionen: 4." in said
 
 
 def test_word_is_shown_no_dots_before_it_has_counted_pages(session):
