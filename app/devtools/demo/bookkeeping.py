@@ -112,7 +112,9 @@ def read_in(session: Session, actor: Actor, ends_on: date, content: bytes) -> No
     """Take a SIE file the whole way, until its figures are used."""
     brought = services.read(f"Bokföring {ends_on:%Y-%m}.se", content)
     book = services.add(session, actor=actor, brought=brought)
-    period = services.Period(ends_on, AccountChart.BAS, book.dimension)
+    period = services.Period(
+        ends_on, AccountChart.BAS, book.dimension, previous_year_confirmed=ends_on.month > 3
+    )
     services.confirm(session, actor=actor, book=book, version=book.version_id, period=period)
     places = queries.suggestions(session, book)
     if _OWN_LINE in places:

@@ -62,12 +62,21 @@ def _read_scb(session: Session, office: Actor, years: tuple[int, ...], today: da
     """Read a file with shares that fall slowly, until the last half-year that is published."""
     months = [(year, month) for year in range(years[0], today.year) for month in range(1, 13)]
     months += [(today.year, month) for month in range(1, 7) if today.month > 9]
-    head = ["region", "kön", "månad", "Summa helårsekvivalenter", "Folkmängd"]
+    head = [
+        "region",
+        "kön",
+        "månad",
+        "åldersgrupp",
+        "Summa helårsekvivalenter",
+        "Ekonomiskt bistånd",
+        "Folkmängd",
+    ]
     rows = [
-        [region, gender, f"{year}M{month:02}", whole * (share - min(n, 60) // 4) // 1000, whole]
+        [region, gender, f"{year}M{month:02}", "20–64 år", count, count // 7, whole]
         for region, both in _WRITTEN["equivalents"].items()
         for gender, (share, whole) in zip(("kvinnor", "män"), both, strict=True)
         for n, (year, month) in enumerate(months)
+        if (count := whole * (share - min(n, 60) // 4) // 1000)
     ]
     content = table_writer.to_csv(head, rows)
     file = equivalents.read(session, actor=office, name="Påhittade tal.csv", content=content)

@@ -70,6 +70,7 @@ def _as_json(ledger: Ledger) -> dict[str, Any]:
         "vouchers": ledger.vouchers,
         "checksum": ledger.checksum,
         "skipped": ledger.skipped,
+        "passed_over": ledger.passed_over,
         "remarks": ledger.remarks,
         "years": {index: _year_as_json(ledger, year) for index, year in _years(ledger)},
     }

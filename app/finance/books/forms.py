@@ -64,6 +64,11 @@ class PeriodForm(VersionForm):
         "Skriv den sista dag som är bokförd.",
         description="Den 31 december för ett helt år. En tidigare dag ger en del av året.",
     )
+    previous_year_confirmed = BooleanField(
+        "Hela året före var bokfört när filen skapades",
+        description="Då används filens jämförelsetal för det året, om det saknar en egen fil. "
+        "I början av ett år är december och bokslutet ofta inte bokförda.",
+    )
     chart = RadioField(
         "Kontoplan",
         choices={one.value: word for one, word in CHART_WORDS.items()},
@@ -77,7 +82,10 @@ class PeriodForm(VersionForm):
         super().__init__(
             version=book.version_id,
             year_index=book.year_index,
-            ends_on=own_end or checks.likely_end(ledger),
+            ends_on=own_end or checks.propose_end(ledger),
+            previous_year_confirmed=(
+                book.previous_year_confirmed if own_end else checks.propose_previous_year(ledger)
+            ),
             chart=book.chart.value,
             dimension=book.dimension,
         )
@@ -90,6 +98,11 @@ class PeriodForm(VersionForm):
             }
         else:
             del self.year_index
+        if -1 not in ledger.years:
+            del self.previous_year_confirmed
+        elif -1 in ends:
+            label = f"Hela {ends[-1].year} var bokfört när filen skapades"
+            self.previous_year_confirmed.label.text = label
         if len(used := ledger.used_dimensions()) > 1:
             self.dimension.choices = used
         else:
@@ -101,9 +114,10 @@ class PeriodForm(VersionForm):
         index = self.year_index.data if "year_index" in self else 0
         ends_on: Any = self.book.ledger.years[index].ends_on if index else self.ends_on.data
         dimension = self.dimension.data if "dimension" in self else self.book.dimension
+        confirmed = "previous_year_confirmed" in self and self.previous_year_confirmed.data
         return {
             "version": self.expected_version,
-            "period": Period(ends_on, AccountChart(self.chart.data), dimension, index),
+            "period": Period(ends_on, AccountChart(self.chart.data), dimension, index, confirmed),
         }
 
 

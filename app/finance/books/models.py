@@ -49,6 +49,8 @@ class Book(Base):
     read_by: Mapped[str]
     ends_on: Mapped[date | None]  # None until somebody has said whose books these are, and when
     year_index: Mapped[int] = mapped_column(default=0)  # which of the file's years: 0 or -1
+    # A person has said that the comparison figures are the whole of the year before.
+    previous_year_confirmed: Mapped[bool] = mapped_column(default=False)
     chart: Mapped[AccountChart]
     dimension: Mapped[str]  # whose objects are placed; empty for none
     version_id: Mapped[int] = mapped_column()
@@ -61,6 +63,11 @@ class Book(Base):
     def ledger(self) -> Ledger:
         """Return what the file said."""
         return Ledger.restored(self.content)
+
+    @property
+    def has_previous_year(self) -> bool:
+        """Say whether the file has comparison figures for the year before the one that is used."""
+        return self.year_index - 1 in self.ledger.years
 
     @property
     def places(self) -> dict[str, Belonging]:

@@ -155,8 +155,8 @@ def _read(placed: _Placed, known: dict[str, BookLine], *, before: bool) -> BookO
 def periods(session: Session, years: Collection[int]) -> dict[date, BookOutcome]:
     """Return all that is known of some years, by last day and in that order: parts and wholes.
 
-    A year without any book of its own is read from the comparison figures of the next. They never
-    displace its own books, since the file does not tell whether that year was wholly booked.
+    A year without any book of its own is read from the comparison figures of the next, if a
+    person has confirmed that they are the whole year. They never displace its own books.
     """
     books = _in_use(session, min(years), max(years) + 1) if years else ()
     known = lines(session) if books else {}
@@ -164,12 +164,25 @@ def periods(session: Session, years: Collection[int]) -> dict[date, BookOutcome]
     own_years = {db.or_404(used.book.ends_on).year for used in books}
     for before, used in product((False, True), reversed(books)):
         own = db.or_404(used.book.ends_on)
-        if before and own.year - 1 in own_years:
+        if before and (own.year - 1 in own_years or not used.book.previous_year_confirmed):
             continue
         day = date(own.year - 1, 12, 31) if before else own
         if day.year in years and day not in found and (one := _outcome(used, known, before=before)):
             found[day] = one
     return dict(sorted(found.items()))
+
+
+def find_last_booked_day(session: Session, year: int) -> date | None:
+    """Return the day that ``outcome`` ends on, without reading any amounts."""
+    own = Book.ends_on.between(date(year, 1, 1), date(year, 12, 31))
+    following = Book.ends_on.between(date(year + 1, 1, 1), date(year + 1, 12, 31))
+    days = session.scalars(
+        select(Book.ends_on)
+        .filter_by(state=BookState.IN_USE)
+        .where(own | (following & Book.previous_year_confirmed))
+    ).all()
+    own_days = (day for day in days if day and day.year == year)
+    return max(own_days, default=date(year, 12, 31) if days else None)
 
 
 def outcomes(session: Session, years: Iterable[int]) -> dict[int, BookOutcome]:

@@ -1,8 +1,9 @@
 """The pages of Bokföring: a file's way in, what the books say of a year, and what is typed."""
 
 import zlib
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from flask import Blueprint, flash, render_template, request, url_for
@@ -117,6 +118,7 @@ def period(book_id: int) -> ViewResponse:
         "finance/books/period.html",
         book=book,
         likely=checks.likely_end(book.ledger),
+        shows_end=checks.shows_end(book.ledger),
         stranger=queries.stranger(db.session(), book),
     )
 
@@ -171,12 +173,42 @@ def show(book_id: int) -> ViewResponse:
         form=VersionForm(version=book.version_id),
         tables=[] if book.unplaced else showing.by_line(years, lines, lambda _year, _key: ""),
         former=former if former is not book else None,
+        consequences=list(_describe_consequences(book)),
         breaks=queries.breaks_of(session, book),
         stranger=queries.stranger(session, book),
         chart=domain.CHART_WORDS[book.chart],
         standing=checks.STANDING_WORDS[checks.standing(book.ledger.years[book.year_index])],
         events=audit_log.list_entries(session, book),
     )
+
+
+def _describe_consequences(book: Book) -> Iterator[str]:
+    """Yield what the office may not expect of taking a file into use."""
+    if book.state is BookState.IN_USE or book.ends_on is None:
+        return
+    session, year, ledger = db.session(), book.ends_on.year, book.ledger
+    last_seen = ledger.last_voucher_on or ledger.made_on
+    if last_seen and not book.year_index and last_seen < book.ends_on.replace(day=1):
+        fact = "Filens sista verifikation är från" if ledger.last_voucher_on else "Filen skapades"
+        yield f"{fact} {last_seen}, men den anges gälla till och med {book.ends_on}."
+    outcomes = queries.outcomes(session, [year - 1, year])
+    if current := outcomes.get(year):
+        other = queries.book(session, current.book_id)
+        if current.compared:
+            yield f"Filen ersätter jämförelsetalen för hela {year} ur {other.filename}."
+        elif current.ends_on > book.ends_on:
+            yield f"{other.filename} går till {current.ends_on} och förblir årets senaste fil."
+        elif ledger.made_on and other.ledger.made_on and ledger.made_on < other.ledger.made_on:
+            yield (
+                f"Filen skapades {ledger.made_on} och är äldre än {other.filename} "
+                f"({other.ledger.made_on}), som används nu."
+            )
+    previous, former = outcomes.get(year - 1), queries.in_use_to(session, book.ends_on)
+    if previous and former and previous.book_id == former.id and not book.previous_year_confirmed:
+        yield (
+            f"Beloppen för {year - 1} kommer ur jämförelsetalen i {former.filename}, och används "
+            "inte längre när den filen ersätts."
+        )
 
 
 @pages.get(f"{_FILE}/fil")
@@ -204,6 +236,15 @@ def use(book_id: int) -> ViewResponse:
     return flash_and_redirect(
         f"{capfirst(book.called)} används nu.", ".year", year=day.year, till=day
     )
+
+
+@pages.post(f"{_FILE}/jamforelsetal")
+@requires(KEEP_BOOKS)
+def confirm_previous_year(book_id: int) -> ViewResponse:
+    """Say afterwards whether the comparison figures are the whole of the year before."""
+    confirmed = request.form.get("confirmed") == "y"
+    _did(partial(services.confirm_previous_year, confirmed=confirmed), book_id)
+    return flash_and_redirect("Svaret om jämförelsetalen är sparat.", ".show", book_id=book_id)
 
 
 @pages.post(f"{_FILE}/sluta-anvanda")
@@ -277,7 +318,18 @@ def year(year: int) -> ViewResponse:
     session, shown = db.session(), _Shown.of(year)
     waiting = queries.waiting(session, year)
     if not shown.years:
-        return render_template("finance/books/no_year.html", year=year, waiting=waiting)
+        following = queries.outcome(session, year + 1)
+        source = (
+            queries.book(session, following.book_id)
+            if following and not following.compared
+            else None
+        )
+        return render_template(
+            "finance/books/no_year.html",
+            year=year,
+            waiting=waiting,
+            unconfirmed=source if source and source.has_previous_year else None,
+        )
     found = shown.years[0]
     book = queries.book(session, found.book_id)
     return render_template(
@@ -351,7 +403,9 @@ def _behind(
 ) -> ViewResponse:
     shown = _Shown.of(year)
     if not shown.years:
-        return render_template("finance/books/no_year.html", year=year, waiting=None)
+        return render_template(
+            "finance/books/no_year.html", year=year, waiting=None, unconfirmed=None
+        )
     found = shown.years[0]
     return render_template(
         "finance/books/behind.html",

@@ -113,6 +113,7 @@ class Period:
     chart: AccountChart
     dimension: str
     year_index: int = 0
+    previous_year_confirmed: bool = False
 
 
 def confirm(session: Session, *, actor: Actor, book: Book, version: int, period: Period) -> None:
@@ -123,15 +124,44 @@ def confirm(session: Session, *, actor: Actor, book: Book, version: int, period:
     checks.check_end(book.ledger.years[period.year_index], period.ends_on, clock.today())
     book.ends_on, book.year_index = period.ends_on, period.year_index
     book.chart, book.dimension = period.chart, period.dimension
+    book.previous_year_confirmed = period.previous_year_confirmed and book.has_previous_year
     flag_modified(book, "state")
     earlier = queries.earlier_places(session, book)
     for key in book.new:
         if key in earlier:
             _put(book, key, earlier[key])
-    _note(session, actor, book, "confirm", f"angav att filen är {book.called}")
+    also = ", med hela året före som jämförelsetal" if book.previous_year_confirmed else ""
+    _note(session, actor, book, "confirm", f"angav att filen är {book.called}{also}")
     if book.state is BookState.PLACED and book.new:
         _advance(session, actor, book, BookEvent.REOPEN, "har fler konton eller objekt att placera")
     _placed_if_done(session, actor, book)
+
+
+def confirm_previous_year(
+    session: Session, *, actor: Actor, book: Book, version: int, confirmed: bool
+) -> None:
+    """Change the answer to whether the comparison figures are the whole of the year before."""
+    _lock(session, book, version)
+    if book.ends_on is None or not book.has_previous_year:
+        raise DomainError("transition.not_allowed")
+    year = book.ends_on.year - 1
+    if not confirmed:
+        _refuse_under_document(session, _days_read_from_comparison(session, book))
+    book.previous_year_confirmed = confirmed
+    answer = "gäller" if confirmed else "inte gäller"
+    _note(session, actor, book, "confirm", f"angav att jämförelsetalen {answer} hela {year}")
+
+
+def _days_read_from_comparison(session: Session, book: Book) -> list[date]:
+    """Return the last day of the year before, if that year is read from this book."""
+    previous = queries.outcome(session, book.ends_on.year - 1) if book.ends_on else None
+    return [previous.ends_on] if previous and previous.book_id == book.id else []
+
+
+def _refuse_under_document(session: Session, days: list[date]) -> None:
+    for day in days:
+        for title in filter(None, book_users(session, day)):
+            raise DomainError("books.under_document", title=title)
 
 
 def _put(book: Book, key: str, place: outcome.Belonging) -> None:
@@ -224,8 +254,8 @@ def use(session: Session, *, actor: Actor, book: Book, version: int) -> None:
 def withdraw(session: Session, *, actor: Actor, book: Book, version: int) -> None:
     """Stop using a book; one that a locked document is made of can only be replaced."""
     _lock(session, book, version)
-    for title in filter(None, book_users(session, book.ends_on or date.min)):
-        raise DomainError("books.under_document", title=title)
+    days = [book.ends_on or date.min, *_days_read_from_comparison(session, book)]
+    _refuse_under_document(session, days)
     _advance(session, actor, book, BookEvent.WITHDRAW, f"slutade använda {book.called}")
 
 

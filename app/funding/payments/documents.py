@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
@@ -64,6 +64,20 @@ def table(money: Account, amounts: Mapping[Key, int]) -> dict[str, Any]:
     }
 
 
+def _amount_heading(row: PaymentRequest) -> str:
+    return AMOUNT_WORDS.get(row.state, "Rekvirerat") + (" utan moms" if row.vat_ore else "")
+
+
+def _describe_invoice(row: PaymentRequest) -> Iterator[str]:
+    """Yield paragraphs for ``avser``, so that an association's own template prints them too."""
+    if row.invoice_number:
+        yield f"Fakturanummer: {row.invoice_number}"
+    if row.vat_ore:
+        yield f"Belopp med moms: {row.amount_words}"
+    if row.project_code:
+        yield f"Projektkod: {row.project_code}"
+
+
 def request_context(session: Session, row: PaymentRequest, sent: str = "") -> dict[str, Any]:
     """Return the data of a request that is not yet a payment, in the vocabulary of REKVISITION."""
     found = row.initiative
@@ -74,14 +88,14 @@ def request_context(session: Session, row: PaymentRequest, sent: str = "") -> di
         "datum": clock.today().isoformat(),
         "dnr": found.case.number,
         "rubrik": f"Rekvisition {row.number} för {found.name}",
-        "belopp_rubrik": AMOUNT_WORDS.get(row.state, "Rekvirerat"),
+        "belopp_rubrik": _amount_heading(row),
         "mottagare": row.payee,
         "orgnr": row.organisation_number,
         "konto": row.giro,
         "referens": row.reference,
         "beslutet": _cited(grants_of(session, row)),
         **table(queries.account(session, found), row.amounts),
-        "avser": parse_prose(row.purpose),
+        "avser": parse_prose("\n\n".join([row.purpose, *_describe_invoice(row)])),
         "underlag": [one.file_version.filename for one in row.files],
         "intyg": ASSURANCE,
         "foretradare": row.signatory,
@@ -98,7 +112,7 @@ def afterwards(row: PaymentRequest) -> dict[str, Any]:
     how = ended.get(row.state, "stoppad" if row.payment else "avslagen")
     said: dict[str, Any] = {
         "dokumenttyp": f"Rekvisition, {how}",
-        "belopp_rubrik": AMOUNT_WORDS[row.state],
+        "belopp_rubrik": _amount_heading(row),
     }
     if not paid_on:  # nothing was taken from what is left
         said["rader"] = [one | {"kvar": "–"} for one in row.frozen["rader"]]
@@ -114,7 +128,7 @@ def _persons(row: PaymentRequest | None) -> list[Cell]:
 _LIST_HEAD = (
     "Mottagare", "Organisationsnummer", "Konto", "Att betala, kr", "Referens", "Insats",
     "Diarienummer", "Rekvisition", "Avser år", "Beslut", "Granskad av", "Attesterad av",
-    "Attestdag", "Anmärkning",
+    "Attestdag", "Anmärkning", "Fakturanummer", "Varav moms, kr", "Projektkod",
 )  # fmt: skip
 
 
@@ -122,9 +136,9 @@ def _listed(session: Session, payment: Payment, row: PaymentRequest) -> list[Cel
     found, years = payment.initiative, sorted({one.year for one in payment.parts})
     remark = ""
     if payment.paid_on:
-        remark = f"Redan betald {payment.paid_on}: {format_kronor(payment.ore)}"
+        remark = f"Redan betald {payment.paid_on}: {row.amount_words}"
     elif payment.struck_on or queries.faults(session, row):
-        remark = f"Ska inte betalas: {format_kronor(payment.ore)}"
+        remark = f"Ska inte betalas: {row.amount_words}"
     shares = [
         f"{year}: {format_kronor(sum(one.ore for one in payment.parts if one.year == year))}"
         for year in years
@@ -133,7 +147,7 @@ def _listed(session: Session, payment: Payment, row: PaymentRequest) -> list[Cel
         row.payee,
         row.organisation_number,
         row.giro,
-        None if remark else Ore(payment.ore),
+        None if remark else Ore(row.gross_ore),
         row.reference or f"{found.case.number} rekv {row.number}",
         found.name,
         found.case.number,
@@ -143,13 +157,17 @@ def _listed(session: Session, payment: Payment, row: PaymentRequest) -> list[Cel
         *_persons(row),
         row.approved_on,
         remark,
+        row.invoice_number,
+        Ore(row.vat_ore) if row.vat_ore and not remark else None,
+        row.project_code,
     ]
 
 
 def list_as_xlsx(session: Session, listed: PaymentList) -> bytes:
     """Return a row for each transfer; fetched again, it has no amount for what is done with."""
     rows = [_listed(session, one, one.request) for one in listed.payments if one.request]
-    total = sum(cell.ore for row in rows for cell in row if isinstance(cell, Ore))
+    to_pay = (row[_LIST_HEAD.index("Att betala, kr")] for row in rows)
+    total = sum(cell.ore for cell in to_pay if isinstance(cell, Ore))
     # In words, so that neither a sum of the column nor an import takes it for one more transfer.
     payer = organisation.get_association(session).name
     rows += [[], [f"Summa att betala: {format_kronor(total)}"], [f"Betalare: {payer}"]]

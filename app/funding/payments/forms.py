@@ -37,7 +37,11 @@ class StepForm(VersionForm):
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """Return what was filled in, as the service takes it."""
-        own = {name: self[name].data for name in ("note", "day", "confirmed") if name in self}
+        own = {
+            name: self[name].data
+            for name in ("note", "day", "confirmed", "project_code")
+            if name in self
+        }
         return {"version": self.expected_version, **own}
 
 
@@ -56,6 +60,11 @@ class CheckForm(StepForm):
     confirmed = BooleanField(
         "Jag har stämt av kontot med mottagaren",
         description="Ring ett nummer som förbundet har sedan tidigare.",
+    )
+    project_code = TextField(
+        "Projektkod",
+        limit=40,
+        description="Insatsens kod i förbundets bokföring. Står på utbetalningslistan.",
     )
 
 
@@ -151,6 +160,13 @@ class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
         validate_choice=False,
     )
     reference = TextField("Er referens", limit=50, description="Följer med betalningen.")
+    invoice_number = TextField("Fakturanummer", limit=50)
+    vat = MoneyField(
+        "Moms",
+        [Optional()],
+        description="Om ni fakturerar med moms. Skriv beloppen ovan utan moms: momsen betalas "
+        "utöver dem och räknas inte av från det beviljade.",
+    )
     signatory = TextField(
         "Behörig företrädare",
         "Skriv vem som står för rekvisitionen.",
@@ -161,8 +177,9 @@ class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
     @property
     def asked(self) -> Asked:
         """Return what was written."""
-        names = ("purpose", "giro_kind", "giro", "signatory", "reference")
-        return Asked(self.amounts, **{name: self[name].data or "" for name in names})
+        names = ("purpose", "giro_kind", "giro", "signatory", "reference", "invoice_number")
+        texts = {name: self[name].data or "" for name in names}
+        return Asked(self.amounts, vat_ore=self.vat.data or 0, **texts)
 
     @property
     def uploads(self) -> list[Any]:

@@ -14,6 +14,7 @@ from app.funding.applications.models import Application
 from app.funding.initiatives.models import Initiative
 from app.funding.payments.domain import KIND_WORDS, STATE_TAGS, PaymentKind, RequestState
 from app.funding.payments.domain.account import Key
+from app.kernel.core.money import format_kronor
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
 
@@ -63,6 +64,9 @@ class PaymentRequest(Base):
     organisation_number: Mapped[str]
     giro: Mapped[str]  # "Bankgiro 670-6600"
     reference: Mapped[str]
+    invoice_number: Mapped[str] = mapped_column(default="")
+    vat_ore: Mapped[int] = mapped_column(BigInteger, default=0)  # paid, but not from the grant
+    project_code: Mapped[str] = mapped_column(default="")  # in the association's books
     purpose: Mapped[str]
     signatory: Mapped[str]
     written_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
@@ -97,8 +101,19 @@ class PaymentRequest(Base):
 
     @property
     def ore(self) -> int:
-        """Return what it asks for in all."""
+        """Return what it asks of the grant, which is without moms."""
         return sum(one.ore for one in self.lines)
+
+    @property
+    def gross_ore(self) -> int:
+        """Return what is transferred, with moms."""
+        return self.ore + self.vat_ore
+
+    @property
+    def amount_words(self) -> str:
+        """Return "12 500 kr (varav moms 2 500 kr)"."""
+        vat = f" (varav moms {format_kronor(self.vat_ore)})" if self.vat_ore else ""
+        return format_kronor(self.gross_ore) + vat
 
     @property
     def frozen(self) -> dict[str, Any]:
@@ -288,6 +303,7 @@ freeze_once_set(
     "payee",
     "giro",
     "reference",
+    "vat_ore",
 )
 append_only(
     Payment,

@@ -49,7 +49,7 @@ def mail_owner(session: Session, found: Initiative, heading: str, text: str) -> 
 
 def _about(session: Session, row: PaymentRequest, what: str, text: str) -> ReminderLetter:
     name = f"Rekvisition {row.number}"
-    text = f"{name} på {format_kronor(row.ore)} {what}. {text}"
+    text = f"{name} på {row.amount_words} {what}. {text}"
     letter = _to_owner(session, row.initiative, f"{name} {what}", text, row.place)
     former = [(one.name, one.email) for one in queries.former_payees(session, row)]
     return replace(letter, people=[*letter.people, *former])
@@ -67,7 +67,7 @@ def _turn(session: Session, row: PaymentRequest, _today: date | None = None) -> 
         people=[(one.name, one.email) for one in queries.in_turn(session, row)],
         heading=f"{verb} rekvisition {row.number}: {name}",
         text=(
-            f"{mask_personal_numbers(row.payee)} rekvirerar {format_kronor(row.ore)}.{checked}\n\n"
+            f"{mask_personal_numbers(row.payee)} rekvirerar {row.amount_words}.{checked}\n\n"
             f"{verb} den här: {absolute_url(row.place)}"
         ),
         why="varje utbetalning granskas och attesteras av två olika personer",

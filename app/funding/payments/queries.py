@@ -343,6 +343,12 @@ def awaited_reports(session: Session, found: Initiative) -> list[DomainError]:
     ]
 
 
+def list_holds(session: Session, found: Initiative, money: Account) -> list[DomainError]:
+    """Return why no request of an initiative can be checked or approved for now (rule PAY)."""
+    unknown = [DomainError("payment.earlier_unknown")] if money.unknown else []
+    return [*unknown, *awaited_reports(session, found)]
+
+
 def faults(session: Session, row: PaymentRequest) -> list[DomainError]:
     """Return why a request that is not yet paid does not fit what holds today."""
     found, money = row.initiative, account(session, row.initiative)

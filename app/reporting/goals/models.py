@@ -11,6 +11,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.accounts.models import Person
 from app.kernel.database import db
 from app.kernel.database.db import Base, enum_check
+from app.reporting.goals.domain.equivalents import USUAL_AGES
 from app.reporting.goals.domain.examples import PARTS, Access, ExampleState
 from app.reporting.goals.domain.goals import Aim, Bound
 
@@ -175,4 +176,5 @@ class EquivalentsFile(Base):
     read_at: Mapped[datetime]
     saved_at: Mapped[datetime | None]
     rows: Mapped[list[Any]]  # region, gender, year, month, helårsekvivalenter, inhabitants
+    ages: Mapped[str] = mapped_column(default=USUAL_AGES)
     remarks: Mapped[list[Any]]

@@ -59,6 +59,16 @@ def figures_of(files: Collection[EquivalentsFile]) -> equivalents.Figures:
     }
 
 
+def select_figures(files: Sequence[EquivalentsFile], year: int) -> tuple[equivalents.Figures, str]:
+    """Return the figures to show for a year, and their age span: that of the year's latest file.
+
+    Shares of different age spans cannot be compared, so the other files are left out.
+    """
+    spans = (file.ages for file in reversed(files) if any(row[2] == year for row in file.rows))
+    ages = next(spans, equivalents.USUAL_AGES)
+    return figures_of([file for file in files if file.ages == ages]), ages
+
+
 def saved_files(session: Session) -> list[EquivalentsFile]:
     """Return SCB's files that count, the oldest first."""
     asked = select(EquivalentsFile).where(EquivalentsFile.saved_at.is_not(None))
@@ -112,9 +122,9 @@ class Sources:
         return {ASKED + one.ask.key: one for one in found if one.genders}  # not riket's alone
 
     @cached_property
-    def equivalents(self) -> equivalents.Figures:
-        """Return SCB's figures."""
-        return figures_of(saved_files(self.session))
+    def equivalents(self) -> tuple[equivalents.Figures, str]:
+        """Return SCB's figures and their age span."""
+        return select_figures(saved_files(self.session), self.year)
 
     @cached_property
     def examples(self) -> list[GoodExample]:
@@ -204,7 +214,7 @@ class Sources:
 
     def _own(self) -> dict[str, Reading]:
         passed, unjudged = len(self.examples), any(one.even is None for one in self.measures)
-        falling = equivalents.reading(self.equivalents, places(self.session), self.year)
+        falling = equivalents.reading(self.equivalents[0], places(self.session), self.year)
         return {
             "index": replace(gender.index(self.measures), early=self.runs and unjudged),
             "examples": Reading(str(passed), passed, early=self.runs),
@@ -321,7 +331,9 @@ def live_paper(sources: Sources, document: GoalDocument, found: Sequence[Area]) 
                 before=areas(session, year - 1),
                 participants=_participants(sources),
                 measures=sources.measures,
-                equivalents=equivalents.exhibits(sources.equivalents, places(session), year),
+                equivalents=equivalents.exhibits(
+                    sources.equivalents[0], places(session), year, sources.equivalents[1]
+                ),
                 examples=[one.texts for one in sources.examples],
             )
         )

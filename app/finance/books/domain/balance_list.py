@@ -3,9 +3,11 @@
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from copy import deepcopy
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
+from itertools import accumulate
 
 from dateutil.relativedelta import relativedelta
 
@@ -13,7 +15,7 @@ from app.finance.books.domain.checks import YearBalance, standing
 from app.finance.books.domain.ledger import Balances, Ledger, is_balance, object_key
 from app.finance.books.domain.outcome import is_year_end
 from app.kernel.core.errors import DomainError
-from app.kernel.core.money import sum_by_key
+from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text import cleaning, parsing
 from app.kernel.text.swedish import join_words
 
@@ -46,6 +48,7 @@ _CLOSING = ("closing", "closing so far", "balance", "amount", "year")
 _ACCOUNT = re.compile(
     r"(\d[ .,]\d{3}|\d{3,8}[A-Za-z]?)(?:[.,]0+)?(?:[ ,:-]+([^\W\d].*))?", re.DOTALL
 )
+# A name only proposes that a row with an account number is a sum; the amounts decide.
 _SUM = re.compile(r"(?:del)?summa\b|s:a\b|total|beräknat resultat", re.IGNORECASE)
 _CREDIT = re.compile(r"\((.+)\)(?: ?kr)?|(.*\d) ?(?:-|k|cr)(?: ?kr)?")
 # As a spreadsheet writes what it has computed: -69312.10000000001, 2.28249E+05.
@@ -169,8 +172,6 @@ def _entry(number: int, row: Sequence[str], columns: _Columns) -> _Entry | None:
     account, beside = re.sub("[ .,]", "", found[1]), _at(row, columns.account + 1)
     unnamed = "" if _at(columns.headings, columns.account + 1) else beside
     name = _at(row, columns.name) or found[2] or unnamed
-    if _SUM.match(name):
-        return None
     if any(re.fullmatch(r"[\d -]+", cell) for cell in row[len(columns.headings) :]):
         raise DomainError("books.row_too_long", row=number)
 
@@ -191,9 +192,53 @@ def _entry(number: int, row: Sequence[str], columns: _Columns) -> _Entry | None:
     return _Entry(number, account, name, _at(row, columns.objects), apart, *amounts)
 
 
-def _sheet(rows: Rows) -> tuple[list[str], list[_Entry]] | None:
-    """Return the rows of text above the accounts, and the accounts; None without headings."""
+@dataclass(frozen=True, slots=True)
+class _Sheet:
+    above: list[str]  # the rows of text above the accounts
+    entries: list[_Entry]
+    passed_over: list[str]
+
+
+def _is_sum(entry: _Entry, above: Sequence[_Entry], below: Sequence[_Entry]) -> bool:
+    """Say whether a row is the sum of those next to it, or the result that the others give."""
+    runs = (accumulate(row.closing for row in rows) for rows in (reversed(above), below))
+    totals = sum_by_key((is_balance(row.account), row.closing) for row in (*above, *below))
+    if not entry.closing and not entry.opening and not entry.last:
+        return True
+    return any(entry.closing in run for run in runs) or (
+        bool(entry.closing) and abs(entry.closing) in map(abs, totals.values())
+    )
+
+
+def _split_sums(entries: Sequence[_Entry]) -> tuple[list[_Entry], list[str]]:
+    """Return the accounts, and the sums among them in words."""
+    accounts: list[_Entry] = []
+    sums = []
+    certain = [entry for entry in entries if not _SUM.match(entry.name)]
+    for entry in entries:
+        below = (other for other in certain if other.row > entry.row)
+        if _SUM.match(entry.name) and _is_sum(entry, accounts, list(below)):
+            sums.append(_describe_entry(entry))
+        else:
+            accounts.append(entry)
+    return accounts, sums
+
+
+def _describe_entry(entry: _Entry) -> str:
+    return f"{entry.account} {entry.name} ({format_kronor(entry.closing)})"
+
+
+def _describe_row(row: Sequence[str], columns: _Columns) -> str:
+    """Return a row without an account number in words, if it has a closing amount."""
+    amounts = [cell for place in columns.closing if re.search(r"\d", cell := _at(row, place))]
+    name = next((cell for cell in row if cell and cell not in amounts), "Utan namn")
+    return f"{name[:60]} ({'; '.join(amounts)[:60]})" if amounts else ""
+
+
+def _sheet(rows: Rows) -> _Sheet | None:
+    """Return what a sheet holds; None without headings."""
     above: list[str] = []
+    passed_over: list[str] = []
     entries: list[_Entry] = []
     columns, before = None, list[str]()
     for number, row in enumerate(rows, start=1):
@@ -205,16 +250,20 @@ def _sheet(rows: Rows) -> tuple[list[str], list[_Entry]] | None:
             sides = any(_words(cell) == "debet" for cell in row)
             both = _joined(before, row)
             tried = (both, row) if sides else (row, both) if columns is None else (row,)
-            columns = next(filter(None, map(_columns, tried)), columns)
+            headings = next(filter(None, map(_columns, tried)), None)
+            if columns and not headings and (described := _describe_row(row, columns)):
+                passed_over.append(described)
+            columns = headings or columns
             above += [] if entries else [" | ".join(filter(None, row))]
             before = list(row)
-    return (above, entries) if columns else None
+    accounts, sums = _split_sums(entries)
+    return _Sheet(above, accounts, [*sums, *passed_over]) if columns else None
 
 
-def _report(rows: Rows) -> tuple[list[str], list[_Entry]] | None:
+def _report(rows: Rows) -> _Sheet | None:
     """Return the same of a printed report, which has no heading over its account numbers."""
     named = [["Konto", *row[1:]] if any(row) and not row[0] else row for row in rows]
-    return found if (found := _sheet(named)) and found[1] else None
+    return found if (found := _sheet(named)) and found.entries else None
 
 
 def read(sheets: Sequence[tuple[str, Rows]]) -> Ledger:
@@ -227,7 +276,8 @@ def read(sheets: Sequence[tuple[str, Rows]]) -> Ledger:
     if not found:
         raise DomainError("books.no_heading")
     ledger, entries = Ledger("Saldolista"), list[_Entry]()
-    for name, (above, more) in found:
+    for name, sheet in found:
+        above, more = sheet.above, sheet.entries
         if {one.account for one in entries} & {one.account for one in more}:
             ledger.remarks.append(f"Bladet {name} har samma konton en gång till och är inte läst.")
         elif more:
@@ -236,6 +286,19 @@ def read(sheets: Sequence[tuple[str, Rows]]) -> Ledger:
             if not entries:
                 _read_title(ledger, above)
             entries += more
+            ledger.passed_over += sheet.passed_over
+    whole = _with_entries(ledger, entries)
+    doubtful = [entry for entry in entries if _SUM.match(entry.name)]
+    if doubtful and standing(whole.years[0]) is YearBalance.BROKEN:
+        # They are sums of something else if the books balance without them.
+        ledger.passed_over += map(_describe_entry, doubtful)
+        without = _with_entries(ledger, [entry for entry in entries if entry not in doubtful])
+        return whole if standing(without.years[0]) is YearBalance.BROKEN else without
+    return whole
+
+
+def _with_entries(empty: Ledger, entries: list[_Entry]) -> Ledger:
+    ledger = deepcopy(empty)
     _fill(ledger, entries)
     for year in ledger.years.values():
         ledger.remarks += [one for one in _turn_signs(year) if one not in ledger.remarks]

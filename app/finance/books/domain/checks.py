@@ -16,6 +16,7 @@ from app.kernel.core.money import format_kronor
 FIRST_YEAR = 2004  # of the law that the associations are founded on
 _FINANCIAL = 10  # interest and the like are never more than a tenth of the income
 _IN_THOUSANDS = 50_000_00  # no association has a year that small, and few have one of 50 mkr
+_CLOSED_BY_MONTH = 4  # the årsredovisning is due on 1 April
 MOST_ACCOUNTS, MOST_OBJECTS = 1000, 500
 
 
@@ -126,6 +127,31 @@ def likely_end(ledger: Ledger) -> date | None:
         days.append(voucher + relativedelta(day=31))
     first = own.starts_on or date(own.ends_on.year, 1, 1)
     return min([own.ends_on, *(day for day in days if day and day >= first)])
+
+
+def _is_made_after_closing(ledger: Ledger, year: int) -> bool:
+    """Say whether the file dates from when the årsredovisning of a year was due, or later."""
+    day = ledger.made_on or ledger.last_voucher_on or ledger.covers_to_on
+    return day is not None and day >= date(year + 1, _CLOSED_BY_MONTH, 1)
+
+
+def shows_end(ledger: Ledger) -> bool:
+    """Say whether anything in the file tells how far it is booked."""
+    return bool(ledger.covers_to_on or ledger.last_voucher_on)
+
+
+def propose_end(ledger: Ledger) -> date | None:
+    """Return the day to fill in: none for a file from just after New Year that does not tell."""
+    day = likely_end(ledger)
+    if day and is_year_end(day) and ledger.made_on and not shows_end(ledger):
+        return day if _is_made_after_closing(ledger, day.year) else None
+    return day
+
+
+def propose_previous_year(ledger: Ledger) -> bool:
+    """Say whether the file is late enough to propose that the year before was wholly booked."""
+    day = likely_end(ledger)
+    return bool(day and _is_made_after_closing(ledger, day.year - 1))
 
 
 def check_end(year: Balances, day: date, today: date) -> None:

@@ -67,6 +67,7 @@ class Ledger:
     dimensions: dict[str, str] = field(default_factory=dict)
     years: dict[int, Balances] = field(default_factory=dict)
     skipped: dict[str, int] = field(default_factory=dict)  # kinds of records, and how many
+    passed_over: list[str] = field(default_factory=list)  # rows of a list, with their amounts
     remarks: list[str] = field(default_factory=list)
 
     def to_place(self, index: int = 0, dimension: str = "") -> list[str]:
@@ -95,6 +96,7 @@ class Ledger:
             ("Verifikationer", self.vouchers),
             ("Kontrollsumma", "Stämmer" if self.checksum is not None else ""),
             ("Överhoppat", ", ".join(f"{kind} ({n})" for kind, n in self.skipped.items())),
+            ("Rader som inte är konton", ", ".join(self.passed_over)),
         ]
 
     def called(self, key: str) -> str:

@@ -8,6 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date
 
+from app.finance.books.domain.checks import MOST_OBJECTS
 from app.finance.books.domain.ledger import Balances, Ledger, dimension_of, is_balance, object_key
 from app.kernel.core.errors import DomainError
 from app.kernel.text import table_reader
@@ -268,15 +269,31 @@ class _Reader:
         for index, year in self.years.items():
             for account in year.closing.keys() & year.results.keys():  # said twice
                 (year.results if is_balance(account) else year.closing).pop(account)
-            year.parts = next(filter(None, self._sources(index, year)), {})
+            year.parts = self._choose_parts(index, year)
         ledger = self.ledger
         ledger.years, ledger.skipped = dict(self.years), dict(+self.skipped)
         ledger.accounts = len(self.chart)
         ledger.remarks += self._remarks()
         return ledger
 
+    def _choose_parts(self, index: int, year: Balances) -> dict[str, dict[str, int]]:
+        """Take each dimension from the first kind of record that has amounts for it."""
+        chosen: dict[str, dict[str, int]] = {}
+        for source in self._sources(index, year):
+            taken = set(map(dimension_of, chosen))
+            for dimension in sorted(set(map(dimension_of, source)) - taken):
+                parts = {key: source[key] for key in source if dimension_of(key) == dimension}
+                if taken and len(chosen) + len(parts) > MOST_OBJECTS:
+                    name = self.ledger.dimensions.get(dimension, dimension)
+                    self.ledger.remarks.append(
+                        f"Indelningen {name} har för många objekt och läses inte."
+                    )
+                else:
+                    chosen |= parts
+        return chosen
+
     def _sources(self, index: int, year: Balances) -> Iterator[dict[str, dict[str, int]]]:
-        """Yield the objects' parts of the results as each kind of record has them; one is taken."""
+        """Yield the objects' parts of the results as each kind of record has them."""
         for source in ("#PSALDO", "#OUB", "#TRANS", "several"):
             found = {
                 key: {
@@ -293,9 +310,10 @@ class _Reader:
             yield "Bokstäverna å, ä och ö är förstörda i filen. Beloppen påverkas inte."
         results = self.years[0].results
         apart = [account for account, ore in results.items() if ore != self.booked[account]]
-        has_objects = self.parts["#TRANS", 0] or any(map(dimension_of, self.ledger.names))
-        given = self.parts["#PSALDO", 0] or self.parts["#OUB", 0]
-        if apart and self.ledger.vouchers and has_objects and not given:
+        given = set(map(dimension_of, self.parts["#PSALDO", 0] | self.parts["#OUB", 0]))
+        in_vouchers = set(map(dimension_of, self.parts["#TRANS", 0]))
+        has_objects = any(map(dimension_of, self.ledger.names))
+        if apart and self.ledger.vouchers and (in_vouchers - given or (has_objects and not given)):
             yield (
                 f"Verifikationerna ger inte samma belopp som saldot på konto {apart[0]}. Saldona "
                 "gäller, men beloppen per projekt kan vara ofullständiga."

@@ -10,6 +10,7 @@ from app.funding.initiatives.domain import owner, owns
 from app.funding.payments.domain.account import Key
 from app.kernel.core.actor import Role, has_role, is_auditor, is_board, is_office, permission
 from app.kernel.core.errors import DomainError
+from app.kernel.core.money import format_kronor
 from app.kernel.core.state_machine import StateMachine, Transition
 from app.kernel.text.sensitive import truncated_personal_numbers
 
@@ -119,6 +120,7 @@ KIND_WORDS = {
     PaymentKind.REPAID: "Återbetalning",
     PaymentKind.REBOOKED: "Ombokning",
 }
+_HIGHEST_VAT_PERCENT = 25
 GIROS = {"Bankgiro": check_bankgiro, "Plusgiro": check_plusgiro}
 
 
@@ -132,6 +134,15 @@ class Asked:
     giro: str
     signatory: str
     reference: str = ""
+    invoice_number: str = ""
+    vat_ore: int = 0  # on top of ``amounts``
+
+
+def check_vat(vat_ore: int, net_ore: int) -> None:
+    """Refuse more moms than the highest rate gives, rounded up to whole kronor."""
+    most = -(-net_ore * _HIGHEST_VAT_PERCENT // 100_00) * 100
+    if not 0 <= vat_ore <= most:
+        raise DomainError("payment.vat", field="vat", most=format_kronor(most))
 
 
 def account_number(kind: str, typed: str) -> str:
@@ -226,6 +237,11 @@ SENTENCES = {
     "payment.under_way": (
         "En attesterad rekvisition är inte betald. Anteckna den som betald eller stoppa den först."
     ),
+    "payment.earlier_unknown": (
+        "Det är inte registrerat vad insatsen har fått tidigare. Inget attesteras förrän kansliet "
+        "har registrerat utbetalningarna eller valt Inget har betalats ut."
+    ),
+    "payment.vat": "Momsen ska vara mellan 0 kr och {most}, som är 25 % av beloppet utan moms.",
     "payment.unknown": "Registrera först vad insatsen har fått. Sedan går den att slutreglera.",
     "payment.not_final": "Insatsen slutregleras en gång, när slutrapporten är godkänd.",
 }

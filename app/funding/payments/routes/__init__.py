@@ -129,7 +129,7 @@ def _of_request(session: Session, actor: Actor, row: PaymentRequest) -> Task | N
         asked = any(one.person_id == actor.person_id for one in queries.in_turn(session, row))
         if not asked or queries.awaited_reports(session, row.initiative):
             return None
-        text = f"{domain.STEP_WORDS[domain.NEXT_STEP[row.state]]} {name}, {format_kronor(row.ore)}"
+        text = f"{domain.STEP_WORDS[domain.NEXT_STEP[row.state]]} {name}, {row.amount_words}"
         return Task(text, row.place, mine=row.state is RequestState.CHECKED)
     if queries.faults(session, row):
         return Task(f"Stoppa {name}: beloppet ryms inte längre", row.place, mine=True)
@@ -176,7 +176,7 @@ def summary(session: Session, found: Initiative, actor: Actor) -> dict[str, Any]
 
 
 def _link(row: PaymentRequest) -> PanelLink:
-    note = format_kronor(row.ore) + (f", inskickad {row.sent_on}" if row.sent_on else "")
+    note = row.amount_words + (f", inskickad {row.sent_on}" if row.sent_on else "")
     kind, state = row.tag
     return PanelLink(f"Rekvisition {row.number}", row.place, note, state, kind)
 

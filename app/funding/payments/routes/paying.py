@@ -11,7 +11,6 @@ from app.funding.payments.services import requesting
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound, format_error
 from app.kernel.core.hooks import PanelLink
-from app.kernel.core.money import format_kronor
 from app.kernel.database import db, editing
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, download_xlsx, flash_and_redirect, redirect_to
@@ -33,9 +32,11 @@ def _version_of(rows: Iterable[PaymentRequest]) -> int:
 def _link(row: PaymentRequest) -> PanelLink:
     """Return a request as a row of a list, with what holds it up."""
     session, (kind, word) = db.session(), row.tag
-    note, held = f"{format_kronor(row.ore)} till {row.payee}, {row.giro.lower()}", []
+    note, held = f"{row.amount_words} till {row.payee}, {row.giro.lower()}", []
     if row.state in WITH_ASSOCIATION and (held := queries.awaited_reports(session, row.initiative)):
         kind, word = "warning", "Väntar på rapport"
+    elif row.state in WITH_ASSOCIATION and row.initiative.payments_missing:
+        kind, word = "warning", "Tidigare utbetalningar okända"
     elif row.state is RequestState.APPROVED and (held := queries.faults(session, row)):
         kind, word = "late", "Ryms inte längre"
     text = f"{row.initiative.name}, rekvisition {row.number}"
@@ -55,7 +56,7 @@ def index() -> ViewResponse:
         "funding/payments/index.html",
         waiting=[_link(one) for one in waiting],
         approved=[_link(one) for one in approved if one.payment and not one.payment.list_id],
-        to_list=sum(row.ore for row in listable),
+        to_list=sum(row.gross_ore for row in listable),
         list_version=_version_of(listable),
         lists=queries.payment_lists(session, year),
         claims=queries.claims(session),

@@ -14,7 +14,7 @@ from app.documents.files.domain import DOCX
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import documents, domain, forms, queries, routes
 from app.funding.payments.domain import RequestEvent, RequestState
-from app.funding.payments.domain.account import Account, Key, ahead, spread, unpayable
+from app.funding.payments.domain.account import Account, Due, Key, ahead, spread, unpayable
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.services import requesting
 from app.kernel.core import clock
@@ -125,7 +125,7 @@ def write(initiative_id: int) -> ViewResponse:
     money = queries.account(session, found)
     likely = money.if_used(queries.reported(session, found))
     due = queries.due_now(session, found, likely)
-    due = due._replace(ore=min(due.ore, money.net_left))
+    due = Due() if money.unknown else due._replace(ore=min(due.ore, money.net_left))
     form = _request_form(
         row, money, spread(likely, due.ore), queries.payee(session, found), found.owner
     )
@@ -149,7 +149,7 @@ def write(initiative_id: int) -> ViewResponse:
         row=row,
         due=due,
         money=money,
-        waits=_listed(found.id, queries.awaited_reports(session, found)),
+        waits=_listed(found.id, queries.list_holds(session, found, money)),
     )
 
 
@@ -181,6 +181,7 @@ def _request_form(
     data |= forms.giro_fields(next(iter(known.giros), ""))
     if row:
         data |= {"version": row.version_id, "purpose": row.purpose, "reference": row.reference}
+        data |= {"invoice_number": row.invoice_number, "vat": row.vat_ore or None}
     if row and row.payee == owner:
         data |= {"signatory": row.signatory, **forms.giro_fields(row.giro)}
     form = forms.with_lines(forms.RequestForm, lines, amounts, **data)
@@ -232,7 +233,7 @@ def _page(
     session, actor, found, sent = db.session(), require_actor(), row.initiative, sent or {}
     is_open, money = row.state in domain.OPEN, queries.account(session, found)
     faults = queries.faults(session, row) if is_open or row.state is RequestState.APPROVED else []
-    waits = queries.awaited_reports(session, found) if is_open else []
+    waits = queries.list_holds(session, found, money) if is_open else []
     hands = queries.hands(session, row, actor.person_id)
     reasons = {
         event: domain.REQUEST_MACHINE.blocking_reasons(row.state, event, hands)
@@ -242,6 +243,9 @@ def _page(
         faults += [DomainError("payment.no_original")] if _E.SEND in reasons else []
     held = {_E.SEND: faults, _E.CHECK: faults + waits, _E.APPROVE: faults + waits}
     fresh = {"version": row.version_id, "day": clock.today()}
+    if _E.CHECK in reasons:
+        codes = (other.project_code for other in queries.requests(session, found))
+        fresh["project_code"] = next(filter(None, codes), "")
     offered = [
         (event, one, sent.get(event) or one.form(formdata=None, prefix=event, data=fresh))
         for event, one in _STEPS.items()
@@ -275,16 +279,17 @@ def _page(
 
 
 def _listed(initiative_id: int, faults: list[DomainError]) -> list[dict[str, str]]:
-    """Return faults as lines on a page; a missing report leads to itself."""
+    """Return faults as lines on a page, each with a link to where it is remedied."""
     return [
-        {
-            "text": format_error(one),
-            "href": url_for("reports.report", initiative_id=initiative_id, number=number)
-            if (number := one.details.get("number"))
-            else "",
-        }
-        for one in faults
+        {"text": format_error(fault), "href": _remedy(initiative_id, fault)} for fault in faults
     ]
+
+
+def _remedy(initiative_id: int, fault: DomainError) -> str:
+    if fault.code == "payment.earlier_unknown" and require_actor().may(domain.HANDLE_MONEY):
+        return url_for("money.earlier", initiative_id=initiative_id)
+    number = fault.details.get("number")
+    return url_for("reports.report", initiative_id=initiative_id, number=number) if number else ""
 
 
 def _progress(row: PaymentRequest) -> list[dict[str, str]]:
@@ -370,12 +375,7 @@ def _amount(session: Session, row: PaymentRequest, money: Account) -> Iterator[s
             f"{format_kronor(money.owed)} för mycket är utbetalt för "
             "andra kostnader. Slutreglera först."
         )
-    if money.unknown:
-        yield (
-            "Det är inte registrerat vad insatsen har fått tidigare. Kontrollera i bokföringen att "
-            "pengarna inte redan har betalats."
-        )
-    elif not money.parts and due.day and clock.today() - due.day > _OVERDUE:
+    if not money.parts and due.day and clock.today() - due.day > _OVERDUE:
         yield (
             f"Planens första utbetalning var {due.day}, men ingen är registrerad. Kontrollera i "
             "bokföringen att pengarna inte redan har betalats."

@@ -37,7 +37,6 @@ from app.funding.payments.services import (
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Actor
 from app.kernel.core.errors import DomainError, format_error
-from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, counters
 from app.kernel.text.sensitive import mask_personal_numbers
 from app.kernel.text.swedish import format_day
@@ -70,9 +69,12 @@ def save(
     if version != (row.version_id if row else 0):
         raise DomainError("payment.changed")
     raise_first(account.unpayable(queries.account(session, found), asked.amounts))
+    domain.check_vat(asked.vat_ore, sum(asked.amounts.values()))
     texts = {"purpose": asked.purpose, "reference": asked.reference, "signatory": asked.signatory}
+    texts["invoice_number"] = asked.invoice_number
     domain.refuse_personal_numbers(**texts)
     values = texts | {
+        "vat_ore": asked.vat_ore,
         "giro": domain.account_number(asked.giro_kind, asked.giro),
         "payee": found.owner,
         "organisation_number": queries.payee(session, found).organisation_number,
@@ -95,7 +97,7 @@ def save(
     flag_modified(row, "purpose")  # other lines or files alone are a new version too
     for filename, content in uploads:
         _attach(session, actor, row, filename, content)
-    _note(session, actor, row, "saved", f"sparade {format_kronor(row.ore)} till {row.giro.lower()}")
+    _note(session, actor, row, "saved", f"sparade {row.amount_words} till {row.giro.lower()}")
     return row
 
 
@@ -126,9 +128,7 @@ def send(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -
     own = actor.person_id in initiatives.access(session, found).owner_side
     raise_first(queries.faults(session, row))
     did = "skickade in" if own else "registrerade"
-    advance(
-        session, actor, row, RequestEvent.SEND, f"{did} rekvisitionen på {format_kronor(row.ore)}"
-    )
+    advance(session, actor, row, RequestEvent.SEND, f"{did} rekvisitionen på {row.amount_words}")
     if not own and not row.files:
         raise DomainError("payment.no_original")
     row.sent_on = clock.today()
@@ -171,8 +171,7 @@ def _register(
         direction=direction,
         counterpart=row.payee if received else actor.name,
         content=(
-            f"Rekvisition {row.number}, "
-            f"{format_kronor(row.ore)}{'' if received else ', attesterad'}"
+            f"Rekvisition {row.number}, {row.amount_words}{'' if received else ', attesterad'}"
         ),
         file_version_ids=[made.id, *(one.file_version_id for one in row.files if received)],
     )
@@ -191,16 +190,23 @@ def in_word(session: Session, row: PaymentRequest) -> tuple[str, bytes]:
 
 
 def _refuse_hindered(session: Session, row: PaymentRequest) -> None:
-    raise_first([*queries.faults(session, row), *queries.awaited_reports(session, row.initiative)])
+    holds = queries.list_holds(session, row.initiative, queries.account(session, row.initiative))
+    raise_first([*queries.faults(session, row), *holds])
 
 
 def check(
-    session: Session, *, actor: Actor, row: PaymentRequest, version: int, confirmed: bool = False
+    session: Session,
+    *,
+    actor: Actor,
+    row: PaymentRequest,
+    version: int,
+    confirmed: bool = False,
+    project_code: str | None = None,
 ) -> None:
     """Note that the first person has checked it, and ask for the second (rule PAY).
 
     Raises:
-        DomainError: when a report is due, it does not fit, or a new account is not ``confirmed``.
+        DomainError: when it is held, does not fit, or a new account is not ``confirmed``.
     """
     lock_request(session, row, version)
     _refuse_hindered(session, row)
@@ -210,6 +216,7 @@ def check(
     also = f" och stämde av {row.giro.lower()} med huvudmannen" if new else ""
     advance(session, actor, row, RequestEvent.CHECK, f"granskade rekvisitionen{also}")
     row.checked_by_id, row.checked_on = actor.person_id, clock.today()
+    row.project_code = project_code or ""
     session.flush()
     notifications.ask_next(session, row)
 
@@ -218,11 +225,11 @@ def approve(session: Session, *, actor: Actor, row: PaymentRequest, version: int
     """Let a second person make the request a payment, each krona from its § (rule PAY).
 
     Raises:
-        DomainError: for the same person, when a report is due, or when it does not fit.
+        DomainError: for the same person, when it is held, or when it does not fit.
     """
     lock_request(session, row, version)
     _refuse_hindered(session, row)
-    told = f"attesterade {format_kronor(row.ore)} för {row.initiative.name} till {row.giro.lower()}"
+    told = f"attesterade {row.amount_words} för {row.initiative.name} till {row.giro.lower()}"
     advance(session, actor, row, RequestEvent.APPROVE, with_help_noted(session, actor, told))
     row.approved_by_id, row.approved_on = actor.person_id, clock.today()
     session.flush()

@@ -69,6 +69,10 @@ SENTENCES = {
         "helårsekvivalenter per månad som Excel eller csv, med både kod och text."
     ),
     "equivalents.lacks": "Filen saknar {what}. Välj det i Statistikdatabasen och spara en ny fil.",
+    "equivalents.unreported": (
+        "Ekonomiskt bistånd är 0 för alla månader i filen. SCB skriver 0 när kommunen inte har "
+        "rapporterat, och då är summan för låg. Välj fler månader."
+    ),
     "equivalents.unreadable": "På rad {row} står det ”{text}” där det ska stå ett antal.",
     "equivalents.twice": "{what} står två gånger med olika tal, andra gången på rad {row}.",
     "equivalents.over_whole": "{what}: {count} helårsekvivalenter, men bara {whole} invånare.",

@@ -1,4 +1,4 @@
-"""Helårsekvivalenter as a share of the inhabitants aged 20–64: years, months and charts. Pure."""
+"""Helårsekvivalenter as a share of an age span's inhabitants: years, months and charts. Pure."""
 
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
@@ -12,12 +12,16 @@ from app.kernel.text.swedish import format_day, join_words
 from app.reporting.goals.domain.goals import NOTHING, Reading
 
 NATION, OURS = "Riket", "Förbundets kommuner"
+USUAL_AGES = "20–64"
 Key = tuple[str, Gender, int, int]  # region, gender, year, month
 Figures = Mapping[Key, tuple[int, int]]  # helårsekvivalenter and inhabitants
 _BOTH = (Gender.WOMEN, Gender.MEN)
 _WHOM = {Gender.WOMEN: "kvinnor", Gender.MEN: "män", Gender.ALL: "totalt"}
-_COLUMNS = ("Helårsekvivalenter", "Invånare 20–64 år", "Andel", "Av kvinnor", "Av män")
 _SOURCE = "Källa: SCB."
+
+
+def _columns(ages: str) -> tuple[str, ...]:
+    return "Helårsekvivalenter", f"Invånare {ages} år", "Andel", "Av kvinnor", "Av män"
 
 
 def place_of(member: str) -> str:
@@ -95,6 +99,12 @@ def _whole_months(figures: Figures, places: Collection[str], year: int) -> list[
     return [one for one in months if mean(figures, ours, year, [one])] or months
 
 
+def _comparable_months(figures: Figures, places: Collection[str], year: int) -> list[int]:
+    """Return the whole months that the year before has too, if there are any."""
+    months, earlier = _whole_months(figures, places, year), _whole_months(figures, places, year - 1)
+    return [month for month in months if month in earlier] or months
+
+
 def months_words(year: int, months: Sequence[int]) -> str:
     """Return "januari–juni 2020"."""
     names = [format_day(date(year, one, 1), "MMMM") for one in months]
@@ -133,16 +143,20 @@ def _groups(figures: Figures, places: Collection[str]) -> dict[str, list[str]]:
     return found | ({NATION: [NATION]} if NATION in regions else {})
 
 
-def exhibits(figures: Figures, places: Collection[str], year: int) -> tuple[Table | Chart, ...]:
+def exhibits(
+    figures: Figures, places: Collection[str], year: int, ages: str = USUAL_AGES
+) -> tuple[Table | Chart, ...]:
     """Return a year beside the same months of the year before; nothing without figures."""
     months = _whole_months(figures, places, year)
     if not months:
         return ()
+    compared = _comparable_months(figures, places, year)
     shares, counts = [], []
     for name, regions in _groups(figures, places).items():
-        now, before = (mean(figures, regions, one, months) for one in (year, year - 1))
+        now, before = (mean(figures, regions, one, compared) for one in (year, year - 1))
         genders = [mean(figures, regions, year, months, one) for one in _BOTH]
         shares.append(Row(name, name, (_share(now), _share(before), _change(now, before))))
+        now = mean(figures, regions, year, months)
         weight = RowWeight.SUM if name == OURS else RowWeight.PLAIN
         counts.append(Row(name, name, (*_counts(now), _share(now), *map(_share, genders)), weight))
     when = months_words(year, months)
@@ -150,7 +164,8 @@ def exhibits(figures: Figures, places: Collection[str], year: int) -> tuple[Tabl
         Chart(
             Table(
                 "equivalents",
-                f"Helårsekvivalenter som andel av invånarna 20–64 år, {when}",
+                f"Helårsekvivalenter som andel av invånarna {ages} år, "
+                f"{months_words(year, compared)}",
                 ("Kommun", str(year), str(year - 1), "Ändring i procentenheter"),
                 tuple(shares),
                 f"Samma månader jämförs båda åren. {_SOURCE}",
@@ -161,14 +176,14 @@ def exhibits(figures: Figures, places: Collection[str], year: int) -> tuple[Tabl
         Table(
             "equivalents_counted",
             f"Antal, kvinnor och män, {when}",
-            ("Kommun", *_COLUMNS),
+            ("Kommun", *_columns(ages)),
             tuple(counts),
             f"Medeltal för månaderna. {_SOURCE}",
         ),
     )
 
 
-def by_month(figures: Figures, year: int) -> list[Table]:
+def by_month(figures: Figures, year: int, ages: str) -> list[Table]:
     """Return a table for each region with the months of a year."""
     tables = []
     for region in regions_in(figures):
@@ -177,7 +192,7 @@ def by_month(figures: Figures, year: int) -> list[Table]:
             found = [mean(figures, [region], year, [month], one) for one in (Gender.ALL, *_BOTH)]
             label = months_words(year, [month]).capitalize()
             rows.append(Row(str(month), label, (*_counts(found[0]), *map(_share, found))))
-        tables += [Table(region, region, ("Månad", *_COLUMNS), tuple(rows))] if rows else []
+        tables += [Table(region, region, ("Månad", *_columns(ages)), tuple(rows))] if rows else []
     return tables
 
 
@@ -198,7 +213,7 @@ def contents(figures: Figures) -> Table:
 
 def reading(figures: Figures, places: Collection[str], year: int) -> Reading:
     """Say whether the share in the association's kommuner is lower than a year before."""
-    months, ours = _whole_months(figures, places, year), among(regions_in(figures), places)
+    months, ours = _comparable_months(figures, places, year), among(regions_in(figures), places)
     now, before = (mean(figures, ours, one, months) for one in (year, year - 1))
     if not (now and before):
         return NOTHING

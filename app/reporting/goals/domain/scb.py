@@ -15,16 +15,16 @@ from app.funding.figures.domain.showing import number
 from app.kernel.core.errors import DomainError
 from app.kernel.text.cleaning import clean_line, fold_for_search
 from app.reporting.goals.domain import equivalents
-from app.reporting.goals.domain.equivalents import NATION, Figures, Key, among
+from app.reporting.goals.domain.equivalents import NATION, USUAL_AGES, Figures, Key, among
 
 MOST_REGIONS = 30
-_SUM, _INHABITANTS, _AGES = "sum", "inhabitants", "20-64"
+_SUM, _INHABITANTS, _ASSISTANCE = "sum", "inhabitants", "assistance"
 _BENEFITS = {
     "sickness": r"sjukpenning\S*",
     "compensation": r"sjuk- och aktivitets\w+",
     "unemployment": r"arbetslöshet\w*",
     "measures": r"arbetsmarknads\w+",
-    "assistance": r"ekonomiskt bistånd",
+    _ASSISTANCE: r"ekonomiskt bistånd",
     "establishment": r"etablerings\w+",
 }
 # In the order that they are looked for: "män och kvinnor" is neither of the two.
@@ -59,6 +59,8 @@ _VALUE = re.compile(r"[-+]?\d[\d .,']*%?|\.+|…|-")
 _HEAD_ROWS = 50
 _Labels = dict[str, str]
 _Rows = Sequence[Sequence[str]]
+_Cell = tuple[int, _Labels, str]
+_Months = dict[Key, dict[str, int | None]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,6 +69,7 @@ class Understood:
 
     figures: Figures
     remarks: tuple[str, ...]
+    ages: str
 
 
 @lru_cache(maxsize=1024)
@@ -76,7 +79,7 @@ def _labels(cell: str) -> _Labels:
     if month := _MONTH.search(cell):
         found["month"], cell = f"{month[1]}-{month[2]}", _MONTH.sub("", cell)
     if age := _AGE.search(cell):
-        found["age"], cell = f"{age[1]}-{age[2]}", _AGE.sub("", cell)
+        found["age"], cell = f"{age[1]}–{age[2]}", _AGE.sub("", cell)
     for variable, value, pattern in _WORDS:
         if pattern.search(cell):
             found.setdefault(variable, value)
@@ -162,7 +165,7 @@ def _layout(above: _Rows, body: _Rows, places: Collection[str]) -> _Layout:
     return _Layout(names, region, numbers)
 
 
-def _cells(rows: _Rows, places: Collection[str]) -> Iterator[tuple[int, _Labels, str]]:
+def _cells(rows: _Rows, places: Collection[str]) -> Iterator[_Cell]:
     """Yield every cell of the table's body with its row's number and all that names it."""
     rows = _unstepped(rows)
     start = _first_row(rows)
@@ -203,13 +206,20 @@ def _lacks(what: str) -> DomainError:
     return DomainError("equivalents.lacks", field="file", what=what)
 
 
-def _by_month(rows: _Rows, places: Collection[str]) -> dict[Key, dict[str, int | None]]:
-    found: dict[Key, dict[str, int | None]] = {}
+def _list_ages(rows: _Rows, cells: Sequence[_Cell]) -> list[str]:
+    """Return the age spans that the numbers are labelled with, or else those in the title."""
+    labelled = [labels["age"] for _, labels, _ in cells if "age" in labels]
+    title = " ".join(cell for row in rows[: _first_row(rows) or 0] for cell in row)
+    return list(dict.fromkeys(labelled or ("–".join(span) for span in _AGE.findall(title))))
+
+
+def _by_month(cells: Sequence[_Cell], ages: str) -> _Months:
+    found: _Months = {}
     seen: set[str] = set()
-    for n, labels, cell in _cells(rows, places):
+    for n, labels, cell in cells:
         seen |= labels.keys()
         content = labels.get("content", "share")
-        if not (labels.get("month") and labels.get("region")) or labels.get("age", _AGES) != _AGES:
+        if not (labels.get("month") and labels.get("region")) or labels.get("age", ages) != ages:
             continue
         year, month = map(int, labels["month"].split("-"))
         key = labels["region"], Gender(labels.get("gender", Gender.ALL)), year, month
@@ -220,7 +230,7 @@ def _by_month(rows: _Rows, places: Collection[str]) -> dict[Key, dict[str, int |
     if "month" not in seen:
         raise DomainError("equivalents.no_table", field="file")
     if not found:
-        raise _lacks("åldersgruppen 20–64 år" if "region" in seen else "kommunernas namn")
+        raise _lacks("kommunernas namn")
     return found
 
 
@@ -229,15 +239,54 @@ def _sum(contents: dict[str, int | None]) -> int | None:
     return contents.get(_SUM, sum(benefits) if len(benefits) == len(_BENEFITS) else None)
 
 
-def read(rows: _Rows, places: Collection[str]) -> Understood:
+def _find_unreported(months: _Months) -> list[Key]:
+    """Return the figures whose sum lacks ekonomiskt bistånd.
+
+    SCB writes 0 for a month that the kommun has not reported. A 0 for one gender is a true count
+    when the other has some.
+    """
+    reported = {(key[0], *key[2:]) for key, counts in months.items() if counts.get(_ASSISTANCE)}
+    return [
+        key
+        for key, counts in months.items()
+        if counts.get(_ASSISTANCE) == 0 and (key[0], *key[2:]) not in reported
+    ]
+
+
+def _name_first(keys: Sequence[Key]) -> str:
+    return _named(keys[0]) + (f" och {len(keys) - 1} till" if keys[1:] else "")
+
+
+def _describe_gaps(months: _Months, figures: Figures, unreported: Sequence[Key]) -> Iterator[str]:
+    explained = {*figures, *unreported}
+    if gaps := [key for key in months if key not in explained]:
+        yield f"Filen saknar uppgift för {_name_first(gaps)}."
+    if unreported:
+        yield (
+            f"Ekonomiskt bistånd är 0 för {_name_first(unreported)}. SCB skriver 0 när kommunen "
+            "inte har rapporterat. Summan är då för låg, så månaden räknas inte."
+        )
+    if not any(_ASSISTANCE in counts for counts in months.values()):
+        yield (
+            "Filen saknar Ekonomiskt bistånd, så det går inte att se om alla kommuner har "
+            "rapporterat alla månader. Andelen kan vara för låg. Välj det också i "
+            "Statistikdatabasen och läs in en ny fil."
+        )
+
+
+def read(rows: _Rows, places: Collection[str], preferred_ages: str = USUAL_AGES) -> Understood:
     """Read the rows of a file; ``places`` are the association's kommuner.
+
+    Of several age spans, ``preferred_ages`` is read if it is among them.
 
     Raises:
         DomainError: on ``file``, naming what is missing or cannot be right.
     """
-    months = _by_month(
-        [[clean_line(fold_for_search(cell)) for cell in row] for row in rows], places
-    )
+    rows = [[clean_line(fold_for_search(cell)) for cell in row] for row in rows]
+    cells = list(_cells(rows, places))
+    spans = _list_ages(rows, cells)
+    ages = spans[0] if spans and preferred_ages not in spans else preferred_ages
+    months = _by_month(cells, ages)
     regions = list(dict.fromkeys(key[0] for key in months))
     ours, remarks = among(regions, places), []
     if len(regions) > MOST_REGIONS:
@@ -246,16 +295,22 @@ def read(rows: _Rows, places: Collection[str]) -> Understood:
         months = {key: own for key, own in months.items() if key[0] in {*ours, NATION}}
         remarks.append(f"Av filens {len(regions)} regioner tas bara era kommuner och riket med.")
     pairs = {key: (_sum(own), own.get(_INHABITANTS)) for key, own in months.items()}
-    figures = {key: (n, whole) for key, (n, whole) in pairs.items() if n is not None and whole}
+    figures = {key: (n, whole) for key, (n, whole) in pairs.items() if n and whole}
     if not figures:
-        counted = any(n is not None for n, _ in pairs.values())
+        counted = any(n for n, _ in pairs.values())
         raise _lacks("”Folkmängd”" if counted else "”Summa helårsekvivalenter”")
     for key, (count, whole) in figures.items():
         if count > whole:
             said = {"what": _named(key), "count": number(count), "whole": number(whole)}
             raise DomainError("equivalents.over_whole", field="file", **said)
-    if gaps := [key for key in pairs if key not in figures]:
-        more = f" och {len(gaps) - 1} till" if gaps[1:] else ""
-        remarks.append(f"Filen saknar uppgift för {_named(gaps[0])}{more}.")
+    unreported = _find_unreported(months)
+    for key in unreported:
+        figures.pop(key, None)
+    if not figures:
+        raise DomainError("equivalents.unreported", field="file")
+    remarks += _describe_gaps(months, figures, unreported)
+    if len(spans) != 1:
+        cause = "har flera åldersgrupper" if spans else "anger ingen åldersgrupp"
+        remarks.append(f"Filen {cause}. Den läses som {ages} år.")
     remarks += [f"{one} kommun finns inte i filen." for one in places if not among(regions, [one])]
-    return Understood(figures, tuple(remarks))
+    return Understood(figures, tuple(remarks), ages)

@@ -69,12 +69,12 @@ def scb(year: int) -> ViewResponse:
     """Show a year's helårsekvivalenter, and the files that they come from."""
     session = db.session()
     saved = queries.saved_files(session)
-    found = queries.figures_of(saved)
+    found, ages = queries.select_figures(saved, year)
     return render_template(
         "reporting/goals/equivalents.html",
-        shown=equivalents.exhibits(found, queries.places(session), year),
-        months=equivalents.by_month(found, year),
-        known=equivalents.years_in(found),
+        shown=equivalents.exhibits(found, queries.places(session), year, ages),
+        months=equivalents.by_month(found, year, ages),
+        known=equivalents.years_in(queries.figures_of(saved)),
         files=[*saved, *queries.unsaved_files(session)],
         **routes.frame(year, queries.plan(session, year)),
     )
@@ -84,10 +84,10 @@ def scb(year: int) -> ViewResponse:
 @requires(SEE_GOALS)
 def scb_excel(year: int) -> ViewResponse:
     """Answer with a year's helårsekvivalenter, month by month too."""
-    found = queries.figures_of(queries.saved_files(db.session()))
+    found, ages = queries.select_figures(queries.saved_files(db.session()), year)
     title = f"Helårsekvivalenter {year}"
-    shown = db.or_404(equivalents.exhibits(found, queries.places(db.session()), year) or None)
-    tables = [*tables_in([Chapter(title, shown)]), *equivalents.by_month(found, year)]
+    shown = db.or_404(equivalents.exhibits(found, queries.places(db.session()), year, ages) or None)
+    tables = [*tables_in([Chapter(title, shown)]), *equivalents.by_month(found, year, ages)]
     return download_xlsx(figures.as_workbook(title, tables), title)
 
 
@@ -113,13 +113,17 @@ def file(year: int, file_id: int) -> ViewResponse:
     session = db.session()
     row = queries.equivalents_file(session, file_id)
     saved = queries.saved_files(session)
-    found, before, after = map(queries.figures_of, ([row], saved, [*saved, row]))
+    alike = [other for other in saved if other.ages == row.ages]
+    found, before, after = map(queries.figures_of, ([row], alike, [*alike, row]))
     return render_template(
         "reporting/goals/file.html",
         year=year,
         file=row,
         contents=equivalents.contents(found),
-        shown=equivalents.exhibits(found, queries.places(session), equivalents.years_in(found)[-1]),
+        shown=equivalents.exhibits(
+            found, queries.places(session), equivalents.years_in(found)[-1], row.ages
+        ),
+        other_ages=sorted({other.ages for other in saved} - {row.ages}),
         replaces=sum(after.get(key) != numbers for key, numbers in before.items()),
     )
 

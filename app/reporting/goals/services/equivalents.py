@@ -11,13 +11,14 @@ from app.kernel.text import table_reader
 from app.kernel.text.parsing import ParseError
 from app.reporting.goals import queries
 from app.reporting.goals.domain import scb
+from app.reporting.goals.domain.equivalents import USUAL_AGES
 from app.reporting.goals.models import EquivalentsFile
 
 MOST_BYTES = 5 * 1024 * 1024
 _note = audit_log.Recorder("equivalents")
 
 
-def understood(content: bytes, ours: list[str]) -> scb.Understood:
+def understood(content: bytes, ours: list[str], ages: str = USUAL_AGES) -> scb.Understood:
     """Return what the first sheet with such a table says; raises DomainError on ``file``."""
     if len(content) > MOST_BYTES:
         raise DomainError("equivalents.too_large", field="file")
@@ -28,7 +29,7 @@ def understood(content: bytes, ours: list[str]) -> scb.Understood:
     refusals = [DomainError("equivalents.no_table", field="file")]
     for sheet in sheets:
         try:
-            return scb.read(sheet.rows, ours)
+            return scb.read(sheet.rows, ours, ages)
         except DomainError as error:
             refusals.append(error)
     # That a sheet of notes has no table says less than what is wrong with one that has.
@@ -37,13 +38,15 @@ def understood(content: bytes, ours: list[str]) -> scb.Understood:
 
 def read(session: Session, *, actor: Actor, name: str, content: bytes) -> EquivalentsFile:
     """Read a file; nothing counts until it is saved, and one that was left unsaved is dropped."""
-    found = understood(content, queries.places(session))
+    saved = queries.saved_files(session)
+    found = understood(content, queries.places(session), saved[-1].ages if saved else USUAL_AGES)
     for left in queries.unsaved_files(session):
         remove(session, actor=actor, file=left)
     file = EquivalentsFile(
         name=clean_filename(name),
         read_at=clock.now(),
         rows=[[*key, *numbers] for key, numbers in found.figures.items()],
+        ages=found.ages,
         remarks=list(found.remarks),
     )
     session.add(file)

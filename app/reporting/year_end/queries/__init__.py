@@ -9,6 +9,7 @@ from sqlalchemy import ColumnElement, and_, func, or_, select, union
 from sqlalchemy.orm import InstrumentedAttribute, Session, joinedload, selectinload
 
 from app.association.organisation import queries as organisation
+from app.finance.books import queries as books
 from app.finance.books.domain import BookState
 from app.finance.books.models import Book
 from app.finance.budget import queries as budget
@@ -54,7 +55,6 @@ def of_year(session: Session, year: int) -> Year:
     """Return how far a year has come, without computing its tables."""
     written, budgets = annual_report_queries.of_year(session, year), budget.versions(session, year)
     consultation = budget.consultation(session, year)
-    in_use = _during(Book.ends_on, year), Book.state == BookState.IN_USE
     facts = Facts(
         year,
         clock.today(),
@@ -73,7 +73,7 @@ def of_year(session: Session, year: int) -> Year:
         budget_adopted_on=min((one.decided_on for one in budgets if one.decided_on), default=None),
         began_on=calendar.began(session),
         consulting=consultation is not None,
-        booked_to=session.scalar(select(func.max(Book.ends_on)).where(*in_use)),
+        booked_to=books.find_last_booked_day(session, year),
     )
     return Year(facts, written, budgets, consultation)
 

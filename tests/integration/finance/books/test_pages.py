@@ -17,10 +17,13 @@ from app.finance.books import queries, services
 from app.finance.books.domain.outcome import Belonging
 from app.finance.budget import services as drafting
 from app.finance.budget.domain.plan import BudgetItem
+from app.finance.statements import queries as statements
+from app.finance.statements.domain import PaperKind
 from app.funding.payments import queries as payments
 from app.funding.payments.services import adjusting
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
+from app.reporting.year_end import queries as year_end
 from tests.factories.books import BUREAU, DATA, KOMMUN, OPEN, printed_rows, rows_of, sie
 from tests.factories.economy import STAFF, financed
 from tests.factories.people import create_world
@@ -248,12 +251,40 @@ def test_the_year_before_and_another_dimension_can_be_chosen(office):
 def test_comparison_figures_never_displace_the_years_own_books(office):
     january = sie(NEXT + "#RAR -1 20160101 20161231" + OPEN.replace(" 0 ", " -1 "), year=2017)
     office.use(january, "2017-01-08")
+    assert booked_to(office, 2016) is None
+    assert "/bokforing/filer/1" in office.client.get("/bokforing/2016").text
+    office.press(1, "jamforelsetal")
+    assert booked_to(office, 2016) == date(2016, 12, 31)
     assert queries.outcome(office.session, 2016).compared
+    office.press(1, "jamforelsetal")
+    assert booked_to(office, 2016) is None
+    office.press(1, "jamforelsetal")
 
     office.use(sie(), "2016-11-30")
 
     booked = queries.outcome(office.session, 2016)
     assert (booked.ends_on, booked.whole_year) == (date(2016, 11, 30), False)
+    assert booked_to(office, 2016) == booked.ends_on
+
+
+def booked_to(office, year):
+    """Return how far a year is booked, on which Året and the årsredovisning must agree."""
+    office.session.commit()
+    day = year_end.of_year(office.session, year).facts.booked_to
+    books = statements.of_money(office.session, PaperKind.ANNUAL, year, signed=())
+    assert any(lack.stops for lack in books.lacks) is (day != date(year, 12, 31))
+    return day
+
+
+def test_the_office_is_told_when_a_file_is_older_or_shorter_than_it_seems(office):
+    office.use(sie(f"#GEN 20170420{OPEN}"))
+
+    january = office.bring(sie(f"#GEN 20170105{OPEN}"))
+    assert january.value("ends_on") == ""
+    assert "är äldre än bok.se (2017-04-20)" in office.send(january, ends_on="2016-12-31").words
+    autumn = office.send(office.bring(sie(f"#GEN 20161005{OPEN}")), ends_on="2016-12-31")
+    assert "skapades 2016-10-05, men den anges gälla till och med 2016-12-31" in autumn.words
+    assert queries.outcome(office.session, 2016).book_id == 1
 
 
 def test_rule_books_a_year_that_opens_otherwise_than_the_last_closed_is_warned_of(office):

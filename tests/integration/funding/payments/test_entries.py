@@ -169,6 +169,7 @@ def test_what_was_paid_before_the_upgrade_is_unknown_until_the_office_has_said(d
     pages = (desk.home, f"{desk.home}/pengar", "/utbetalningar/insatser")
     assert all("Okänt" in desk.chair.get(one).words for one in pages)
     assert "Rekvirera upp till" not in desk.owner.get(desk.home).words
+    assert desk.owner.get(f"{desk.home}/rekvirera").value(STAFF.field) == ""
     assert "Registrera vad som redan är utbetalt" in desk.clerk.get(desk.home).words
 
     desk.enter("tidigare", **typed)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import io
 from datetime import date
 
+import openpyxl
 import pytest
 from docx import Document
 from openpyxl import load_workbook
@@ -345,3 +346,35 @@ def test_a_list_holds_only_the_payments_that_its_button_showed(desk):
     assert desk.row.payment.listed is None
     desk.clerk.post(action, data=desk.clerk.get(index).form(action))
     assert len(desk.row.payment.listed.payments) == 2
+
+
+def test_rule_pay_nothing_is_approved_while_earlier_payments_are_unknown(desk):
+    row = desk.checked()
+    desk.found.payments_missing = True
+
+    assert "/pengar/tidigare" in desk.director.get(row.place).text
+    desk.step(desk.director, "approve")
+    assert (desk.row.state, desk.money.parts) == ("checked", [])
+
+    desk.enter("tidigare", do="nothing")
+    desk.step(desk.director, "approve")
+    assert desk.row.state == "approved"
+
+
+def test_moms_is_paid_on_top_of_the_grant_and_listed_with_invoice_and_project(desk):
+    typed = {"staff": "40 000", "rent": "", "invoice_number": "F-107"}
+    assert desk.write(**typed, vat="10 001").status_code == 422
+    desk.write(**typed, vat="10 000")
+    desk.step(desk.owner, "send")
+    desk.step(desk.clerk, "check", project_code="P12")
+    desk.step(desk.director, "approve")
+    desk.make_list()
+
+    content = desk.clerk.get("/utbetalningar/listor/1/lista.xlsx").data
+    _, transfer, _, total, _ = openpyxl.load_workbook(io.BytesIO(content)).active.values
+    assert (transfer[3], *transfer[14:]) == (50_000, "F-107", 10_000, "P12")
+    assert total[0] == "Summa att betala: 50\xa0000\xa0kr"
+    assert sum(line.taken for line in desk.money.lines) == 40_000_00
+    desk.write(staff="1", rent="")
+    desk.step(desk.owner, "send")
+    assert desk.clerk.get(desk.row.place).value("check-project_code") == "P12"

@@ -215,3 +215,21 @@ def test_a_checksum_that_was_never_opened_is_left():
 @pytest.mark.parametrize(("end", "remarks"), [("", 1), ("\n", 0)])
 def test_a_file_that_ends_within_a_projects_amount_is_remarked_on(end, remarks):
     assert len(read(sie(f"{OPEN}#PSALDO 0 201606 4010 {{6 1}} 12{end}")).remarks) == remarks
+
+
+def test_objects_are_chosen_for_each_dimension():
+    vouchers = "#VER A 1 20160301 x\n{\n#TRANS 4010 {1 10 6 a} 400\n#TRANS 4010 {1 10 6 b} 300\n}"
+
+    ledger = read(
+        sie(f"{OPEN}\n#PSALDO 0 201603 4010 {{1 10}} 650\n{vouchers}").replace(
+            b"#SIETYP 1", b"#SIETYP 4"
+        )
+    )
+
+    parts = {key: amounts["4010"] for key, amounts in ledger.years[0].parts.items()}
+    assert parts == {"1:10": 650_00, "6:a": 400_00, "6:b": 300_00}
+
+
+@pytest.mark.parametrize(("made_on", "proposed"), [("20160108", False), ("20160401", True)])
+def test_only_a_late_file_proposes_that_the_year_before_is_whole(made_on, proposed):
+    assert checks.propose_previous_year(read(sie(f"#GEN {made_on}{OPEN}"))) is proposed

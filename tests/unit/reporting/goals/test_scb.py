@@ -11,7 +11,7 @@ from app.funding.figures.domain import Gender
 from app.kernel.core.errors import DomainError
 from app.reporting.goals.domain import equivalents
 from app.reporting.goals.models import EquivalentsFile
-from app.reporting.goals.queries import figures_of
+from app.reporting.goals.queries import figures_of, select_figures
 from app.reporting.goals.services.equivalents import MOST_BYTES, understood
 
 OURS = ["Bodens", "Piteå"]
@@ -137,7 +137,7 @@ def test_of_the_whole_country_only_the_members_are_kept():
     [
         (WIDE.replace("Folkmängd", "Sjukpenning"), "lacks", "Folkmängd"),
         (WIDE.replace(SUM, "Sjukpenning"), "lacks", SUM),
-        (WIDE.replace('"20-64 år"', '"20-65 år"'), "lacks", "20–64"),
+        (WIDE.replace('"20-64 år"', '"20-65 år"'), "twice", "Boden, män, januari 2020"),
         (f"kön;månad;{SUM};Folkmängd\nmän;2020M01;1;9\n", "lacks", "namn"),
         (WIDE.replace("20-65", "20-64"), "twice", "Boden, män, januari 2020"),
         (WIDE.replace("900,", "9000,"), "over_whole", "Boden, män, januari 2020"),
@@ -211,3 +211,58 @@ def test_a_later_file_replaces_a_month_whole():
         (Gender.MEN, 2020, 2),
         (Gender.ALL, 2020, 1),
     ]
+
+
+def with_assistance(*rows, ages="20–64"):
+    head = f"region;åldersgrupp;kön;månad;{SUM};Ekonomiskt bistånd;Folkmängd\n"
+    return (head + "".join(f"Boden;{ages} år;{row};15000\n" for row in rows)).encode()
+
+
+@pytest.mark.parametrize("unreported", ["2024M02", "2025M02"])
+def test_a_month_without_reported_assistance_is_left_out_of_both_years(unreported):
+    counts = {"2024M01": 2010, "2024M02": 2010, "2025M01": 2110, "2025M02": 2110}
+    rows = [
+        f"totalt;{month};{count - 320};0" if month == unreported else f"totalt;{month};{count};320"
+        for month, count in counts.items()
+    ]
+
+    file = understood(with_assistance(*rows), ["Bodens"])
+
+    assert (len(file.figures), len(file.remarks)) == (3, 1)
+    reading = equivalents.reading(file.figures, ["Bodens"], 2025)
+    assert reading.value == 0
+    assert "(14,1\xa0%) januari 2025, mot 13,4" in reading.words
+
+
+def test_no_assistance_for_one_gender_is_a_count():
+    file = understood(with_assistance("män;2024M01;90;0", "kvinnor;2024M01;80;2"), ["Bodens"])
+
+    assert (len(file.figures), file.remarks) == (2, ())
+
+
+def test_a_file_with_only_unreported_months_is_refused():
+    with pytest.raises(DomainError, match=r"equivalents\.unreported"):
+        understood(with_assistance("totalt;2024M01;90;0"), OURS)
+
+
+def test_the_age_span_is_read_from_the_file():
+    file = understood(with_assistance("totalt;2024M01;90;5", ages="20-65"), OURS)
+    titled = f"Antal i åldrarna 20-66 år\n\nregion;månad;{SUM};Folkmängd\nBoden;2020M01;1;9\n"
+
+    assert (file.ages, understood(titled.encode(), OURS).ages) == ("20–65", "20–66")
+    chart, table = equivalents.exhibits(file.figures, OURS, 2024, file.ages)
+    assert "20–65 år" in chart.table.caption
+    assert "Invånare 20–65 år" in table.columns
+    assert understood(WIDE.encode(), OURS, "20–65").figures["Boden", Gender.MEN, 2020, 1][0] == 920
+
+
+def test_age_spans_are_never_compared():
+    files = [
+        EquivalentsFile(ages=ages, rows=[["Boden", "all", year, 1, 1900, 15400]])
+        for ages, year in (("20–64", 2024), ("20–65", 2025))
+    ]
+
+    figures, ages = select_figures(files, 2025)
+
+    assert (equivalents.years_in(figures), ages) == ([2025], "20–65")
+    assert select_figures(files, 2024)[1] == "20–64"
