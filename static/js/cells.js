@@ -58,14 +58,14 @@ function withoutNumbers(rows) {
 
 /** @param {string[][]} rows @param {HTMLInputElement[]} fields @param {IsChoice} isChoice */
 function costs(rows, fields, isChoice) {
-  const { heading, wanted } = sorted(rows);
-  return { heading, wanted, takes: wanted.length ? columns(wanted.map(({ cells }) => cells), heading, fields, isChoice) : [] };
+  const { heading, wanted, sums } = sorted(rows);
+  return { heading, wanted, sums, takes: wanted.length ? columns(wanted.map(({ cells }) => cells), heading, fields, isChoice) : [] };
 }
 
 /** @param {string[][]} rows @param {HTMLInputElement[]} fields @param {IsChoice} isChoice */
 function others(rows, fields, isChoice) {
   const { heading, takes } = fitted(rows, fields, isChoice);
-  return { heading: [], takes, wanted: rows.slice(Number(heading)).map((cells) => ({ cells, part: "" })) };
+  return { heading: [], sums: [], takes, wanted: rows.slice(Number(heading)).map((cells) => ({ cells, part: "" })) };
 }
 
 /** @param {HTMLElement} editor a list of rows (clauses.js); a budget is laid out as a table */
@@ -96,7 +96,7 @@ export function start(editor) {
         + `Lägg till ${lacking === 1 ? "en period" : `${lacking} perioder`} och klistra in igen.`;
       return;
     }
-    const { heading, wanted, takes } = budget ? costs(phased?.rows ?? rows, free, isChoice) : others(rows, free, isChoice);
+    const { heading, wanted, sums, takes } = budget ? costs(phased?.rows ?? rows, free, isChoice) : others(rows, free, isChoice);
     if (!takes.some((to) => to !== undefined)) return; // ordinary text
     event.preventDefault();
 
@@ -117,9 +117,11 @@ export function start(editor) {
     field.focus();
     list.dispatchEvent(new Event("input", { bubbles: true }));
 
+    const passedOver = [...(phased?.sums ?? []), ...sums];
     told.textContent = [
       wanted.length === 1 ? "En rad är inklistrad." : `${wanted.length} rader är inklistrade.`,
       wanted.length < rows.length ? "Rubriker och summor är inte med, för sidan har egna." : "",
+      passedOver.length ? `Summor som inte är med: ${passedOver.join(", ")}.` : "",
       phased?.left.length ? `Det här står utanför periodernas kostnader och är inte med: ${[...new Set(phased.left)].join(", ")}.` : "",
       over.length ? `Ingen plats fanns för ${[...new Set(over)].join(", ")}. ${budget ? "Lägg till det som saknas och klistra in igen." : "Skriv in det där det hör hemma."}` : "",
     ].filter(Boolean).join(" ");

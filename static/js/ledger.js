@@ -7,6 +7,7 @@
 export const NUMBER = /^[-−]?\d[\d\s\u00a0\u202f.,']*(?:[tm]?kr|sek|:-)?$/i;
 export const NOTHING = /^[-–−]\s*(?:kr)?$/; // how a sheet shows 0 kr
 const YEAR = /^(?:år )?(?:19|20)\d\d$/i;
+// A name only proposes that a row is a sum; the amounts decide.
 const SUM = /^(?:del|slut)?(?:summa|total)|^s:a\b|\b(?:summa|totalt?|s:a)[:.]?$/i;
 const PHASE = /^kostnader\b(?! för)/i;
 const CHOICE = /slag|typ|form|kategori/i; // what is chosen in a list
@@ -24,22 +25,46 @@ const isHeading = (/** @type {string[]} */ row) => rest(row).length > 0
 /**
  * Finds the costs, the part of the sheet that each stands in, and what the columns are called.
  * @param {string[][]} rows
- * @returns {{heading: string[], wanted: {cells: string[], part: string}[]}}
+ * @returns {{heading: string[], wanted: {cells: string[], part: string}[], sums: string[]}}
  */
 export function sorted(rows) {
   const first = rows.findIndex((row) => hasAmounts(row) && !isHeading(row));
   const heading = rows.slice(0, Math.max(first, 0)).find(isHeading) ?? [];
   const named = rows.some((row) => hasAmounts(row) && row.some((cell) => cell && !NUMBER.test(cell)));
+  const wordsOf = (/** @type {string[]} */ cells) => cells.filter((cell) => cell && !NUMBER.test(cell));
+  const looksLikeSum = (/** @type {string[]} */ cells) => SUM.test(wordsOf(cells)[0] ?? "") || (named && !wordsOf(cells).length);
+  const isRepeated = (/** @type {string[]} */ cells) => heading.length > 0 && rest(cells).join() === rest(heading).join();
   const wanted = [];
+  const sums = [];
   let part = "";
-  for (const cells of rows) {
-    const words = cells.filter((cell) => cell && !NUMBER.test(cell));
-    const isSum = SUM.test(words[0] ?? "") || (named && !words.length);
-    const isPart = first >= 0 && words.length > 0 && cells.filter(Boolean).length === 1;
-    if (isPart) [part] = words;
-    else if (!isSum && !(heading.length && rest(cells).join() === rest(heading).join())) wanted.push({ cells, part });
-  }
-  return { heading: withSum(wanted.map(({ cells }) => cells), heading), wanted };
+  rows.forEach((cells, at) => {
+    const words = wordsOf(cells);
+    const below = rows.slice(at + 1).filter((row) => !looksLikeSum(row) && !isRepeated(row));
+    if (first >= 0 && words.length > 0 && cells.filter(Boolean).length === 1) [part] = words;
+    else if (isRepeated(cells)) return;
+    else if (looksLikeSum(cells) && [wanted.map((row) => row.cells).reverse(), below].some((others) => addsUp(cells, others))) {
+      sums.push(describe(words[0] ?? "Rad utan namn", cells.filter((cell) => NUMBER.test(cell))));
+    } else wanted.push({ cells, part });
+  });
+  return { heading: withSum(wanted.map(({ cells }) => cells), heading), wanted, sums };
+}
+
+const describe = (/** @type {string} */ name, /** @type {string[]} */ amounts) => (amounts.length ? `${name} (${amounts.join("; ")})` : name);
+
+/**
+ * Says whether each amount of a row is the sum of a column in the nearest rows, apart from rounding.
+ * @param {string[]} cells
+ * @param {string[][]} others the nearest first
+ */
+function addsUp(cells, others) {
+  const signed = (/** @type {string} */ cell) => (NUMBER.test(cell) ? value(cell.replace(/\.(\d\d?)$/, ",$1")) * (/^[-−]/.test(cell) ? -1 : 1) : 0);
+  const amounts = cells.map(signed).filter(Boolean);
+  const totals = [];
+  return !amounts.length || others.some((row, count) => {
+    row.forEach((cell, at) => { totals[at] = (totals[at] ?? 0) + signed(cell); });
+    const candidates = [...totals, totals.reduce((sum, total) => sum + total, 0)];
+    return amounts.every((amount) => candidates.some((total) => Math.abs(total - amount) <= (count + 1) / 2));
+  });
 }
 
 const value = (/** @type {string} */ cell) => Number((cell ?? "").replace(/[^\d,]/g, "").replace(",", ".")) || 0;
@@ -62,7 +87,7 @@ function withSum(rows, heading) {
  * Turns a budget that is one long list, each phase with its sum above its costs, into a table with a column for
  * each phase. A sum can be chance, so a phase is also called "Kostnader …" or has a cost that another has too.
  * @param {string[][]} rows
- * @returns {{periods: string[], rows: string[][], left: string[]} | null} left: amounts outside the phases
+ * @returns {{periods: string[], rows: string[][], left: string[], sums: string[]} | null} left: amounts outside the phases
  */
 export function byPhase(rows) {
   const filled = rows.map((row) => row.filter(Boolean));
@@ -89,8 +114,8 @@ export function byPhase(rows) {
   }));
   const periods = phases.map(({ head }) => (/\((.+)\)/.exec(head.name)?.[1] ?? head.name).replace(/^(?:kostnader|år) (?=\d)/i, ""));
   const taken = phases.flatMap(({ head, costs }) => [head, ...costs]);
-  const left = lines.filter((line) => !taken.includes(line) && !SUM.test(line.name)).map(({ name }) => name);
-  return { periods, rows: [["", ...periods], ...table], left };
+  const left = lines.filter((line) => !taken.includes(line)).map(({ name, cell }) => describe(name, [cell]));
+  return { periods, rows: [["", ...periods], ...table], left, sums: phases.map(({ head }) => describe(head.name, [head.cell])) };
 }
 
 /**

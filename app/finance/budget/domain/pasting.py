@@ -2,9 +2,9 @@
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, replace
-from itertools import chain, dropwhile
+from itertools import chain, dropwhile, product
+from operator import mul
 
 from app.finance.books.domain import charts, outcome
 from app.finance.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, BookLine, StatementSection
@@ -26,6 +26,7 @@ _YEAR = re.compile(r"(?i)[^\d]*20(\d\d)[^\d]*|(?:budget|plan|prognos|utfall) ?[-
 _PAST = re.compile("(?i)utfall|prognos|bokslut")  # a heading over what is no budget
 _UNITS = {"tkr": r"\b(?:tkr|ksek|tsek|tusental?)\b", "mkr": r"\b(?:mn?kr|msek|miljoner)\b"}
 _ROUNDING = 500  # a sum of rounded rows may differ by this part of itself
+_MOST_TERMS = 8  # of a result: every choice of signs is tried
 _SMALL = 50_000_00  # a table whose largest amount is less is hardly in kronor
 # These labels only propose a sum; the amounts decide.
 _SUM = re.compile(r"(?:(?:del)?summa|s:a|totalt?|totala|resultat)\b|.*\btotalt$")
@@ -75,6 +76,7 @@ class PastedRow:
     under: str  # the nearest heading
     amounts: dict[int, int]  # öre by which of the three years
     odd: bool = False
+    unsure: bool = False  # called a result or equity, but no sum: a person places or empties it
 
     @property
     def negative(self) -> bool:
@@ -102,24 +104,23 @@ def read(rows: Sequence[Sequence[str]], year: int) -> Pasted:
     columns: dict[int, int] = {}
     unit, under, result = _unit(rows), "", None
     passed_over: list[str] = []
+    sums: list[PastedRow] = []
+    unnamed: list[str] = []
     for cells in rows:
         named = next((at for at, cell in enumerate(cells) if _LETTER.search(cell)), len(cells))
         label, filled = folded("".join(cells[named : named + 1])), _has_amount(cells[named + 1 :])
-        if not any(blocks) and (years := _years(cells)):
+        years = _years(cells)
+        if years and not any(blocks):
             if year not in years:
                 raise DomainError("budget.paste_years", field="pasted", year=year)
             columns, filled = {at: years[year + at] for at in YEARS if year + at in years}, False
-        if filled and (_RESULT.fullmatch(label) or _EQUITY.fullmatch(label)):
-            blocks.append([])
-            under = under or "övrigt"
-            passed_over.append(_describe(cells, named))
-            if _RESULT.fullmatch(label):
-                with suppress(DomainError):
-                    result = _amounts(cells, named, columns, unit)[0]
-        elif filled:
+        if filled:
             row = PastedRow(cells[named], under, _amounts(cells, named, columns, unit))
-            if _is_total(row, [*chain(*blocks)]):
+            row.unsure = bool(_RESULT.fullmatch(label) or _EQUITY.fullmatch(label))
+            result = row.amounts.get(0) if _RESULT.fullmatch(label) else result
+            if _is_total(row, [*chain(*blocks)]) or (row.unsure and _is_net(row, blocks, sums)):
                 blocks.append([])
+                sums.append(row)
                 under = "kostnader" if _INCOME.search(label) else under or "övrigt"
                 passed_over.append(_describe(cells, named))
             else:
@@ -127,9 +128,12 @@ def read(rows: Sequence[Sequence[str]], year: int) -> Pasted:
         elif _HEADING.search(label):
             blocks.append([])
             under = label
+        elif not label and not years and _has_amount(cells):
+            unnamed.append(f"En rad utan namn är inte medtagen ({'; '.join(filter(None, cells))}).")
     if not columns and any(_PAST.search(" ".join(row[1:])) for row in rows if not _has_amount(row)):
         raise DomainError("budget.paste_years", field="pasted", year=year)
-    return replace(_checked(blocks, result, unit), passed_over=passed_over)
+    pasted = _checked(blocks, result, unit)
+    return replace(pasted, remarks=[*pasted.remarks, *unnamed], passed_over=passed_over)
 
 
 def _describe(cells: Sequence[str], named: int) -> str:
@@ -139,13 +143,42 @@ def _describe(cells: Sequence[str], named: int) -> str:
 
 def _is_total(row: PastedRow, above: Sequence[PastedRow]) -> bool:
     """Say whether a row is called a sum, and the rows above add up to it."""
-    if not _SUM.match(folded(row.label)):
+    if not (row.unsure or _SUM.match(folded(row.label))):
         return False
     if not any(row.amounts.values()):
         return True
     sums = (((), above[at:]) for at in range(len(above)))
     differences = ((above[:at], above[at:]) for at in range(1, len(above)))
     return any(_adds_up(row, first, second) for first, second in chain(sums, differences))
+
+
+def _is_net(
+    row: PastedRow, blocks: Sequence[Sequence[PastedRow]], sums: Sequence[PastedRow]
+) -> bool:
+    """Say whether a row is what the nearest sums, rows or groups give with some signs."""
+    ordinary = [[part for part in block if not part.unsure] for block in blocks]
+    unsure = [part for block in blocks for part in block if part.unsure]
+    last = next(filter(None, reversed(ordinary)), [])
+    choices = (
+        [[part] for part in (*sums, *blocks[-1], *unsure)],
+        [*filter(None, ordinary)],
+        [*(block for block in ordinary if block and block is not last), *([part] for part in last)],
+    )
+    for terms in (choice[-_MOST_TERMS:] for choice in choices):
+        totals = {
+            year: [sum(part.amounts.get(year, 0) for part in term) for term in terms]
+            for year in row.amounts
+        }
+        for signs in product((1, -1, 0), repeat=len(terms)):
+            if (
+                all(
+                    abs(sum(map(mul, signs, totals[year])) - ore) <= abs(ore) // _ROUNDING
+                    for year, ore in row.amounts.items()
+                )
+                and sum(map(abs, signs)) > 1
+            ):
+                return True
+    return False
 
 
 def _adds_up(row: PastedRow, incomes: Sequence[PastedRow], costs: Sequence[PastedRow]) -> bool:
@@ -192,9 +225,9 @@ def _checked(blocks: list[list[PastedRow]], result: int | None, unit: str) -> Pa
     rows = [one for block in blocks for one in block]
     remarks += [
         f"”{row.label}” är inte summan av raderna ovanför, och är därför medtagen. "
-        "Töm raden om den ändå är en summa."
+        "Töm raden om den ändå är en summa, eller varken en intäkt eller en kostnad."
         for row in rows
-        if _SUM.match(folded(row.label))
+        if row.unsure or _SUM.match(folded(row.label))
     ]
     if not unit and max(abs(ore) for one in rows for ore in (0, *one.amounts.values())) < _SMALL:
         remarks.append(
@@ -214,9 +247,12 @@ def _drop_subtotals(block: list[PastedRow]) -> Iterator[str]:
                 one.under = (
                     name if _HEADING.search(name) and "insats" not in one.under else one.under
                 )
-            yield f"”{row.label}” är summan av raderna under, och är inte medtagen."
+            amounts = "; ".join(map(format_kronor, row.amounts.values()))
+            yield f"”{row.label}” är summan av raderna under, och är inte medtagen ({amounts})."
         elif parts[1:] and not _HALF_OR_FOURTH.search(name):
             yield f"”{row.label}” är lika med raderna under. Töm raden om den är deras summa."
+        elif at > 1 and len(_parts(row, block[:at])) == at and not _HALF_OR_FOURTH.search(name):
+            yield f"”{row.label}” är lika med raderna ovanför. Töm raden om den är deras summa."
 
 
 def _parts(row: PastedRow, below: Sequence[PastedRow]) -> Sequence[PastedRow]:
@@ -231,7 +267,7 @@ def _parts(row: PastedRow, below: Sequence[PastedRow]) -> Sequence[PastedRow]:
 
 def _mark_odd(block: Sequence[PastedRow]) -> Iterator[str]:
     """Mark the rows whose sign differs from most of their neighbours'; yield a remark on each."""
-    rows = [one for one in block if any(one.amounts.values())]
+    rows = [one for one in block if any(one.amounts.values()) and not one.unsure]
     if rows and not rows[0].under:  # without headings the incomes come first, in their own sign
         incomes = rows[0].negative
         rows = list(dropwhile(lambda one: one.negative == incomes, rows))
@@ -250,6 +286,8 @@ def likely(
 ) -> BudgetItem | None:
     """Return the initiative or the line that a row of an unknown name probably belongs to."""
     name = folded(row.label)
+    if row.unsure:
+        return None
     if row.odd:
         other = "other_cost" if _INCOME.search(row.under) else "other_income"
         interest = "fin_cost" if "kostnad" in name else "fin_income"

@@ -8,11 +8,13 @@ rows under the names of its columns. What is not taken in is always told.
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import accumulate
 from typing import Any
 
 from app.funding.applications.domain import INHERITING, answers, budget, refusals, tailoring
 from app.funding.applications.domain.form import BUDGET, Answers, Content, Field, Section, Sort
 from app.kernel.core.errors import DomainError
+from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text import cleaning, parsing
 
 SENTENCES = {
@@ -173,13 +175,19 @@ class _Part:
         self.recognised = True
         for number, cells in enumerate(rows, start=1):
             where = f"{question.label}, rad {number}"
+            if self.page.key == BUDGET and _SUM.match(_plain(" ".join(cells))):
+                called = f"{_quoted(next(filter(str.strip, cells)))} ({_first_line(cells[-1])})"
+                if not re.search(r"\d", cells[-1]):
+                    continue
+                if _is_sum(cells[-1], self.given.get(question.name, [])):
+                    self.leave(where, f"{called} är en summa av raderna ovanför, och är inte med.")
+                    continue
+                where = f"{where}, {called}"
             if "".join(cells).strip() and (row := self._row(question.fields, cells, where)):
                 self.given.setdefault(question.name, []).append(row)
 
     def _row(self, columns: Sequence[Field], cells: Sequence[str], where: str) -> dict[str, Any]:
         is_money = self.page.key == BUDGET
-        if is_money and _SUM.match(_plain(" ".join(cells))):
-            return {}
         if len(cells) != len(columns):
             self.leave(where, "Raden har fler eller färre rutor än tabellen har kolumner.")
             return {}
@@ -190,7 +198,10 @@ class _Part:
             row = self._with_category(row, columns[0].choices or {}, cells[0].strip(), where)
         lacking = [f"”{one.label}”" for one in columns if one.required and one.name not in row]
         if is_money and lacking:  # a budget keeps no half rows
-            self.leave(where, f"Raden är inte med, eftersom {' och '.join(lacking)} saknas.")
+            amount = f" Beloppet är {format_kronor(row['ore'])}." if "ore" in row else ""
+            self.leave(
+                where, f"Raden är inte med, eftersom {' och '.join(lacking)} saknas.{amount}"
+            )
             return {}
         return row
 
@@ -242,6 +253,18 @@ class _Part:
         self.leave(next(one.label for one in self.page.fields if one.name == name), faults[0].text)
         del self.given[name]
         return self.laid_over(before)
+
+
+def _is_sum(amount: str, above: Sequence[Answers]) -> bool:
+    """Say whether an amount is the sum of the nearest rows, or of one period, kind or payer."""
+    try:
+        ore = parsing.parse_ore(amount)
+    except parsing.ParseError:
+        return False
+    groups = sum_by_key(
+        ((column, row[column]), row["ore"]) for row in above for column in row.keys() - {"ore"}
+    )
+    return ore in {0, *accumulate(row["ore"] for row in reversed(above)), *groups.values()}
 
 
 def _costs(rows: Sequence[Answers]) -> dict[str, Any]:
@@ -303,7 +326,7 @@ def _read(question: Field, text: str) -> Any:
 _BOX = "☐"
 _CROSS = re.compile(r"[☒☑✓✔✗✘×]|[\[(]x[\])]|^[\s☐]*x\b|\bx\s*$", re.IGNORECASE)
 _LIST = re.compile(r"[,;/+&]| och | samt ")
-_SUM = re.compile(r"(summa|totalt?|s:a)\b")
+_SUM = re.compile(r"(summa|totalt?|s:a)\b")  # only proposes a sum; the amounts decide
 _QUOTED = 60  # characters
 
 

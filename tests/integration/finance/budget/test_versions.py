@@ -143,7 +143,9 @@ def test_a_table_from_excel_fills_known_rows_and_asks_where_the_others_belong(de
     assert desk.plan().frame() == 5_000_000_00
     page = desk.send(WRITE, page.form())
     assert "vilken rad i årsredovisningen som ”Växtplats”" in page.words
-    page = desk.send(WRITE, page.form() | {"new-0-line": "structural", "new-0-own": "y"})
+    assert page.value("new-1-name") == "Resultat"  # not what the rows give, so it is asked about
+    emptied = {"new-1-name": "", "new-1-0": ""}
+    page = desk.send(WRITE, page.form() | {"new-0-line": "structural", "new-0-own": "y"} | emptied)
 
     assert "hade resultatet 9 000 kr för 2018, men budgeten ger 3 625 000" in " ".join(
         page.words.split()

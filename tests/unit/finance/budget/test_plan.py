@@ -110,7 +110,7 @@ def pasted(text):
     "text",
     [
         "Hyra\t75 000\t76000\t-",
-        "Hyra\t−75 000,40 kr\t(76 000)\t\n\nSumma kostnader\t75 000\nÅrets resultat\t1",
+        "Hyra\t−75 000,40 kr\t(76 000)\t\n\nSumma kostnader\t75 000\nÅrets resultat\t-75 000",
         "Budget 2026, tkr\n\n\t2026\t2027\t2028\nKOSTNADER\nHyra\t75\t76",
         (
             "Konto\tTkr\tPrognos 2025\tPlan 2027\tBudget 2026\tUtfall 2026\tPlan 2028\n"
@@ -154,7 +154,7 @@ def test_a_row_is_known_by_the_member_alone():
         ("Bidrag\t9\nHyra\t-2\nÅterbetalning\t1\nResor\t-4", {"Återbetalning": "other_income"}),
         ("Intäkter\nBidrag\t9\nÅterkrav\t-1\nKostnader\nHyra\t2", {"Återkrav": "other_cost"}),
         ("Kostnader\nRänta\t1\nHyra\t-2\nResor\t-3\nTom\t0", {"Ränta": "fin_income"}),
-        ("Bidrag\t9\nMer\t1\nHyra\t-2\nSumma\t8\nResultat\tcirka 8 st", {}),
+        ("Bidrag\t9\nMer\t1\nHyra\t-2\nSumma\t8\nResultat\t8", {}),
         ("Stat\t8\nSumma intäkter\t8\nA\t-5\nB\t-7\nÅter\t1\nKansli\t-4", {"Åter": "other_income"}),
     ],
     ids=range(5),
@@ -242,3 +242,24 @@ def test_a_row_is_a_sum_only_when_its_amount_is_one(label):
 
     assert [row.amounts[0] for row in table.rows] == [560_000_00, 4_500_000_00]
     assert table.passed_over == ["”Summa” (5 060 000)"]
+
+
+@pytest.mark.parametrize("label", ["Resultat", "Eget kapital", "Total rehabilitering"])
+def test_a_row_that_is_no_sum_is_kept_whatever_it_is_called(label):
+    table = read(f"Kostnader\nHyra\t560 000\nResor\t90 000\n{label}\t4 500 000")
+
+    assert (table.rows[-1].amounts, table.passed_over) == ({0: 4_500_000_00}, [])
+    assert len(table.remarks) == 1
+
+
+def test_a_result_and_closing_equity_are_sums_and_opening_equity_is_asked_about():
+    table = read(
+        "Tkr\nBidrag\t900\nSumma intäkter\t900\nHyra\t200\nLöner\t650\nSumma kostnader\t850\n"
+        "Ränteintäkter\t30\nRäntekostnader\t7\nÅrets resultat\t73\n"
+        "Ingående eget kapital\t410\nUtgående eget kapital\t483\n\t17"
+    )
+
+    assert table.passed_over[2:] == ["”Årets resultat” (73)", "”Utgående eget kapital” (483)"]
+    assert table.rows[-1].label == "Ingående eget kapital"
+    assert pasting.likely(table.rows[-1], [], LINES) is None
+    assert table.remarks[-1] == "En rad utan namn är inte medtagen (17)."

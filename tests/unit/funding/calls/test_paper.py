@@ -95,7 +95,8 @@ def test_costs_get_a_column_for_each_period_and_sums_are_not_costs():
     ]
     content, left = read("Budget", [COSTS, *rows])
     [cost] = content["budget"]["costs"]
-    assert (cost["category"], cost["financier"], left) == ("staff", "association", [])
+    assert (cost["category"], cost["financier"], len(left)) == ("staff", "association", 1)
+    assert "”Summa” (121 000,50)" in left[0]
     assert cost["amounts"] == {"2017": 12_000_000, "2018": 100_050}
 
 
@@ -132,3 +133,9 @@ def test_an_answer_that_is_too_long_comes_in_as_far_as_it_fits_and_is_not_sent_s
     assert "Början är med" in left
     lacks = missing(TailoredForm(), content, today=date(2017, 2, 1), goes_on=False)
     assert [one.level for one in lacks if one.code == "cut"] == ["error"]
+
+
+def test_a_cost_that_is_called_a_sum_but_is_none_is_kept():
+    rows = [["Personal", "Coach", "", "2017", "100"], ["", "Total rehab", "", "2017", "4 500"]]
+    content, _ = read("Budget", [COSTS, *rows])
+    assert [cost["amounts"]["2017"] for cost in content["budget"]["costs"]] == [100_00, 4_500_00]
