@@ -43,6 +43,7 @@ from app.kernel.core import clock, errors, money
 from app.kernel.database import db, storage
 from app.kernel.database.db import RetryingFlask
 from app.kernel.http import authz, base_url, menu, ui, web
+from app.kernel.http.routing import PlainRule
 from app.kernel.ops import startup
 from app.meetings.agenda import wiring as agenda
 from app.meetings.calendar import wiring as calendar
@@ -156,6 +157,7 @@ def create_app(settings: Settings | None = None) -> Flask:
 
 
 def _configure(app: Flask, settings: Settings) -> None:
+    app.url_rule_class = PlainRule
     app.url_map.converters["int"] = web.BoundedIntConverter
     app.config.update(
         SECRET_KEY=settings.secret_key,

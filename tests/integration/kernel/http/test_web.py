@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import ast
 import re
-from datetime import UTC, datetime
+from datetime import UTC, date, datetime
+from itertools import product
 
 import pytest
 from flask import Flask, Response, abort, redirect
 from sqlalchemy.exc import OperationalError
 from sqlalchemy.orm.exc import StaleDataError
 from werkzeug.exceptions import HTTPException
+from werkzeug.routing import Rule
 
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, EditConflict, NotFound, register_messages
@@ -283,3 +285,19 @@ def test_building_a_url_compiles_nothing(make_app, monkeypatch):
 
     assert len(paths) > 100
     assert paths == [rule.rule for rule in rules]
+
+
+def test_every_rule_builds_the_url_that_werkzeug_would(app):
+    samples = (7, "å b/?", date(2017, 2, 24))
+
+    def build(builder, rule, values):
+        try:
+            return builder(rule, **values)
+        except (AttributeError, TypeError, ValueError) as error:
+            return type(error)
+
+    for rule in app.url_map.iter_rules():
+        own, theirs = rule._compile_builder(), Rule._compile_builder(rule)
+        for sample, query in product(samples, ({}, {"q": ["ö &", 1]}, {"q": []})):
+            values = dict.fromkeys(rule.arguments, sample) | query
+            assert build(own, rule, values) == build(theirs, rule, values)
