@@ -6,9 +6,10 @@ which it may correct.
 """
 
 from collections.abc import Callable
+from functools import cache
 from typing import Any
 
-from sqlalchemy import Connection, event, func, select, update
+from sqlalchemy import Connection, Executable, event, func, select, update
 from sqlalchemy.dialects.postgresql import insert as postgresql_insert
 from sqlalchemy.dialects.sqlite import insert as sqlite_insert
 from sqlalchemy.orm import Mapped, Session, mapped_column
@@ -106,7 +107,13 @@ def _record_deleted_id(_mapper: object, connection: Connection, row: Any) -> Non
 
 def _assign_unused_id(_mapper: object, connection: Connection, row: Any) -> None:
     if connection.dialect.name == "sqlite" and row.id is None:
-        max_id = select(func.coalesce(func.max(type(row).id), 0)).scalar_subquery()
-        statement = update(Counter).where(Counter.name == f"id:{row.__tablename__}")
-        statement = statement.values(value=func.max(Counter.value, max_id) + 1)
-        row.id = connection.scalar(statement.returning(Counter.value))  # None before any deletion
+        row.id = connection.scalar(
+            _next_id_statement(row.__tablename__)
+        )  # None before any deletion
+
+
+@cache
+def _next_id_statement(table: str) -> Executable:
+    max_id = select(func.coalesce(func.max(Base.metadata.tables[table].c.id), 0)).scalar_subquery()
+    statement = update(Counter).where(Counter.name == f"id:{table}")
+    return statement.values(value=func.max(Counter.value, max_id) + 1).returning(Counter.value)

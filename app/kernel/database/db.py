@@ -167,7 +167,11 @@ def make_engine(url: str) -> Engine:
     """Create an engine. On SQLite it emits its own BEGIN and applies ``PRAGMAS``."""
     is_sqlite = make_url(url).get_backend_name() == "sqlite"
     engine = sa.create_engine(
-        url, pool_pre_ping=not is_sqlite, hide_parameters=True, query_cache_size=QUERY_CACHE_SIZE
+        url,
+        pool_pre_ping=not is_sqlite,
+        hide_parameters=True,
+        query_cache_size=QUERY_CACHE_SIZE,
+        connect_args={"cached_statements": QUERY_CACHE_SIZE} if is_sqlite else {},
     )
     event.listen(engine, "handle_error", _strip_error_detail)
     if is_sqlite:

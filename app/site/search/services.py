@@ -20,18 +20,27 @@ _PAUSE = 0.15  # seconds; who waits for SQLite looks ten times a second, and has
 _TOUCHED = "search.touched"
 
 
+@db.prepared
+def _lock_entries(kind: Kind, *, ids: list[int]) -> db.Statement:
+    return (
+        select(SearchEntry)
+        .where(SearchEntry.kind == kind, SearchEntry.subject_id.in_(ids))
+        .order_by(SearchEntry.id)
+        .with_for_update()
+    )
+
+
+@db.prepared
+def _select_words(*, entry_ids: list[int]) -> db.Statement:
+    columns = SearchWord.entry_id, SearchWord.word, SearchWord.weight
+    return select(*columns).where(SearchWord.entry_id.in_(entry_ids))
+
+
 def index(session: Session, kind: Kind, ids: Collection[int]) -> None:
     """Let things of a kind be found by what they say now, and what is gone by nothing."""
     # Locked before anything is read: of two that change the same thing, the later one sees both.
-    entries = {
-        one.subject_id: one
-        for one in session.scalars(
-            select(SearchEntry)
-            .where(SearchEntry.kind == kind, SearchEntry.subject_id.in_(ids))
-            .order_by(SearchEntry.id)
-            .with_for_update()
-        )
-    }
+    locked = db.execute(session, _lock_entries(kind, ids=list(ids))).scalars()
+    entries = {entry.subject_id: entry for entry in locked}
     says = sources.read(session, kind, ids)
     gone = [entry.id for subject_id, entry in entries.items() if subject_id not in says]
     if gone:
@@ -65,8 +74,7 @@ def words_of(one: Told) -> dict[str, int]:
 
 def _write(session: Session, wanted: dict[int, dict[str, int]]) -> None:
     """Write what is not as wanted: of a text that is being written, some words."""
-    stored = select(SearchWord.entry_id, SearchWord.word, SearchWord.weight)
-    before = {tuple(row) for row in session.execute(stored.where(SearchWord.entry_id.in_(wanted)))}
+    before = {tuple(row) for row in db.execute(session, _select_words(entry_ids=list(wanted)))}
     after = {(key, word, weight) for key, words in wanted.items() for word, weight in words.items()}
     old, new = sorted(before - after), sorted(after - before)
     for keys in _at_once([(key, word) for key, word, _ in old]):
@@ -75,7 +83,8 @@ def _write(session: Session, wanted: dict[int, dict[str, int]]) -> None:
         )
     if new:
         names = ("entry_id", "word", "weight")
-        session.execute(insert(SearchWord), [dict(zip(names, row, strict=True)) for row in new])
+        rows = [dict(zip(names, row, strict=True)) for row in new]
+        session.execute(insert(db.get_table(SearchWord)), rows)
 
 
 def fill(*, most: int | None = None) -> int:

@@ -40,16 +40,21 @@ _WITH: dict[str, list[Any]] = {
 }
 
 
+@db.prepared
+def _select_kinds(*, meeting_id: int) -> db.Statement:
+    own = select(models.Paragraph.id).where(models.Paragraph.meeting_id == meeting_id)
+    each = [
+        select(literal(kind)).where(table.paragraph_id.in_(own)) for kind, table in _TABLES.items()
+    ]
+    return union(*each)
+
+
 def deliberations(session: Session, meeting_id: int) -> dict[int, facts.Deliberation]:
     """Return what happened at each § by its id; §§ where nothing did are left out.
 
     One statement for an ordinary meeting; one to three more for each kind of thing that happened.
     """
-    own = select(models.Paragraph.id).where(models.Paragraph.meeting_id == meeting_id)
-    each = [
-        select(literal(kind)).where(table.paragraph_id.in_(own)) for kind, table in _TABLES.items()
-    ]
-    kinds = session.scalars(union(*each)).all()
+    kinds = db.execute(session, _select_kinds(meeting_id=meeting_id)).scalars().all()
     found: dict[int, dict[str, tuple[Any, ...]]] = {}
     for kind in kinds:
         for paragraph_id, things in _of_kind(session, meeting_id, kind).items():
@@ -57,20 +62,25 @@ def deliberations(session: Session, meeting_id: int) -> dict[int, facts.Delibera
     return {paragraph_id: facts.Deliberation(**parts) for paragraph_id, parts in found.items()}
 
 
-def _of_kind(session: Session, meeting_id: int, kind: str) -> dict[int, list[Any]]:
+@db.prepared
+def _select_of_kind(kind: str, *, meeting_id: int) -> db.Statement:
     table = _TABLES[kind]
     order = [table.attendance_id] if table is models.NonParticipation else [table.id]
     if hasattr(table, "position"):
         order = [table.position, *order]
     if table is models.Ballot:
         order = [models.Ballot.put_before.is_(None), models.Ballot.put_before, *order]
-    rows: Iterable[Any] = session.scalars(
+    return (
         select(table)
         .join(models.Paragraph, models.Paragraph.id == table.paragraph_id)
         .where(models.Paragraph.meeting_id == meeting_id)
         .order_by(*order)
         .options(*map(selectinload, _WITH.get(kind, ())))
     )
+
+
+def _of_kind(session: Session, meeting_id: int, kind: str) -> dict[int, list[Any]]:
+    rows = db.execute(session, _select_of_kind(kind, meeting_id=meeting_id)).scalars()
     return _grouped((row.paragraph_id, _FACTS[kind](row)) for row in rows)
 
 
@@ -148,6 +158,14 @@ def minutes_of(session: Session, meeting_id: int) -> models.Minutes | None:
     return session.scalar(select(models.Minutes).where(models.Minutes.meeting_id == meeting_id))
 
 
+@db.prepared
+def _select_minutes(*, meeting_id: int) -> db.Statement:
+    whole = joinedload(models.Minutes.meeting).options(
+        joinedload(Meeting.body), joinedload(Meeting.case)
+    )
+    return select(models.Minutes).where(models.Minutes.meeting_id == meeting_id).options(whole)
+
+
 def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
     """Return everything that the minutes of a meeting say; raises NotFound before it is opened.
 
@@ -156,11 +174,7 @@ def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
     ballots, dissents or statements.
     """
     charter = organisation_queries.charter(session)
-    asked = select(models.Minutes).where(models.Minutes.meeting_id == meeting_id)
-    whole = joinedload(models.Minutes.meeting).options(
-        joinedload(Meeting.body), joinedload(Meeting.case)
-    )
-    minutes = db.or_404(session.scalar(asked.options(whole)))
+    minutes = db.or_404(db.execute(session, _select_minutes(meeting_id=meeting_id)).scalar())
     meeting = minutes.meeting
     body_name, body_kind = meeting.body.name, meeting.body.kind
     if body_kind is not BodyKind.BOARD:
@@ -198,9 +212,9 @@ def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
     )
 
 
-def _attendees(session: Session, meeting_id: int, places: dict[int, int]) -> tuple[Attendee, ...]:
-    changes = _changes(session, meeting_id, places)
-    rows = session.execute(
+@db.prepared
+def _select_attendees(*, meeting_id: int) -> db.Statement:
+    return (
         select(
             models.Attendance,
             Person.name.label("person_name"),
@@ -213,6 +227,11 @@ def _attendees(session: Session, meeting_id: int, places: dict[int, int]) -> tup
         .where(models.Attendance.meeting_id == meeting_id)
         .order_by(models.Attendance.position, models.Attendance.id)
     )
+
+
+def _attendees(session: Session, meeting_id: int, places: dict[int, int]) -> tuple[Attendee, ...]:
+    changes = _changes(session, meeting_id, places)
+    rows = db.execute(session, _select_attendees(meeting_id=meeting_id))
     return tuple(
         db.from_row(
             Attendee,
@@ -234,10 +253,9 @@ def _changes(session: Session, meeting_id: int, places: dict[int, int]) -> dict[
     return found
 
 
-def _paragraphs(
-    session: Session, meeting: Meeting, charter: Charter, series: str
-) -> tuple[facts.ParagraphFacts, ...]:
-    rows = session.execute(
+@db.prepared
+def _select_paragraphs(*, meeting_id: int) -> db.Statement:
+    return (
         select(
             models.Paragraph,
             AgendaItem.added_late,
@@ -248,9 +266,15 @@ def _paragraphs(
         )
         .outerjoin(AgendaItem, AgendaItem.id == models.Paragraph.agenda_item_id)
         .outerjoin(Case, Case.id == models.Paragraph.case_id)
-        .where(models.Paragraph.meeting_id == meeting.id)
+        .where(models.Paragraph.meeting_id == meeting_id)
         .order_by(models.Paragraph.position, models.Paragraph.id)
-    ).all()
+    )
+
+
+def _paragraphs(
+    session: Session, meeting: Meeting, charter: Charter, series: str
+) -> tuple[facts.ParagraphFacts, ...]:
+    rows = db.execute(session, _select_paragraphs(meeting_id=meeting.id)).all()
     paragraphs = [row.Paragraph for row in rows]
     decisions = _texts(session, meeting.id)
     proposals = _proposals(session, meeting.id)
@@ -321,35 +345,46 @@ def _agenda_numbers(
     return {row.id: word for row, word in zip(items, labels, strict=True)}
 
 
+@db.prepared
+def _select_clauses(*, meeting_id: int) -> db.Statement:
+    return (
+        select(models.DecisionClause.paragraph_id, models.DecisionClause.text)
+        .join(models.Paragraph, models.Paragraph.id == models.DecisionClause.paragraph_id)
+        .where(models.Paragraph.meeting_id == meeting_id)
+        .order_by(models.DecisionClause.paragraph_id, models.DecisionClause.position)
+    )
+
+
 def _texts(session: Session, meeting_id: int) -> dict[int | None, list[str]]:
-    return _grouped(
-        session.execute(
-            select(models.DecisionClause.paragraph_id, models.DecisionClause.text)
-            .join(models.Paragraph, models.Paragraph.id == models.DecisionClause.paragraph_id)
-            .where(models.Paragraph.meeting_id == meeting_id)
-            .order_by(models.DecisionClause.paragraph_id, models.DecisionClause.position)
-        )
+    return _grouped(db.execute(session, _select_clauses(meeting_id=meeting_id)))
+
+
+@db.prepared
+def _select_proposals(*, meeting_id: int) -> db.Statement:
+    return (
+        select(ProposalClause.agenda_item_id, ProposalClause.text)
+        .join(AgendaItem, AgendaItem.id == ProposalClause.agenda_item_id)
+        .where(AgendaItem.meeting_id == meeting_id)
+        .order_by(ProposalClause.agenda_item_id, ProposalClause.position)
     )
 
 
 def _proposals(session: Session, meeting_id: int) -> dict[int | None, list[str]]:
-    return _grouped(
-        session.execute(
-            select(ProposalClause.agenda_item_id, ProposalClause.text)
-            .join(AgendaItem, AgendaItem.id == ProposalClause.agenda_item_id)
-            .where(AgendaItem.meeting_id == meeting_id)
-            .order_by(ProposalClause.agenda_item_id, ProposalClause.position)
-        )
-    )
+    return _grouped(db.execute(session, _select_proposals(meeting_id=meeting_id)))
 
 
-def _annexes(session: Session, meeting_id: int) -> dict[int | None, list[facts.AnnexFacts]]:
-    rows = session.execute(
+@db.prepared
+def _select_annexes(*, meeting_id: int) -> db.Statement:
+    return (
         select(Annex, FileVersion.filename)
         .join(FileVersion, FileVersion.id == Annex.file_version_id)
         .where(Annex.meeting_id == meeting_id)
         .order_by(Annex.number)
     )
+
+
+def _annexes(session: Session, meeting_id: int) -> dict[int | None, list[facts.AnnexFacts]]:
+    rows = db.execute(session, _select_annexes(meeting_id=meeting_id))
     return _grouped(
         (row.agenda_item_id, db.from_row(facts.AnnexFacts, row, filename=name))
         for row, name in rows

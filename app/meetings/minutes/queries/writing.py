@@ -93,12 +93,17 @@ def paragraph(session: Session, paragraph_id: int) -> models.Paragraph:
 
 def changes_of(session: Session, meeting_id: int) -> Sequence[models.AttendanceChange]:
     """Return the rows of every exception in the meeting's attendance."""
-    return session.scalars(
+    return db.execute(session, _select_changes(meeting_id=meeting_id)).scalars().all()
+
+
+@db.prepared
+def _select_changes(*, meeting_id: int) -> db.Statement:
+    return (
         select(models.AttendanceChange)
         .join(models.Attendance, models.Attendance.id == models.AttendanceChange.attendance_id)
         .where(models.Attendance.meeting_id == meeting_id)
         .order_by(models.AttendanceChange.id)
-    ).all()
+    )
 
 
 def attendances_of(session: Session, meeting_id: int) -> Sequence[models.Attendance]:
@@ -112,11 +117,16 @@ def attendances_of(session: Session, meeting_id: int) -> Sequence[models.Attenda
 
 def adjournments(session: Session, meeting_id: int) -> Sequence[models.Adjournment]:
     """Return the rows of the meeting's adjournments by time."""
-    return session.scalars(
+    return db.execute(session, _select_adjournments(meeting_id=meeting_id)).scalars().all()
+
+
+@db.prepared
+def _select_adjournments(*, meeting_id: int) -> db.Statement:
+    return (
         select(models.Adjournment)
         .where(models.Adjournment.meeting_id == meeting_id)
         .order_by(models.Adjournment.starts_at, models.Adjournment.id)
-    ).all()
+    )
 
 
 def attended_by_seat(session: Session, seat: Seat) -> bool:
