@@ -61,11 +61,16 @@ def pytest_configure(config: pytest.Config) -> None:
     days.is_day_off(NOON.date())
 
 
+def pytest_collection() -> None:
+    """Look for no garbage while modules and tests are made: they stay until the end."""
+    gc.disable()
+
+
 def pytest_collection_finish() -> None:
-    """Spare the garbage collector eleven thousand tests, which stay until the end."""
-    gc.collect()
+    """Spare the garbage collector those modules and tests from now on too."""
     gc.freeze()
     gc.set_threshold(20_000)
+    gc.enable()
 
 
 def pytest_unconfigure(config: pytest.Config) -> None:
@@ -164,11 +169,19 @@ def settings_for(url: str, folder: Path, **values: Any) -> Settings:
 
 
 @pytest.fixture
+def monkeypatch() -> Iterator[pytest.MonkeyPatch]:
+    """Pytest's own, but kept factories are told when it is used."""
+    with kept.patching() as patch:
+        yield patch
+
+
+@pytest.fixture
 def public_address(app: Flask, monkeypatch: pytest.MonkeyPatch) -> str:
     """Give the application an address that the public could reach; nothing is asked at it."""
     address = "https://klubba.alvbygden.example"
     public = replace(app.extensions["settings"], base_url=address)
-    monkeypatch.setitem(app.extensions, "settings", public)
+    # Unnoticed, since kept factories tell addresses apart themselves.
+    pytest.MonkeyPatch.setitem(monkeypatch, app.extensions, "settings", public)
     return address
 
 
@@ -194,15 +207,10 @@ def prepare(app: Flask) -> None:
 
 
 @pytest.fixture
-def app(
-    shared_app: Flask, shared_database: TestDatabase, request: pytest.FixtureRequest
-) -> Iterator[Flask]:
+def app(shared_app: Flask, shared_database: TestDatabase) -> Iterator[Flask]:
     """The application with a clean database and an empty storage."""
-    if shared_database.kind == "sqlite":  # its file is replaced
-        shared_app.extensions["engine"].dispose()
-    shared_database.clean()
-    if "monkeypatch" not in request.fixturenames:  # a copy would not meet what is patched
-        kept.begin(shared_app)
+    shared_database.clean_for(shared_app.extensions["engine"])
+    kept.begin(shared_app)
     settings: Settings = shared_app.extensions["settings"]
     shutil.rmtree(settings.storage_dir.parent, ignore_errors=True)
     settings.storage_dir.mkdir(parents=True)

@@ -4,17 +4,20 @@ from __future__ import annotations
 
 import os
 import shutil
-from dataclasses import dataclass
+import sqlite3
+from contextlib import closing
+from dataclasses import dataclass, field
 from itertools import count
 from pathlib import Path
 
-from sqlalchemy import Engine, create_engine, text
+from sqlalchemy import Engine, QueuePool, create_engine, text
 from sqlalchemy.engine import make_url
 
 from app import PACKAGES
 from app.kernel.database.db import make_engine
 from app.kernel.ops import schema
 from tests.support import kept, postgres
+from tests.support.sqlite_copies import Snapshot, is_held_by_this_process
 
 # Triggers and foreign keys are off while the tables are emptied, and every series starts anew.
 _EMPTY = """
@@ -49,9 +52,35 @@ class TestDatabase:
     kind: str
     url: str
     cleaner: Engine | None = None
+    empty: Snapshot | None = None
+    _reusable: set[Engine] = field(default_factory=set)  # connected to nothing but the present file
+
+    def clean_for(self, engine: Engine) -> None:
+        """Clean it, and let the engine keep its connections unless a test has spoilt them."""
+        if self.kind != "sqlite":
+            self.clean()
+        elif self._restore_in_place(engine):
+            kept.forget()
+        else:
+            engine.dispose()  # its file is replaced
+            self.clean()
+            self._reusable.add(engine)
+
+    def _restore_in_place(self, engine: Engine) -> bool:
+        file, pool = Path(str(engine.url.database)), engine.pool
+        assert isinstance(pool, QueuePool)
+        if engine not in self._reusable or pool.checkedout() or not pool.checkedin():
+            return False
+        if not (self.empty and is_held_by_this_process(file) and self.empty.restore(file)):
+            return False
+        with closing(engine.raw_connection()) as connection:  # no rows of earlier tests in the log
+            busy, *_ = connection.cursor().execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()
+        return not busy
 
     def clean(self) -> None:
         """Bring the database back to an empty schema; nobody may be connected to SQLite's."""
+        while self._reusable:
+            self._reusable.pop().dispose()
         if self.kind == "sqlite":
             path = Path(str(make_url(self.url).database))
             for left in path.parent.glob(f"{path.name}*"):
@@ -76,7 +105,9 @@ def prepare_sqlite(folder: Path) -> TestDatabase:
         connection.exec_driver_sql("COMMIT")
         connection.exec_driver_sql("PRAGMA wal_checkpoint(TRUNCATE)")
     engine.dispose()
-    return TestDatabase("sqlite", f"sqlite:///{empty.with_suffix('.sqlite3')}")
+    with closing(sqlite3.connect(empty)) as connection:
+        snapshot = Snapshot.take(connection)
+    return TestDatabase("sqlite", f"sqlite:///{empty.with_suffix('.sqlite3')}", empty=snapshot)
 
 
 def prepare_postgresql() -> TestDatabase:

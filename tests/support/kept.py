@@ -3,7 +3,7 @@
 Many tests begin with the same meeting, held by a thousand statements through the services. A
 factory marked ``@kept`` runs the first time that it is called with some arguments, at some time,
 after some statements have been written; from then on its rows and files are copied. After
-a request that writes or a rollback nobody knows what the database holds, and the factory runs.
+a request that writes, a rollback or a patch, no copy can be trusted, and the factory runs.
 """
 
 from __future__ import annotations
@@ -16,7 +16,8 @@ import shutil
 import sqlite3
 import tempfile
 from collections import OrderedDict
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import wraps
 from hashlib import sha256
@@ -24,12 +25,14 @@ from pathlib import Path
 from typing import Any, ParamSpec, TypeVar
 from weakref import WeakSet
 
+import pytest
 from flask import Flask, current_app, has_app_context, has_request_context
 from sqlalchemy import Engine, event, inspect, select, text
 from sqlalchemy.orm import RelationshipDirection, Session, joinedload
 
 from app.kernel.core import clock
 from app.kernel.database.db import Base
+from tests.support.sqlite_copies import Snapshot
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -44,6 +47,7 @@ class _History:
 
     engine: Engine | None = None
     written: bytes | None = None
+    patched: bool = False
 
 
 @dataclass
@@ -65,12 +69,39 @@ _uncommitted: WeakSet[Any] = WeakSet()
 def begin(app: Flask) -> None:
     """Begin a new history: the application's database is empty now."""
     _history.engine = app.extensions["engine"]
-    _history.written = str(_history.engine.url).encode()
+    _history.written = None if _history.patched else str(_history.engine.url).encode()
 
 
 def forget() -> None:
     """Let every factory run, until a history begins."""
     _history.written = None
+
+
+def _noticing(patch: Callable[..., None]) -> Callable[..., None]:
+    def noticed(*args: Any, **kwargs: Any) -> None:
+        _history.patched = True
+        forget()
+        patch(*args, **kwargs)
+
+    return noticed
+
+
+class _NoticedPatch(pytest.MonkeyPatch):  # type: ignore[misc]
+    setattr = _noticing(pytest.MonkeyPatch.setattr)
+    delattr = _noticing(pytest.MonkeyPatch.delattr)
+    setitem = _noticing(pytest.MonkeyPatch.setitem)  # also for setenv
+    delitem = _noticing(pytest.MonkeyPatch.delitem)
+    chdir = _noticing(pytest.MonkeyPatch.chdir)
+
+
+@contextmanager
+def patching() -> Iterator[pytest.MonkeyPatch]:
+    """Give a monkeypatch from whose first use on factories run: a copy would not meet the patch."""
+    try:
+        with _NoticedPatch.context() as patch:
+            yield patch
+    finally:
+        _history.patched = False
 
 
 def token(session: Session) -> str:
@@ -241,9 +272,7 @@ def _rows_of(session: Session) -> Any:
     raw: Any = session.connection().connection.driver_connection
     if isinstance(raw, sqlite3.Connection):
         session.commit()
-        memory = sqlite3.connect(":memory:", check_same_thread=False)
-        raw.backup(memory)
-        return memory
+        return Snapshot.take(raw)
     copied = {}
     with raw.cursor() as cursor:
         filled = " UNION ALL ".join(
@@ -264,7 +293,8 @@ def _fill(session: Session, rows: Any) -> None:
     raw: Any = connection.connection.driver_connection
     if isinstance(raw, sqlite3.Connection):
         session.commit()
-        rows.backup(raw)
+        if not rows.restore(Path(str(connection.engine.url.database))):
+            rows.memory.backup(raw)
         return
     copied, sequences = rows
     connection.execute(text("SELECT klubba_test_empty()"))
