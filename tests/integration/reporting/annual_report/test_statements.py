@@ -79,7 +79,7 @@ def test_a_fund_among_the_receivables_is_pointed_out_until_somebody_has_chosen(
     office.post(address, data=page.form() | {"rad-8321": "unrealised_gains"})
     assert statements.closing(db_session, 2016).faults == ()
     later = use_book(db_session, director, sie(WITH_FUND, year=2017), date(2017, 1, 31))
-    assert later.places["1820"].line == "other_receivables"
+    assert book_queries.read_places(db_session, later)["1820"].line == "other_receivables"
     assert book_queries.list_better_places(db_session, later) == []
 
     line, section = (
