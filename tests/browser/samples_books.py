@@ -8,6 +8,7 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from app.finance.activities.queries import list_projects
 from app.finance.books.models import Book, OwnLine
 from app.funding.initiatives.models import Initiative
 
@@ -36,6 +37,11 @@ BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
     "books.line": _lines,
     "statements.accounts": lambda session: [{**_years(session)[0], "key": "bidrag"}],
     "books.initiative": _initiatives,
+    "books.project": lambda session: [
+        year | {"project_id": project.project_id}
+        for year in _years(session)[:1]
+        for project in list_projects(session)[:1]
+    ],
     "books.own_line": lambda session: [
         {"line_id": one} for one in session.scalars(select(OwnLine.id).limit(1))
     ],

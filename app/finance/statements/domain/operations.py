@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from datetime import date
 from typing import NamedTuple
 
 from app.finance.books.domain.lines import ASSETS, DEBTS, RESULTS, BookLine, StatementSection
@@ -13,10 +14,10 @@ from app.finance.statements.domain import HEADINGS, UNKNOWN, Column, Item, table
 from app.finance.statements.domain.accounts import Books, period, row_key
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
 from app.funding.figures.domain.showing import number
-from app.funding.ledger.domain import Entry
+from app.funding.ledger.domain import Entry, Ledger, Measure
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity
 from app.kernel.core.money import NBSP, sum_by_key
-from app.kernel.text.swedish import join_words
+from app.kernel.text.swedish import format_day, join_words
 
 OVERVIEW_YEARS = 5
 DEVIATION = "Avvikelse"
@@ -227,6 +228,25 @@ def project_results(books: Books) -> Table | None:
     ]
     caption = f"Insatser med egna intäkter {period(books.now)}"
     return table("projects", caption, [*items.values(), total("total", "Summa")], columns)
+
+
+def initiative_amounts(ledger: Ledger, year: int, activity: Activity) -> Table:
+    """Return what an initiative's page says of its money. Its cost is in Kostnad per insats."""
+    measures = (Measure.GRANTED, Measure.RETURNED, Measure.USED)
+    items = [
+        Item(measure, measure.heading(year), rare=measure is Measure.RETURNED)
+        for measure in measures
+    ]
+    amounts = {measure.value: ledger.amount(measure, year, activity) for measure in measures}
+    column = Column(str(year), {key: ore for key, ore in amounts.items() if ore is not None})
+    reported_to = ledger.reported_to(year, activity)
+    is_partial = reported_to is not None and reported_to < date(year, 12, 31)
+    remark = (
+        f"Förbrukat till och med den {format_day(reported_to)}."
+        if reported_to and is_partial
+        else ""
+    )
+    return table(f"amounts-{activity.key}", f"Medel till {activity.name}", items, [column], remark)
 
 
 def planned(years: Sequence[Expected]) -> Chart:

@@ -26,11 +26,11 @@ def convert_statements(statements: Statements) -> Statements:
 def convert(exhibit: Exhibit) -> Exhibit:
     """Return an exhibit in tkr; one without money stays as it is."""
     if isinstance(exhibit, Chart):
-        return replace(exhibit, table=_convert_table(exhibit.table))
-    return exhibit if isinstance(exhibit, str) else _convert_table(exhibit)
+        return replace(exhibit, table=convert_table(exhibit.table))
+    return exhibit if isinstance(exhibit, str) else convert_table(exhibit)
 
 
-def _convert_table(table: Table) -> Table:
+def convert_table(table: Table) -> Table:
     if table.columns[0] != IN_KRONOR and not _list_ore(table):
         return table
     rows = tuple(replace(row, cells=tuple(map(_convert_cell, row.cells))) for row in table.rows)

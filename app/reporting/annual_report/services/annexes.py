@@ -6,8 +6,10 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.finance.budget import queries as budget
-from app.finance.statements.domain import Statements
+from app.finance.statements.domain import Statements, operations, thousands
 from app.funding.figures.domain.exhibits import Chapter, Table, as_annex
+from app.funding.ledger.domain import Ledger
+from app.funding.ledger.queries import read_entries
 from app.reporting.annual_report.domain import PaperKind, initiatives
 from app.reporting.annual_report.domain.outline import ANNEX_WORDS, AnnexKind
 from app.reporting.annual_report.models import YearDocument
@@ -21,12 +23,15 @@ from app.reporting.indicators import queries as indicator_queries
 def build_initiative_pages(
     session: Session, document: YearDocument, computed: Statements, last_day: date
 ) -> list[initiatives.InitiativePage]:
-    amounts: dict[int, Table] = {}  # by initiative id; printed last on its page
+    running = contents.list_initiatives(session, last_day)
+    ledger, amounts = Ledger.on(read_entries(session, [document.year]), last_day), {}
+    for facts in running:
+        # A masked § could be read back from its amount.
+        if (activity := ledger.find_initiative(facts.id)) and not facts.has_secret_papers:
+            table = operations.initiative_amounts(ledger, document.year, activity)
+            amounts[facts.id] = thousands.convert_table(table) if document.in_thousands else table
     return initiatives.build_pages(
-        contents.list_initiatives(session, last_day),
-        computed.exhibits.get("initiatives", ()),
-        document.initiative_reviews,
-        amounts,
+        running, computed.exhibits.get("initiatives", ()), document.initiative_reviews, amounts
     )
 
 

@@ -24,6 +24,7 @@ from app.funding.payments.domain import Asked
 from app.funding.payments.domain.account import Key
 from app.funding.payments.services import adjusting, requesting
 from app.kernel.core import clock
+from app.reporting.annual_report.services import draft_of, writing
 from app.reporting.year_end.queries.exports import export
 from tests.factories.changes import KR, Story
 from tests.factories.reports import send_report
@@ -184,6 +185,11 @@ def test_every_place_shows_the_ledger_across_new_year(db_session, clock, new_cli
     annual = statements.statements(db_session, PaperKind.ANNUAL, 2017)
     participants = [int(paper.fields["deltagare"].value) for paper in (interim, annual)]
     assert participants[0] < participants[1]
+
+    document = writing.begin(db_session, actor=story.actor, kind=PaperKind.ANNUAL, year=2017)
+    (page,) = draft_of(db_session, document).pages
+    printed = {row.label: row.cells[0].value for row in page.amounts.rows}
+    assert printed == {"Beviljat": 150_000 * KR, "Förbrukat": 125_000 * KR}
 
     db_session.commit()
     output = (
