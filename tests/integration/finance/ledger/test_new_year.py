@@ -178,7 +178,13 @@ def test_every_place_shows_the_ledger_across_new_year(db_session, clock, new_cli
     assert {address for address, _ in story.seen} == everywhere.keys()
     assert {measure for _, measure in story.seen} == set(Measure) - {Measure.PAID_IN_YEAR}
 
-    # Earlier days stand as they stood.
+    check_earlier_days(story)
+    check_command(story, app)
+
+
+def check_earlier_days(story):
+    """Earlier days stand as they stood, and a document takes nothing from after its period."""
+    db_session = story.session
     assert story.amounts(2018, date(2018, 1, 31))[1] == 150
     assert story.amounts(2017, date(2017, 8, 31))[:7] == (150, 150, 0, 100, 100, 40, 60)
     interim = statements.statements(db_session, PaperKind.INTERIM, 2017)
@@ -191,7 +197,9 @@ def test_every_place_shows_the_ledger_across_new_year(db_session, clock, new_cli
     printed = {row.label: row.cells[0].value for row in page.amounts.rows}
     assert printed == {"Beviljat": 150_000 * KR, "Förbrukat": 125_000 * KR}
 
-    db_session.commit()
+
+def check_command(story, app):
+    story.session.commit()
     output = (
         app.test_cli_runner()
         .invoke(cli.command, ["2017", "--as-of", "2017-12-31", "--json"])
