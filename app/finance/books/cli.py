@@ -10,8 +10,8 @@ from flask.cli import AppGroup
 from app.documents.files.domain import MAX_UPLOAD_SIZE
 from app.finance.books import documents
 from app.finance.books.domain import CHART_WORDS, charts, checks, outcome
-from app.finance.books.domain.ledger import Balances, Ledger
 from app.finance.books.domain.lines import all_lines
+from app.finance.books.domain.parsed import Balances, ParsedFile
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.money import format_kronor, to_kronor
 
@@ -24,26 +24,26 @@ commands = AppGroup("books", help="The books that somebody else keeps.")
 def read(file: IO[bytes], *, as_json: bool) -> None:
     """Show what is understood of a SIE file or a balance list. - is standard input."""
     try:
-        ledger = documents.read(file.read(MAX_UPLOAD_SIZE + 1))
+        parsed = documents.read(file.read(MAX_UPLOAD_SIZE + 1))
     except DomainError as error:
         raise click.ClickException(format_error(error)) from error
     if as_json:
-        click.echo(json.dumps(_as_json(ledger), ensure_ascii=False, indent=2, default=str))
+        click.echo(json.dumps(_as_json(parsed), ensure_ascii=False, indent=2, default=str))
     else:
-        click.echo("\n".join(_as_text(ledger)))
+        click.echo("\n".join(_as_text(parsed)))
 
 
-def _suggested(ledger: Ledger, accounts: Balances) -> dict[str, outcome.Belonging]:
-    chart, lines = charts.chart_of(ledger), all_lines()
+def _suggested(parsed: ParsedFile, accounts: Balances) -> dict[str, outcome.Belonging]:
+    chart, lines = charts.chart_of(parsed), all_lines()
     keys = accounts.opening | accounts.amounts
     return {
-        key: outcome.Belonging(charts.suggested_line(ledger, chart, key, lines)) for key in keys
+        key: outcome.Belonging(charts.suggested_line(parsed, chart, key, lines)) for key in keys
     }
 
 
-def _result(ledger: Ledger, year: Balances) -> int:
+def _result(parsed: ParsedFile, year: Balances) -> int:
     """Return årets resultat without the booking that moves it to equity."""
-    places = _suggested(ledger, year)
+    places = _suggested(parsed, year)
     return -sum(
         ore
         for account, ore in year.amounts.items()
@@ -55,45 +55,45 @@ def _amount(ore: int) -> str:
     return f"{to_kronor(ore):.2f}"
 
 
-def _as_json(ledger: Ledger) -> dict[str, Any]:
+def _as_json(parsed: ParsedFile) -> dict[str, Any]:
     return {
-        "form": ledger.form,
-        "program": ledger.program,
-        "encoding": ledger.encoding,
-        "company": ledger.company,
-        "organisation_number": ledger.organisation_number,
-        "chart": charts.chart_of(ledger),
-        "made_on": ledger.made_on,
-        "booked_to": checks.likely_end(ledger),
-        "accounts": ledger.accounts,
-        "dimensions": ledger.dimensions,
-        "vouchers": ledger.vouchers,
-        "checksum": ledger.checksum,
-        "skipped": ledger.skipped,
-        "passed_over": ledger.passed_over,
-        "remarks": ledger.remarks,
-        "years": {index: _year_as_json(ledger, year) for index, year in _years(ledger)},
+        "form": parsed.form,
+        "program": parsed.program,
+        "encoding": parsed.encoding,
+        "company": parsed.company,
+        "organisation_number": parsed.organisation_number,
+        "chart": charts.chart_of(parsed),
+        "made_on": parsed.made_on,
+        "booked_to": checks.likely_end(parsed),
+        "accounts": parsed.accounts,
+        "dimensions": parsed.dimensions,
+        "vouchers": parsed.vouchers,
+        "checksum": parsed.checksum,
+        "skipped": parsed.skipped,
+        "passed_over": parsed.passed_over,
+        "remarks": parsed.remarks,
+        "years": {index: _year_as_json(parsed, year) for index, year in _years(parsed)},
     }
 
 
-def _years(ledger: Ledger) -> list[tuple[int, Balances]]:
+def _years(parsed: ParsedFile) -> list[tuple[int, Balances]]:
     return sorted(
-        ((index, one) for index, one in ledger.years.items() if one.amounts), reverse=True
+        ((index, one) for index, one in parsed.years.items() if one.amounts), reverse=True
     )
 
 
-def _year_as_json(ledger: Ledger, year: Balances) -> dict[str, Any]:
+def _year_as_json(parsed: ParsedFile, year: Balances) -> dict[str, Any]:
     amounts = year.amounts
     return {
         "starts_on": year.starts_on,
         "ends_on": year.ends_on,
         "state": checks.standing(year),
         **dict(zip(("sum_ib", "sum_ub", "sum_res"), map(_amount, year.sums), strict=True)),
-        "result": _amount(_result(ledger, year)),
+        "result": _amount(_result(parsed, year)),
         "balances": [
             {
                 "account": account,
-                "name": ledger.names.get(account, ""),
+                "name": parsed.names.get(account, ""),
                 "opening": _amount(year.opening.get(account, 0)),
                 "closing": _amount(amounts.get(account, 0)),
                 "suggested_line": place.line,
@@ -103,23 +103,23 @@ def _year_as_json(ledger: Ledger, year: Balances) -> dict[str, Any]:
                     if account in parts
                 },
             }
-            for account, place in sorted(_suggested(ledger, year).items())
+            for account, place in sorted(_suggested(parsed, year).items())
             if amounts.get(account) is not None or year.opening.get(account)
         ],
-        "objects": {key: ledger.names.get(key, "") for key in sorted(year.parts)},
+        "objects": {key: parsed.names.get(key, "") for key in sorted(year.parts)},
     }
 
 
-def _as_text(ledger: Ledger) -> Iterator[str]:
-    yield from (f"{term}: {value}" for term, value in ledger.facts() if value)
-    yield f"Kontoplan: {CHART_WORDS[charts.chart_of(ledger)]}"
-    yield from ledger.remarks
-    for index, year in _years(ledger):
+def _as_text(parsed: ParsedFile) -> Iterator[str]:
+    yield from (f"{term}: {value}" for term, value in parsed.facts() if value)
+    yield f"Kontoplan: {CHART_WORDS[charts.chart_of(parsed)]}"
+    yield from parsed.remarks
+    for index, year in _years(parsed):
         called = f"{year.starts_on}–{year.ends_on}" if year.ends_on else f"År {index}"
         yield f"\n{called}: {checks.STANDING_WORDS[checks.standing(year)]}"
         for account, ore in sorted(year.amounts.items()):
-            yield f"  {ledger.called(account):<50.50}{_amount(ore):>16}"
+            yield f"  {parsed.called(account):<50.50}{_amount(ore):>16}"
             for key, parts in sorted(year.parts.items()):
                 if account in parts:
-                    yield f"    varav {ledger.called(key):<42.42}{_amount(parts[account]):>16}"
-        yield f"  Årets resultat: {format_kronor(_result(ledger, year))}"
+                    yield f"    varav {parsed.called(key):<42.42}{_amount(parts[account]):>16}"
+        yield f"  Årets resultat: {format_kronor(_result(parsed, year))}"

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from app.documents.files.domain import MAX_UPLOAD_SIZE
 from app.finance.books.domain import balance_list, checks, sie
-from app.finance.books.domain.ledger import Ledger
+from app.finance.books.domain.parsed import ParsedFile
 from app.kernel.core.errors import DomainError
 from app.kernel.text import cleaning, sensitive, table_reader
 from app.kernel.text.parsing import ParseError
@@ -17,7 +17,7 @@ _UNSEEN = re.compile("[\x00-\x1f\x7f]")
 _LONGEST_NAME = 120
 
 
-def read(content: bytes) -> Ledger:
+def read(content: bytes) -> ParsedFile:
     """Return what a SIE file or a balance list says.
 
     Raises:
@@ -27,19 +27,19 @@ def read(content: bytes) -> Ledger:
         raise DomainError("books.too_large")
     if not content.strip():
         raise DomainError("books.empty")
-    ledger = checks.checked(sie.read(content) if sie.is_sie(content) else _list(content))
+    parsed = checks.checked(sie.read(content) if sie.is_sie(content) else _list(content))
     return replace(
-        ledger,
-        program=_name(ledger.program),
-        company=_name(ledger.company),
-        chart=_name(ledger.chart),
-        organisation_number=_name(ledger.organisation_number),
-        names={key: _name(name) for key, name in ledger.names.items()},
-        dimensions={key: _name(name) for key, name in ledger.dimensions.items()},
+        parsed,
+        program=_name(parsed.program),
+        company=_name(parsed.company),
+        chart=_name(parsed.chart),
+        organisation_number=_name(parsed.organisation_number),
+        names={key: _name(name) for key, name in parsed.names.items()},
+        dimensions={key: _name(name) for key, name in parsed.dimensions.items()},
     )
 
 
-def _list(content: bytes) -> Ledger:
+def _list(content: bytes) -> ParsedFile:
     start = content[:2048]
     if _WEB_PAGE.search(start):
         raise DomainError("books.web_page")

@@ -10,7 +10,6 @@ from wtforms.fields.choices import SelectChoice  # type: ignore[attr-defined]  #
 from wtforms.validators import Optional, ValidationError
 
 from app.finance.books.domain import CHART_WORDS, AccountChart, charts, checks
-from app.finance.books.domain.ledger import dimension_of
 from app.finance.books.domain.lines import (
     NOTE_SECTIONS,
     SECTION_WORDS,
@@ -19,6 +18,7 @@ from app.finance.books.domain.lines import (
     as_read,
 )
 from app.finance.books.domain.outcome import Belonging
+from app.finance.books.domain.parsed import dimension_of
 from app.finance.books.domain.suggestions import name_project
 from app.finance.books.models import Book
 from app.finance.books.services import NEW_LINE, TYPED_WORDS, Period
@@ -82,20 +82,20 @@ class PeriodForm(VersionForm):
     dimension = RadioField("Indelningen som visar insatserna")
 
     def __init__(self, book: Book) -> None:
-        ledger = book.ledger
+        parsed = book.parsed
         own_end = None if book.year_index else book.ends_on
         super().__init__(
             version=book.version_id,
             year_index=book.year_index,
-            ends_on=own_end or checks.propose_end(ledger),
+            ends_on=own_end or checks.propose_end(parsed),
             previous_year_confirmed=(
-                book.previous_year_confirmed if own_end else checks.propose_previous_year(ledger)
+                book.previous_year_confirmed if own_end else checks.propose_previous_year(parsed)
             ),
             chart=book.chart.value,
             dimension=book.dimension,
         )
         self.book = book
-        ends = {index: one.ends_on for index, one in ledger.years.items() if one.ends_on}
+        ends = {index: one.ends_on for index, one in parsed.years.items() if one.ends_on}
         if ends.keys() == {0, -1}:
             self.year_index.choices = {
                 "0": str(ends[0].year),
@@ -103,12 +103,12 @@ class PeriodForm(VersionForm):
             }
         else:
             del self.year_index
-        if -1 not in ledger.years:
+        if -1 not in parsed.years:
             del self.previous_year_confirmed
         elif -1 in ends:
             label = f"Hela {ends[-1].year} var bokfört när filen skapades"
             self.previous_year_confirmed.label.text = label
-        if len(used := ledger.used_dimensions()) > 1:
+        if len(used := parsed.used_dimensions()) > 1:
             self.dimension.choices = used
         else:
             del self.dimension
@@ -117,7 +117,7 @@ class PeriodForm(VersionForm):
     def service_kwargs(self) -> dict[str, Any]:
         """Return what was answered."""
         index = self.year_index.data if "year_index" in self else 0
-        ends_on: Any = self.book.ledger.years[index].ends_on if index else self.ends_on.data
+        ends_on: Any = self.book.parsed.years[index].ends_on if index else self.ends_on.data
         dimension = self.dimension.data if "dimension" in self else self.book.dimension
         confirmed = "previous_year_confirmed" in self and self.previous_year_confirmed.data
         return {
@@ -174,7 +174,7 @@ def _offer_activities(
 ) -> dict[Activity, str]:
     """Return the known activities, and a new project of the key's own name if there is none."""
     offered = dict(choices)
-    name = name_project(book.ledger, key)
+    name = name_project(book.parsed, key)
     if place.activity and not (place.activity.is_funded or place.activity.project_id):
         offered[place.activity] = f"Nytt eget projekt: {name}"
     elif not any(as_read(activity.name) == as_read(name) for activity in choices):
@@ -189,17 +189,17 @@ def placing_form(
     activities: Mapping[Activity, str],
 ) -> PlacingForm:
     """Return the form of one book. ``places`` has suggestions where nobody has answered."""
-    ledger = book.ledger
+    parsed = book.parsed
     by_value: dict[str, Activity] = {}
     fields: dict[str, Any] = {}
     for key in book.to_place:
-        place, called = places[key], ledger.called(key)
+        place, called = places[key], parsed.called(key)
         choices = _line_choices(book, key, lines)
         fields[_field("rad", key)] = SelectField(
             f"Rad för {called}", [Optional()], choices=choices, default=place.line or ""
         )
         section = lines[place.line].section if place.line else None
-        is_cost = StatementSection.COST in (section, charts.section_of(ledger, book.chart, key))
+        is_cost = StatementSection.COST in (section, charts.section_of(parsed, book.chart, key))
         if is_cost or place.activity:
             offered = _offer_activities(book, key, place, activities)
             by_value |= {_value_of(activity): activity for activity in offered}
@@ -214,12 +214,12 @@ def placing_form(
     form.activities, new_keys = by_value, set(book.new)
     for field in form:
         field.flags.optional = False
-    year = ledger.years[book.year_index]
+    year = parsed.years[book.year_index]
     amounts = year.amounts | {key: sum(parts.values()) for key, parts in year.parts.items()}
     form.rows = [
         PlaceRow(
             key,
-            ledger.called(key),
+            parsed.called(key),
             amounts.get(key, 0),
             key in new_keys,
             form[_field("rad", key)],
@@ -239,13 +239,13 @@ def _field(kind: str, key: str) -> str:
 def _line_choices(book: Book, key: str, lines: Mapping[str, BookLine]) -> list[SelectChoice]:
     choices = [
         SelectChoice(line.key, line.name, optgroup=SECTION_WORDS[line.section])
-        for line in charts.fitting(book.ledger, key, lines)
+        for line in charts.fitting(book.parsed, key, lines)
     ]
     if dimension_of(key):
         choices.insert(0, SelectChoice("", "Samma rad som kontot"))
     elif key not in book.placed_keys:
         choices.insert(0, SelectChoice("", "Välj en rad"))
-    name = book.ledger.names.get(key, "")
+    name = book.parsed.names.get(key, "")
     if book.own_line_section(key) and name not in {one.label for one in choices}:
         choices.append(SelectChoice(NEW_LINE, f"Ny rad: {name}", optgroup="Egen rad"))
     return choices

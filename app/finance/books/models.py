@@ -16,9 +16,9 @@ from sqlalchemy import (
 from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
 from app.finance.books.domain import STATE_TAGS, AccountChart, BookState, charts
-from app.finance.books.domain.ledger import Ledger, dimension_of
 from app.finance.books.domain.lines import NOTE_SECTIONS, StatementSection, as_read
 from app.finance.books.domain.outcome import period_words
+from app.finance.books.domain.parsed import ParsedFile, dimension_of
 from app.kernel.database.db import Base, enum_check
 
 _IN_USE = text("state = 'in_use'")
@@ -41,7 +41,7 @@ class Book(Base):
     state: Mapped[BookState] = mapped_column(default=BookState.READ)
     filename: Mapped[str]
     sha256: Mapped[str]
-    content: Mapped[dict[str, Any]]  # a ``Ledger``
+    content: Mapped[dict[str, Any]]  # a ``ParsedFile``
     # The file itself, packed, if the office wanted it kept. Here, so that it goes with the book.
     packed: Mapped[bytes | None] = mapped_column(LargeBinary, deferred=True)
     has_file: Mapped[bool] = column_property(packed.is_not(None))
@@ -62,14 +62,14 @@ class Book(Base):
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
     @cached_property
-    def ledger(self) -> Ledger:
+    def parsed(self) -> ParsedFile:
         """Return what the file said."""
-        return Ledger.restored(self.content)
+        return ParsedFile.restored(self.content)
 
     @property
     def has_previous_year(self) -> bool:
         """Say whether the file has comparison figures for the year before the one that is used."""
-        return self.year_index - 1 in self.ledger.years
+        return self.year_index - 1 in self.parsed.years
 
     @property
     def placed_keys(self) -> set[str]:
@@ -79,7 +79,7 @@ class Book(Base):
     @property
     def to_place(self) -> list[str]:
         """Return the keys of its accounts with a balance, and of their objects."""
-        return self.ledger.to_place(self.year_index, self.dimension)
+        return self.parsed.to_place(self.year_index, self.dimension)
 
     @property
     def new(self) -> list[str]:
@@ -97,14 +97,14 @@ class Book(Base):
 
         An account that one of them has no name for is taken to be the same.
         """
-        names = {as_read(one.ledger.names.get(key, "")) for one in (self, other)}
+        names = {as_read(one.parsed.names.get(key, "")) for one in (self, other)}
         same = len(names) == 1 or ("" in names and not dimension_of(key))
         return same and self.chart is other.chart and key in self.placed_keys
 
     def own_line_section(self, key: str) -> StatementSection | None:
         """Return where a line with the name of an account or object would stand, if anywhere."""
-        section = charts.section_of(self.ledger, self.chart, key)
-        return section if section in NOTE_SECTIONS and self.ledger.names.get(key) else None
+        section = charts.section_of(self.parsed, self.chart, key)
+        return section if section in NOTE_SECTIONS and self.parsed.names.get(key) else None
 
     @property
     def called(self) -> str:

@@ -27,7 +27,6 @@ from app.association.organisation.models import MemberOrganisation
 from app.association.organisation.queries import get_association
 from app.finance.activities.queries import list_initiatives, list_projects, read_activities
 from app.finance.books.domain import WAITING, BookState, charts, checks
-from app.finance.books.domain.ledger import Balances
 from app.finance.books.domain.lines import (
     MEMBER_PREFIX,
     BookLine,
@@ -37,6 +36,7 @@ from app.finance.books.domain.lines import (
     own_key,
 )
 from app.finance.books.domain.outcome import Belonging, BookOutcome, KeyFigures, Placing
+from app.finance.books.domain.parsed import Balances
 from app.finance.books.domain.suggestions import suggest_place
 from app.finance.books.models import Book, OwnLine, Placement, TypedYear
 from app.finance.budget.models import BudgetLine, Consultation, OwnForecast
@@ -161,10 +161,10 @@ def _outcome(
 
 def _read(placed: _Placed, known: dict[str, BookLine], *, before: bool) -> BookOutcome | None:
     book = placed.book
-    balances = book.ledger.years.get(book.year_index - before)
+    balances = book.parsed.years.get(book.year_index - before)
     if balances is None or book.ends_on is None:
         return None
-    placing = Placing(placed.places, known, book.ledger.names, book.dimension, placed.activities)
+    placing = Placing(placed.places, known, book.parsed.names, book.dimension, placed.activities)
     year = book.ends_on.year - before
     ends_on = date(year, 12, 31) if before else book.ends_on
     opening = None
@@ -290,9 +290,9 @@ def _waiting(*, first: date, last: date) -> Select[Book]:
 
 def stranger(session: Session, found: Book) -> bool:
     """Say whether a file has another organisation number than the association."""
-    numbers = found.ledger.organisation_number, get_association(session).organisation_number
+    numbers = found.parsed.organisation_number, get_association(session).organisation_number
     theirs, own = (re.sub(r"\D", "", one)[-10:] for one in numbers)
-    return bool(found.ledger.organisation_number) and theirs != own
+    return bool(found.parsed.organisation_number) and theirs != own
 
 
 def earlier_places(session: Session, found: Book) -> dict[str, Belonging]:
@@ -320,7 +320,7 @@ def list_choices(session: Session, book: Book) -> list[Activity]:
 def suggestions(session: Session, book: Book) -> dict[str, Belonging]:
     """Return where the new accounts and objects probably belong."""
     known, choices = lines(session), list_choices(session, book)
-    return {key: suggest_place(book.ledger, book.chart, key, known, choices) for key in book.new}
+    return {key: suggest_place(book.parsed, book.chart, key, known, choices) for key in book.new}
 
 
 def describe_place(place: Belonging, known: Mapping[str, BookLine]) -> str:
@@ -351,7 +351,7 @@ def breaks_of(session: Session, found: Book) -> list[checks.OpeningGap]:
 
 def _breaks(session: Session, placed: _Placed) -> list[checks.OpeningGap]:
     found = placed.book
-    opened = found.ledger.years[found.year_index].opening
+    opened = found.parsed.years[found.year_index].opening
     if not (found.ends_on and opened):
         return []
     end = date(found.ends_on.year - 1, 12, 31)
@@ -359,14 +359,14 @@ def _breaks(session: Session, placed: _Placed) -> list[checks.OpeningGap]:
     if not earlier:
         return []
     last, known = earlier[0].book, lines(session)
-    closed = last.ledger.years[last.year_index].closing
+    closed = last.parsed.years[last.year_index].closing
     if closed.keys() & opened.keys() and last.chart is found.chart:
         equity = [
             key
             for key, place in {**earlier[0].places, **placed.places}.items()
             if place.line and known[place.line].section is StatementSection.EQUITY
         ]
-        return checks.breaks(closed, opened, last.ledger.names | found.ledger.names, equity)
+        return checks.breaks(closed, opened, last.parsed.names | found.parsed.names, equity)
     # Somebody else keeps the books now, on other accounts: only the sums can be compared.
     was, now = db.or_404(_outcome(earlier[0], known)), db.or_404(_outcome(placed, known))
     return checks.breaks_by_section(was, db.or_404(now.opening))
@@ -394,7 +394,7 @@ def _list_better_places(session: Session, placed: _Placed) -> list[charts.Better
     if book.places_reviewed:
         return []
     on_lines = {key: place.line for key, place in placed.places.items() if place.line}
-    better = [*charts.find_better_places(book.ledger, book.chart, on_lines, lines(session))]
+    better = [*charts.find_better_places(book.parsed, book.chart, on_lines, lines(session))]
     if not better:
         return []
     reviewed = (

@@ -125,8 +125,8 @@ def period(book_id: int) -> ViewResponse:
     return form.render(
         "finance/books/period.html",
         book=book,
-        likely=checks.likely_end(book.ledger),
-        shows_end=checks.shows_end(book.ledger),
+        likely=checks.likely_end(book.parsed),
+        shows_end=checks.shows_end(book.parsed),
         stranger=queries.stranger(db.session(), book),
     )
 
@@ -187,7 +187,7 @@ def show(book_id: int) -> ViewResponse:
         breaks=queries.breaks_of(session, book),
         stranger=queries.stranger(session, book),
         chart=domain.CHART_WORDS[book.chart],
-        standing=checks.STANDING_WORDS[checks.standing(book.ledger.years[book.year_index])],
+        standing=checks.STANDING_WORDS[checks.standing(book.parsed.years[book.year_index])],
         events=audit_log.list_entries(session, book),
     )
 
@@ -196,10 +196,10 @@ def _describe_consequences(book: Book) -> Iterator[str]:
     """Yield what the office may not expect of taking a file into use."""
     if book.state is BookState.IN_USE or book.ends_on is None:
         return
-    session, year, ledger = db.session(), book.ends_on.year, book.ledger
-    last_seen = ledger.last_voucher_on or ledger.made_on
+    session, year, parsed = db.session(), book.ends_on.year, book.parsed
+    last_seen = parsed.last_voucher_on or parsed.made_on
     if last_seen and not book.year_index and last_seen < book.ends_on.replace(day=1):
-        fact = "Filens sista verifikation är från" if ledger.last_voucher_on else "Filen skapades"
+        fact = "Filens sista verifikation är från" if parsed.last_voucher_on else "Filen skapades"
         yield f"{fact} {last_seen}, men den anges gälla till och med {book.ends_on}."
     outcomes = queries.outcomes(session, [year - 1, year])
     if current := outcomes.get(year):
@@ -208,10 +208,10 @@ def _describe_consequences(book: Book) -> Iterator[str]:
             yield f"Filen ersätter jämförelsetalen för hela {year} ur {other.filename}."
         elif current.ends_on > book.ends_on:
             yield f"{other.filename} går till {current.ends_on} och förblir årets senaste fil."
-        elif ledger.made_on and other.ledger.made_on and ledger.made_on < other.ledger.made_on:
+        elif parsed.made_on and other.parsed.made_on and parsed.made_on < other.parsed.made_on:
             yield (
-                f"Filen skapades {ledger.made_on} och är äldre än {other.filename} "
-                f"({other.ledger.made_on}), som används nu."
+                f"Filen skapades {parsed.made_on} och är äldre än {other.filename} "
+                f"({other.parsed.made_on}), som används nu."
             )
     previous, former = outcomes.get(year - 1), queries.in_use_to(session, book.ends_on)
     if previous and former and previous.book_id == former.id and not book.previous_year_confirmed:

@@ -15,8 +15,8 @@ from app.documents.files.domain import clean_filename
 from app.finance.activities.services import resolve_activity, set_direction, store_activity
 from app.finance.books import documents, domain, queries
 from app.finance.books.domain import AccountChart, BookEvent, BookState, charts, checks, outcome
-from app.finance.books.domain.ledger import Ledger, dimension_of
 from app.finance.books.domain.lines import SECTION_WORDS, StatementSection, as_read, own_key
+from app.finance.books.domain.parsed import ParsedFile, dimension_of
 from app.finance.books.domain.sie import LOST
 from app.finance.books.models import Book, OwnLine, Placement, TypedYear
 from app.finance.budget import queries as budget_queries
@@ -50,15 +50,15 @@ class Brought:
 
     filename: str
     sha256: str
-    ledger: Ledger
+    parsed: ParsedFile
     packed: bytes | None
 
 
 def read(filename: str, content: bytes, *, keep: bool = True) -> Brought:
     """Return what a book would hold of a file; raises DomainError with the cause."""
-    ledger = checks.to_keep(documents.read(content))
+    parsed = checks.to_keep(documents.read(content))
     packed = zlib.compress(content) if keep else None
-    return Brought(clean_filename(filename), hashlib.sha256(content).hexdigest(), ledger, packed)
+    return Brought(clean_filename(filename), hashlib.sha256(content).hexdigest(), parsed, packed)
 
 
 def _lock(session: Session, book: Book | None = None, version: int = 0) -> None:
@@ -79,29 +79,29 @@ def add(session: Session, *, actor: Actor, brought: Brought) -> Book:
     same = [one for one in known if one.sha256 == brought.sha256 and one.state in domain.WAITING]
     if same:
         return same[0]
-    ledger = replace(brought.ledger, names=_mended(brought.ledger.names, known))
+    parsed = replace(brought.parsed, names=_mended(brought.parsed.names, known))
     book = Book(
         filename=brought.filename,
         sha256=brought.sha256,
-        content=ledger.stored(),
+        content=parsed.stored(),
         packed=brought.packed,
         read_on=clock.today(),
         read_by=actor.name,
-        chart=_confirmed_chart(ledger, known) or charts.chart_of(ledger),
-        dimension=next(iter(ledger.used_dimensions()), ""),
+        chart=_confirmed_chart(parsed, known) or charts.chart_of(parsed),
+        dimension=next(iter(parsed.used_dimensions()), ""),
     )
-    if known and known[0].dimension in ledger.used_dimensions():
+    if known and known[0].dimension in parsed.used_dimensions():
         book.dimension = known[0].dimension
     session.add(book)
     _note(session, actor, book, "read", f"läste in {book.filename}", sha256=book.sha256)
     return book
 
 
-def _confirmed_chart(ledger: Ledger, known: list[Book]) -> AccountChart | None:
+def _confirmed_chart(parsed: ParsedFile, known: list[Book]) -> AccountChart | None:
     """Return the chart of a book in use with the same accounts, so that its places carry over."""
     in_use = (book for book in known if book.state is BookState.IN_USE)
-    alike = (book for book in in_use if book.ledger.chart == ledger.chart)
-    return next((book.chart for book in alike if charts.share_accounts(ledger, book.ledger)), None)
+    alike = (book for book in in_use if book.parsed.chart == parsed.chart)
+    return next((book.chart for book in alike if charts.share_accounts(parsed, book.parsed)), None)
 
 
 def _mended(names: dict[str, str], known: list[Book]) -> dict[str, str]:
@@ -109,7 +109,7 @@ def _mended(names: dict[str, str], known: list[Book]) -> dict[str, str]:
 
     def whole(key: str, name: str) -> str:
         pattern = re.escape(name).replace(LOST, f"[^{LOST}]")
-        earlier = (one.ledger.names.get(key, "") for one in known)
+        earlier = (one.parsed.names.get(key, "") for one in known)
         return next((one for one in earlier if re.fullmatch(pattern, one)), name)
 
     return {key: whole(key, name) if LOST in name else name for key, name in names.items()}
@@ -129,9 +129,9 @@ class Period:
 def confirm(session: Session, *, actor: Actor, book: Book, version: int, period: Period) -> None:
     """Note what the books are of, and give them the places that earlier books have."""
     _lock(session, book, version)
-    if book.state not in domain.WAITING or period.year_index not in book.ledger.years:
+    if book.state not in domain.WAITING or period.year_index not in book.parsed.years:
         raise DomainError("transition.not_allowed")
-    checks.check_end(book.ledger.years[period.year_index], period.ends_on, clock.today())
+    checks.check_end(book.parsed.years[period.year_index], period.ends_on, clock.today())
     book.ends_on, book.year_index = period.ends_on, period.year_index
     book.chart, book.dimension = period.chart, period.dimension
     book.previous_year_confirmed = period.previous_year_confirmed and book.has_previous_year
@@ -232,13 +232,13 @@ def _resolve(
     activity = resolve_activity(session, place.activity) if place.activity else None
     line, lines = place.line, queries.lines(session)
     if line == NEW_LINE and (section := book.own_line_section(key)):
-        name = book.ledger.names[key]
+        name = book.parsed.names[key]
         owner = activity if section is StatementSection.COST else None
         line = next(iter(_namesakes(session, name, section)), None) or add_line(
             session, actor=actor, name=name, section=section, activity=owner
         )
-    elif line and line not in {fit.key for fit in charts.fitting(book.ledger, key, lines)}:
-        raise DomainError("books.wrong_line", key=book.ledger.called(key))
+    elif line and line not in {fit.key for fit in charts.fitting(book.parsed, key, lines)}:
+        raise DomainError("books.wrong_line", key=book.parsed.called(key))
     set_direction(session, activity, line)
     return outcome.Belonging(line, activity)
 
@@ -251,11 +251,11 @@ def _move(
     if not places:
         return False
     names = partial(queries.describe_place, known=queries.lines(session))
-    replaced = [(book.ledger.called(key), names(before[key])) for key in places if key in before]
+    replaced = [(book.parsed.called(key), names(before[key])) for key in places if key in before]
     for key, to in places.items():
         _put(session, book, key, to)
     flag_modified(book, "state")  # a page that shows the former places is out of date
-    what = pluralize(len(places), book.ledger.called(next(iter(places))), "konton och objekt")
+    what = pluralize(len(places), book.parsed.called(next(iter(places))), "konton och objekt")
     now = {key: names(to) for key, to in places.items()}
     _note(session, actor, book, "placed", f"placerade {what}", replaced=replaced, now=now)
     return True

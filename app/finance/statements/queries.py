@@ -243,7 +243,7 @@ def _faults(
     year = outcome.year
     yield from checks.added(tables)
     if waiting := books.waiting(session, year):
-        yield checks.unplaced([*map(waiting.ledger.called, waiting.unplaced)], waiting.place)
+        yield checks.unplaced([*map(waiting.parsed.called, waiting.unplaced)], waiting.place)
     if not outcome.compared:
         yield from checks.broken(year, books.breaks(session, year))
     yield from checks.changed(tables, signed, year)

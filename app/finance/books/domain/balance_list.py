@@ -12,8 +12,8 @@ from itertools import accumulate
 from dateutil.relativedelta import relativedelta
 
 from app.finance.books.domain.checks import YearBalance, standing
-from app.finance.books.domain.ledger import Balances, Ledger, is_balance, object_key
 from app.finance.books.domain.outcome import is_year_end
+from app.finance.books.domain.parsed import Balances, ParsedFile, is_balance, object_key
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text import cleaning, parsing
@@ -266,7 +266,7 @@ def _report(rows: Rows) -> _Sheet | None:
     return found if (found := _sheet(named)) and found.entries else None
 
 
-def read(sheets: Sequence[tuple[str, Rows]]) -> Ledger:
+def read(sheets: Sequence[tuple[str, Rows]]) -> ParsedFile:
     """Return what the sheets say; a later one counts when it has other accounts than the first.
 
     Raises:
@@ -275,42 +275,42 @@ def read(sheets: Sequence[tuple[str, Rows]]) -> Ledger:
     found = [(name, sheet) for name, rows in sheets if (sheet := _sheet(rows) or _report(rows))]
     if not found:
         raise DomainError("books.no_heading")
-    ledger, entries = Ledger("Saldolista"), list[_Entry]()
+    parsed, entries = ParsedFile("Saldolista"), list[_Entry]()
     for name, sheet in found:
         above, more = sheet.above, sheet.entries
         if {one.account for one in entries} & {one.account for one in more}:
-            ledger.remarks.append(f"Bladet {name} har samma konton en gång till och är inte läst.")
+            parsed.remarks.append(f"Bladet {name} har samma konton en gång till och är inte läst.")
         elif more:
             if any(map(_THOUSANDS.search, above)):
                 raise DomainError("books.thousands")
             if not entries:
-                _read_title(ledger, above)
+                _read_title(parsed, above)
             entries += more
-            ledger.passed_over += sheet.passed_over
-    whole = _with_entries(ledger, entries)
+            parsed.passed_over += sheet.passed_over
+    whole = _with_entries(parsed, entries)
     doubtful = [entry for entry in entries if _SUM.match(entry.name)]
     if doubtful and standing(whole.years[0]) is YearBalance.BROKEN:
         # They are sums of something else if the books balance without them.
-        ledger.passed_over += map(_describe_entry, doubtful)
-        without = _with_entries(ledger, [entry for entry in entries if entry not in doubtful])
+        parsed.passed_over += map(_describe_entry, doubtful)
+        without = _with_entries(parsed, [entry for entry in entries if entry not in doubtful])
         return whole if standing(without.years[0]) is YearBalance.BROKEN else without
     return whole
 
 
-def _with_entries(empty: Ledger, entries: list[_Entry]) -> Ledger:
-    ledger = deepcopy(empty)
-    _fill(ledger, entries)
-    for year in ledger.years.values():
-        ledger.remarks += [one for one in _turn_signs(year) if one not in ledger.remarks]
-    return ledger
+def _with_entries(empty: ParsedFile, entries: list[_Entry]) -> ParsedFile:
+    parsed = deepcopy(empty)
+    _fill(parsed, entries)
+    for year in parsed.years.values():
+        parsed.remarks += [one for one in _turn_signs(year) if one not in parsed.remarks]
+    return parsed
 
 
-def _read_title(ledger: Ledger, above: list[str]) -> None:
+def _read_title(parsed: ParsedFile, above: list[str]) -> None:
     cells = [cell for row in above for cell in row.split(" | ")]
-    ledger.company = next((cell for cell in cells if "förbund" in cell.lower()), "")
+    parsed.company = next((cell for cell in cells if "förbund" in cell.lower()), "")
     text = " | ".join(map(cleaning.fold_for_search, cells))
-    ledger.organisation_number = next(iter(_NUMBER.findall(text)), "")
-    ledger.made_on = next(_days(" ".join(_PRINTED.findall(text))), None)
+    parsed.organisation_number = next(iter(_NUMBER.findall(text)), "")
+    parsed.made_on = next(_days(" ".join(_PRINTED.findall(text))), None)
     text = _PRINTED.sub("", _NUMBER.sub("", text))
     text = _SHORT_MONTHS.sub(_as_days, _SHORT_DAYS.sub(r"20\1 - 20\2", text))
     text = _NAMED_MONTH.sub(_as_number, text)
@@ -322,8 +322,8 @@ def _read_title(ledger: Ledger, above: list[str]) -> None:
     ends = days[1::2] or days or [date(int(year), 12, 31) for year in _YEAR.findall(text)]
     if ends:
         year = max(ends).year
-        ledger.covers_to_on = min(day for day in ends if day.year == year)
-        ledger.years[0] = Balances(date(year, 1, 1), date(year, 12, 31))
+        parsed.covers_to_on = min(day for day in ends if day.year == year)
+        parsed.years[0] = Balances(date(year, 1, 1), date(year, 12, 31))
 
 
 def _as_number(named: re.Match[str]) -> str:
@@ -343,8 +343,8 @@ def _days(text: str) -> Iterator[date]:
             yield parsing.parse_date(written)
 
 
-def _fill(ledger: Ledger, entries: list[_Entry]) -> None:
-    own, last = ledger.years.setdefault(0, Balances()), Balances()
+def _fill(parsed: ParsedFile, entries: list[_Entry]) -> None:
+    own, last = parsed.years.setdefault(0, Balances()), Balances()
     seen: dict[tuple[str, str], int] = {}
     parted = sum_by_key(
         (one.account, one.closing if one.apart.strip("|") else 0) for one in entries
@@ -352,7 +352,7 @@ def _fill(ledger: Ledger, entries: list[_Entry]) -> None:
     for one in entries:
         if (first := seen.setdefault((one.account, one.apart), one.row)) != one.row:
             raise DomainError("books.twice", account=one.account, first=first, row=one.row)
-        ledger.names.setdefault(one.account, one.name)
+        parsed.names.setdefault(one.account, one.name)
         if not one.apart.strip("|") and one.closing and one.closing == parted[one.account]:
             continue  # the sum of its objects, which have rows of their own
         own.opening[one.account] = own.opening.get(one.account, 0) + one.opening
@@ -364,13 +364,13 @@ def _fill(ledger: Ledger, entries: list[_Entry]) -> None:
                 code, name = one.object.removesuffix(name), name.lstrip(" -")
                 part = year.parts.setdefault(key := object_key(_OBJECTS, code or name), {})
                 part[one.account] = part.get(one.account, 0) + ore
-                ledger.names[key] = name
+                parsed.names[key] = name
     own.opening = {account: ore for account, ore in own.opening.items() if ore}
     if not all(map(is_balance, own.opening)):
         own.opening = {}  # of a month within the year
-    ledger.accounts = len(parted)
-    if last.amounts and is_year_end(ledger.covers_to_on or date.max):
-        ledger.years[-1] = last
+    parsed.accounts = len(parted)
+    if last.amounts and is_year_end(parsed.covers_to_on or date.max):
+        parsed.years[-1] = last
 
 
 def _turn_signs(year: Balances) -> Iterator[str]:

@@ -5,7 +5,6 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple, TypeVar
 
 from app.finance.books.domain import AccountChart
-from app.finance.books.domain.ledger import Ledger, dimension_of, is_balance
 from app.finance.books.domain.lines import (
     ACCUMULATED,
     ACQUISITION,
@@ -17,6 +16,7 @@ from app.finance.books.domain.lines import (
     as_read,
     is_member,
 )
+from app.finance.books.domain.parsed import ParsedFile, dimension_of, is_balance
 
 K = TypeVar("K")
 # How an account's number begins, by line; the longest beginning wins.
@@ -146,19 +146,19 @@ _TELLING_BALANCES = {
 }
 
 
-def chart_of(ledger: Ledger) -> AccountChart:
+def chart_of(parsed: ParsedFile) -> AccountChart:
     """Return the chart that most of the telling accounts follow, and BAS when none tells.
 
     SIE has no name for Kommun-Bas, so programs write a BAS name whatever the accounts are.
     """
-    if "kommun" in ledger.chart.lower():
+    if "kommun" in parsed.chart.lower():
         return AccountChart.KOMMUN_BAS
-    votes = sum(_vote_for_kommun_bas(ledger, account) for account in ledger.to_place())
+    votes = sum(_vote_for_kommun_bas(parsed, account) for account in parsed.to_place())
     return AccountChart.KOMMUN_BAS if votes > 0 else AccountChart.BAS
 
 
-def _vote_for_kommun_bas(ledger: Ledger, account: str) -> int:
-    name, sign = ledger.names.get(account, "").lower(), 1 if _balance(ledger, account) > 0 else -1
+def _vote_for_kommun_bas(parsed: ParsedFile, account: str) -> int:
+    name, sign = parsed.names.get(account, "").lower(), 1 if _balance(parsed, account) > 0 else -1
     return _TELLING_BALANCES.get((account[:2], sign), 0) + sum(
         account.startswith(kommun_bas) - account.startswith(bas)
         for words, bas, kommun_bas in _TELLING_NAMES
@@ -166,31 +166,31 @@ def _vote_for_kommun_bas(ledger: Ledger, account: str) -> int:
     )
 
 
-def _balance(ledger: Ledger, account: str) -> int:
+def _balance(parsed: ParsedFile, account: str) -> int:
     """Return the latest amount that a file has on an account."""
-    for _, year in sorted(ledger.years.items(), reverse=True):
+    for _, year in sorted(parsed.years.items(), reverse=True):
         for amounts in (year.closing, year.results, year.opening):
             if ore := amounts.get(account):
                 return ore
     return 0
 
 
-def share_accounts(ledger: Ledger, other: Ledger) -> bool:
+def share_accounts(parsed: ParsedFile, other: ParsedFile) -> bool:
     """Say whether most accounts of a file have the same number and name in another."""
-    accounts = ledger.to_place()
+    accounts = parsed.to_place()
     same = sum(
-        as_read(ledger.names[account]) == as_read(other.names[account])
+        as_read(parsed.names[account]) == as_read(other.names[account])
         for account in accounts
-        if account in ledger.names and account in other.names
+        if account in parsed.names and account in other.names
     )
     return 2 * same > len(accounts)
 
 
-def section_of(ledger: Ledger, chart: AccountChart, key: str) -> StatementSection | None:
+def section_of(parsed: ParsedFile, chart: AccountChart, key: str) -> StatementSection | None:
     """Return the section that an account's number points at, or an object's accounts."""
     if dimension_of(key):
-        accounts = [one for year in ledger.years.values() for one in year.parts.get(key, ())]
-        sections = {section_of(ledger, chart, account) for account in accounts}
+        accounts = [one for year in parsed.years.values() for one in year.parts.get(key, ())]
+        sections = {section_of(parsed, chart, account) for account in accounts}
         return (
             StatementSection.INCOME
             if sections == {StatementSection.INCOME}
@@ -206,7 +206,7 @@ def _by_number(chart: AccountChart, account: str) -> BookLine | None:
     return _STANDARD.get(next(found, ""))
 
 
-def fitting(ledger: Ledger, key: str, lines: Mapping[str, BookLine]) -> list[BookLine]:
+def fitting(parsed: ParsedFile, key: str, lines: Mapping[str, BookLine]) -> list[BookLine]:
     """Return the lines that an account or an object can stand on (rule PLACE)."""
     if dimension_of(key):
         return [
@@ -215,32 +215,32 @@ def fitting(ledger: Ledger, key: str, lines: Mapping[str, BookLine]) -> list[Boo
             if line.section in (StatementSection.INCOME, StatementSection.COST)
         ]
     balance = is_balance(key) or (
-        key[0] not in "345678" and not any(key in one.results for one in ledger.years.values())
+        key[0] not in "345678" and not any(key in one.results for one in parsed.years.values())
     )
     return [line for line in lines.values() if line.section.is_balance == balance]
 
 
 def suggested_line(
-    ledger: Ledger, chart: AccountChart, key: str, lines: Mapping[str, BookLine]
+    parsed: ParsedFile, chart: AccountChart, key: str, lines: Mapping[str, BookLine]
 ) -> str | None:
     """Return the key of a line; an object gets one by its name only."""
-    section, name = section_of(ledger, chart, key), ledger.names.get(key, "").lower()
+    section, name = section_of(parsed, chart, key), parsed.names.get(key, "").lower()
     if section in CURRENT_ASSETS and "koncernkonto" in name:  # a kommun is the bank
         return StatementSection.CASH.value
     if not dimension_of(key):
-        return line_by_name(name, section, lines) or _line_by_number(ledger, chart, key)
+        return line_by_name(name, section, lines) or _line_by_number(parsed, chart, key)
     is_state = section is StatementSection.INCOME and re.search(_WORDS["state"], name)
     return _named(name, _among(section, lines)) or ("state" if is_state else None)
 
 
-def _line_by_number(ledger: Ledger, chart: AccountChart, account: str) -> str | None:
+def _line_by_number(parsed: ParsedFile, chart: AccountChart, account: str) -> str | None:
     """Return the line of an account whose name points at none."""
     line = _by_number(chart, account)
     if line is None:
         return None
-    if line.key == "vat" and ledger.names.get(account):  # a VAT account says so in its name
+    if line.key == "vat" and parsed.names.get(account):  # a VAT account says so in its name
         return "other_receivables"
-    if line.key == ACQUISITION and _balance(ledger, account) < 0:
+    if line.key == ACQUISITION and _balance(parsed, account) < 0:
         return ACCUMULATED
     return line.key
 
@@ -260,14 +260,17 @@ class BetterPlace(NamedTuple):
 
 
 def find_better_places(
-    ledger: Ledger, chart: AccountChart, placed: Mapping[str, str], lines: Mapping[str, BookLine]
+    parsed: ParsedFile,
+    chart: AccountChart,
+    placed: Mapping[str, str],
+    lines: Mapping[str, BookLine],
 ) -> Iterator[BetterPlace]:
     """Yield the accounts that seem to belong on a detail line; ``placed`` is line by account."""
     for account, line in sorted(placed.items()):
         if line not in DETAIL_KEYS and not dimension_of(account):
-            suggested = suggested_line(ledger, chart, account, lines)
+            suggested = suggested_line(parsed, chart, account, lines)
             if suggested in DETAIL_KEYS:
-                yield BetterPlace(account, ledger.called(account), lines[line], lines[suggested])
+                yield BetterPlace(account, parsed.called(account), lines[line], lines[suggested])
 
 
 def line_by_name(
@@ -304,10 +307,10 @@ def _stems(name: str) -> set[str]:
     return {word.removesuffix("s") for word in re.findall(r"\w+", name.lower())}
 
 
-def names_direction(ledger: Ledger, key: str) -> bool:
+def names_direction(parsed: ParsedFile, key: str) -> bool:
     """Say whether the books themselves call a cost individinriktad or strukturell."""
-    accounts = [key, *(one for year in ledger.years.values() for one in year.parts.get(key, ()))]
-    return any(re.search("(?i)individ|struktur", ledger.names.get(one, "")) for one in accounts)
+    accounts = [key, *(one for year in parsed.years.values() for one in year.parts.get(key, ()))]
+    return any(re.search("(?i)individ|struktur", parsed.names.get(one, "")) for one in accounts)
 
 
 def suggested_initiative(name: str, initiatives: Mapping[K, str]) -> K | None:

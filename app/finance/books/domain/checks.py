@@ -7,9 +7,9 @@ from enum import StrEnum
 
 from dateutil.relativedelta import relativedelta
 
-from app.finance.books.domain.ledger import Balances, Ledger, is_balance
 from app.finance.books.domain.lines import ASSETS, DEBTS, SECTION_WORDS
 from app.finance.books.domain.outcome import BookOutcome, KeyFigures, is_year_end
+from app.finance.books.domain.parsed import Balances, ParsedFile, is_balance
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 
@@ -74,18 +74,18 @@ def is_comparable(year: Balances) -> bool:
     return whole and any(year.results.values()) and _fault(year) is None
 
 
-def checked(ledger: Ledger) -> Ledger:
+def checked(parsed: ParsedFile) -> ParsedFile:
     """Return the file with remarks on what it lacks; raises DomainError if it cannot be used."""
-    own = ledger.years.get(0, Balances())
-    if ledger.vouchers and not (own.closing or own.results):
+    own = parsed.years.get(0, Balances())
+    if parsed.vouchers and not (own.closing or own.results):
         raise DomainError("books.only_vouchers")
     if fault := _fault(own):
         raise fault
-    if len(ledger.to_place()) > MOST_ACCOUNTS:
+    if len(parsed.to_place()) > MOST_ACCOUNTS:
         raise DomainError("books.too_many", most="1 000", what="konton med belopp")
-    if max(len(one.parts) for one in ledger.years.values()) > MOST_OBJECTS:
+    if max(len(one.parts) for one in parsed.years.values()) > MOST_OBJECTS:
         raise DomainError("books.too_many", most=MOST_OBJECTS, what="objekt med belopp")
-    return replace(ledger, remarks=[*ledger.remarks, *_remarks(own, ledger.years.get(-1))])
+    return replace(parsed, remarks=[*parsed.remarks, *_remarks(own, parsed.years.get(-1))])
 
 
 def _remarks(own: Balances, before: Balances | None) -> Iterator[str]:
@@ -101,57 +101,57 @@ def _remarks(own: Balances, before: Balances | None) -> Iterator[str]:
         yield "Föregående år är ofullständigt eller går inte ihop i filen, och används inte."
 
 
-def to_keep(ledger: Ledger) -> Ledger:
+def to_keep(parsed: ParsedFile) -> ParsedFile:
     """Return what a book holds of a file: its year, a sound year before, and their names.
 
     Raises:
         DomainError: its year is no calendar year.
     """
-    own = ledger.years[0]
+    own = parsed.years[0]
     first, last = own.starts_on, own.ends_on
     if first and last and first.year != last.year and not is_year_end(last):
         raise DomainError("books.broken_year", starts_on=first, ends_on=last)
-    before = ledger.years.get(-1, Balances())
-    kept = replace(ledger, years={0: own, -1: before} if is_comparable(before) else {0: own})
+    before = parsed.years.get(-1, Balances())
+    kept = replace(parsed, years={0: own, -1: before} if is_comparable(before) else {0: own})
     used = {*kept.to_place(), *(key for year in kept.years.values() for key in year.parts)}
-    return replace(kept, names={key: name for key, name in ledger.names.items() if key in used})
+    return replace(kept, names={key: name for key, name in parsed.names.items() if key in used})
 
 
-def likely_end(ledger: Ledger) -> date | None:
+def likely_end(parsed: ParsedFile) -> date | None:
     """Return the day that the books seem to reach; somebody is always asked."""
-    own, voucher = ledger.years[0], ledger.last_voucher_on
+    own, voucher = parsed.years[0], parsed.last_voucher_on
     if own.ends_on is None:
-        return ledger.covers_to_on
-    days = [ledger.covers_to_on, ledger.made_on]
+        return parsed.covers_to_on
+    days = [parsed.covers_to_on, parsed.made_on]
     if voucher:
         days.append(voucher + relativedelta(day=31))
     first = own.starts_on or date(own.ends_on.year, 1, 1)
     return min([own.ends_on, *(day for day in days if day and day >= first)])
 
 
-def _is_made_after_closing(ledger: Ledger, year: int) -> bool:
+def _is_made_after_closing(parsed: ParsedFile, year: int) -> bool:
     """Say whether the file dates from when the årsredovisning of a year was due, or later."""
-    day = ledger.made_on or ledger.last_voucher_on or ledger.covers_to_on
+    day = parsed.made_on or parsed.last_voucher_on or parsed.covers_to_on
     return day is not None and day >= date(year + 1, _CLOSED_BY_MONTH, 1)
 
 
-def shows_end(ledger: Ledger) -> bool:
+def shows_end(parsed: ParsedFile) -> bool:
     """Say whether anything in the file tells how far it is booked."""
-    return bool(ledger.covers_to_on or ledger.last_voucher_on)
+    return bool(parsed.covers_to_on or parsed.last_voucher_on)
 
 
-def propose_end(ledger: Ledger) -> date | None:
+def propose_end(parsed: ParsedFile) -> date | None:
     """Return the day to fill in: none for a file from just after New Year that does not tell."""
-    day = likely_end(ledger)
-    if day and is_year_end(day) and ledger.made_on and not shows_end(ledger):
-        return day if _is_made_after_closing(ledger, day.year) else None
+    day = likely_end(parsed)
+    if day and is_year_end(day) and parsed.made_on and not shows_end(parsed):
+        return day if _is_made_after_closing(parsed, day.year) else None
     return day
 
 
-def propose_previous_year(ledger: Ledger) -> bool:
+def propose_previous_year(parsed: ParsedFile) -> bool:
     """Say whether the file is late enough to propose that the year before was wholly booked."""
-    day = likely_end(ledger)
-    return bool(day and _is_made_after_closing(ledger, day.year - 1))
+    day = likely_end(parsed)
+    return bool(day and _is_made_after_closing(parsed, day.year - 1))
 
 
 def check_end(year: Balances, day: date, today: date) -> None:

@@ -11,7 +11,6 @@ from datetime import date
 from functools import cached_property
 from typing import NamedTuple
 
-from app.finance.books.domain.ledger import Balances, dimension_of
 from app.finance.books.domain.lines import (
     ASSETS,
     DEBTS,
@@ -21,6 +20,7 @@ from app.finance.books.domain.lines import (
     BookLine,
     StatementSection,
 )
+from app.finance.books.domain.parsed import Balances, dimension_of
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text.swedish import format_day

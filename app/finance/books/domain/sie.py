@@ -9,7 +9,13 @@ from dataclasses import dataclass
 from datetime import date
 
 from app.finance.books.domain.checks import MOST_OBJECTS
-from app.finance.books.domain.ledger import Balances, Ledger, dimension_of, is_balance, object_key
+from app.finance.books.domain.parsed import (
+    Balances,
+    ParsedFile,
+    dimension_of,
+    is_balance,
+    object_key,
+)
 from app.kernel.core.errors import DomainError
 from app.kernel.text import table_reader
 
@@ -109,14 +115,14 @@ def _record(row: int, line: str) -> _Record:
     return _Record(row, line, fields[0].upper(), fields[1:], objects, quoted, "".join(summed))
 
 
-def read(content: bytes) -> Ledger:
+def read(content: bytes) -> ParsedFile:
     """Return what a file says, before anybody has asked whether it balances.
 
     Raises:
         DomainError: a line cannot be read, the file is cut off, or its checksum is wrong.
     """
     text, encoding = decoded(content)
-    reader = _Reader(Ledger("SIE 1", encoding=encoding), destroyed=LOST in text)
+    reader = _Reader(ParsedFile("SIE 1", encoding=encoding), destroyed=LOST in text)
     text = text.replace("\r\n", "\n").replace("\r", "\n")
     if text.count("\n") > _MOST_LINES:
         raise DomainError("books.too_many", most="en miljon", what="rader")
@@ -129,7 +135,7 @@ def read(content: bytes) -> Ledger:
                 raise DomainError("books.cut_off", where=f"mitt i rad {row}") from error
             raise
     if re.match("(?i)#PSALDO|#OUB", lines[-1]):  # the balances cannot tell that such a line is cut
-        reader.ledger.remarks.append(
+        reader.parsed.remarks.append(
             f"Filen slutar utan radslut på rad {len(lines)} och kan vara avklippt. Kontrollera "
             "beloppen per projekt, eller be om filen igen."
         )
@@ -142,8 +148,8 @@ _Parts = defaultdict[str, Counter[str]]  # by object, then by account
 class _Reader:
     """Takes a file line by line."""
 
-    def __init__(self, ledger: Ledger, *, destroyed: bool) -> None:
-        self.ledger, self.destroyed = ledger, destroyed
+    def __init__(self, parsed: ParsedFile, *, destroyed: bool) -> None:
+        self.parsed, self.destroyed = parsed, destroyed
         self.years: defaultdict[int, Balances] = defaultdict(Balances)
         self.chart: set[str] = set()
         self.skipped: Counter[str] = Counter()
@@ -179,34 +185,34 @@ class _Reader:
             self.in_voucher = False
 
     def identity(self, record: _Record) -> None:
-        ledger = self.ledger
+        parsed = self.parsed
         match record.label:
             case "#FLAGGA" if any(one.closing for one in self.years.values()):
                 raise DomainError("books.two_files", row=record.row)
             case "#SIETYP":
-                ledger.form = f"SIE {record.at(0)[:1] or 1}"
+                parsed.form = f"SIE {record.at(0)[:1] or 1}"
             case "#PROGRAM":
-                ledger.program = " ".join(record.fields).strip()
+                parsed.program = " ".join(record.fields).strip()
             case "#ORGNR":
-                ledger.organisation_number = record.at(0)
+                parsed.organisation_number = record.at(0)
             case label if label in _NAMES:
-                setattr(ledger, _NAMES[label], record.name(0))
+                setattr(parsed, _NAMES[label], record.name(0))
             case label if label in _DAYS:
-                setattr(ledger, _DAYS[label], record.day(0))
+                setattr(parsed, _DAYS[label], record.day(0))
             case "#VALUTA" if record.at(0).upper() not in ("", "SEK"):
-                ledger.remarks.append(f"Filens valuta är {record.at(0)[:3]}, inte kronor.")
+                parsed.remarks.append(f"Filens valuta är {record.at(0)[:3]}, inte kronor.")
             case label if label not in ("#FLAGGA", "#VALUTA"):
                 self.skipped[label[:20]] += 1
 
     def named(self, record: _Record) -> None:
         if record.label == "#KONTO":
             self.chart.add(record.at(0))
-            self.ledger.names[record.at(0)] = record.name(1)
+            self.parsed.names[record.at(0)] = record.name(1)
         elif record.label == "#OBJEKT":
-            self.ledger.names[object_key(record.at(0), record.at(1))] = record.name(2)
+            self.parsed.names[object_key(record.at(0), record.at(1))] = record.name(2)
         else:
             name = record.name(1) if record.label == "#DIM" else record.at(1)
-            self.ledger.dimensions[record.at(0)] = name
+            self.parsed.dimensions[record.at(0)] = name
 
     def year(self, record: _Record) -> None:
         if record.fields:
@@ -222,7 +228,7 @@ class _Reader:
 
     def part(self, record: _Record) -> None:
         keys, account = record.marked(), 2 if record.label == "#PSALDO" else 1
-        if keys and self.ledger.form == "SIE 2":
+        if keys and self.parsed.form == "SIE 2":
             self.skipped[f"{record.label} med objekt"] += 1
             return
         source = "several" if keys[1:] else record.label
@@ -230,13 +236,13 @@ class _Reader:
             self.parts[source, record.index()][key][record.at(account)] += record.ore(account + 2)
 
     def voucher(self, record: _Record) -> None:
-        self.ledger.vouchers += 1
+        self.parsed.vouchers += 1
         day, own = record.day(2), self.years.get(0, Balances())
         before = bool(day and own.starts_on and day < own.starts_on)
         after = bool(day and own.ends_on and day > own.ends_on)
         self.voucher_year = after - before
         if day and not self.voucher_year:
-            self.ledger.last_voucher_on = max(day, self.ledger.last_voucher_on or day)
+            self.parsed.last_voucher_on = max(day, self.parsed.last_voucher_on or day)
 
     def entry(self, record: _Record) -> None:
         ore = record.ore(1 if record.at(1) else 2)  # a few programs leave out an empty object list
@@ -254,14 +260,14 @@ class _Reader:
                 raise record.fault()
             stated = int(record.at(0)) % 2**32  # some write it with a sign
             sums = [
-                zlib.crc32(text.encode(one, "replace")) for one in ("cp437", self.ledger.encoding)
+                zlib.crc32(text.encode(one, "replace")) for one in ("cp437", self.parsed.encoding)
             ]
             if stated in sums:
-                self.ledger.checksum = stated
+                self.parsed.checksum = stated
             elif not self.destroyed:
                 raise DomainError("books.checksum", stated=stated, computed=sums[0])
 
-    def finished(self) -> Ledger:
+    def finished(self) -> ParsedFile:
         if self.in_voucher:
             raise DomainError("books.cut_off", where="mitt i en verifikation")
         if self.summed is not None:
@@ -270,11 +276,11 @@ class _Reader:
             for account in year.closing.keys() & year.results.keys():  # said twice
                 (year.results if is_balance(account) else year.closing).pop(account)
             year.parts = self._choose_parts(index, year)
-        ledger = self.ledger
-        ledger.years, ledger.skipped = dict(self.years), dict(+self.skipped)
-        ledger.accounts = len(self.chart)
-        ledger.remarks += self._remarks()
-        return ledger
+        parsed = self.parsed
+        parsed.years, parsed.skipped = dict(self.years), dict(+self.skipped)
+        parsed.accounts = len(self.chart)
+        parsed.remarks += self._remarks()
+        return parsed
 
     def _choose_parts(self, index: int, year: Balances) -> dict[str, dict[str, int]]:
         """Take each dimension from the first kind of record that has amounts for it."""
@@ -284,8 +290,8 @@ class _Reader:
             for dimension in sorted(set(map(dimension_of, source)) - taken):
                 parts = {key: source[key] for key in source if dimension_of(key) == dimension}
                 if taken and len(chosen) + len(parts) > MOST_OBJECTS:
-                    name = self.ledger.dimensions.get(dimension, dimension)
-                    self.ledger.remarks.append(
+                    name = self.parsed.dimensions.get(dimension, dimension)
+                    self.parsed.remarks.append(
                         f"Indelningen {name} har för många objekt och läses inte."
                     )
                 else:
@@ -312,8 +318,8 @@ class _Reader:
         apart = [account for account, ore in results.items() if ore != self.booked[account]]
         given = set(map(dimension_of, self.parts["#PSALDO", 0] | self.parts["#OUB", 0]))
         in_vouchers = set(map(dimension_of, self.parts["#TRANS", 0]))
-        has_objects = any(map(dimension_of, self.ledger.names))
-        if apart and self.ledger.vouchers and (in_vouchers - given or (has_objects and not given)):
+        has_objects = any(map(dimension_of, self.parsed.names))
+        if apart and self.parsed.vouchers and (in_vouchers - given or (has_objects and not given)):
             yield (
                 f"Verifikationerna ger inte samma belopp som saldot på konto {apart[0]}. Saldona "
                 "gäller, men beloppen per projekt kan vara ofullständiga."

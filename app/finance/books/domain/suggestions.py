@@ -3,9 +3,9 @@
 from collections.abc import Mapping, Sequence
 
 from app.finance.books.domain import AccountChart, charts
-from app.finance.books.domain.ledger import Ledger, dimension_of
 from app.finance.books.domain.lines import FRAME_LINES, STRUCTURAL, BookLine, StatementSection
 from app.finance.books.domain.outcome import Belonging
+from app.finance.books.domain.parsed import ParsedFile, dimension_of
 from app.funding.applications.domain import InitiativeDirection
 from app.funding.ledger.domain.activities import Activity, project
 
@@ -13,19 +13,19 @@ _COST_CENTRES = "1"  # the dimension that SIE reserves for them
 
 
 def suggest_place(
-    ledger: Ledger,
+    parsed: ParsedFile,
     chart: AccountChart,
     key: str,
     lines: Mapping[str, BookLine],
     activities: Sequence[Activity],
 ) -> Belonging:
-    line = charts.suggested_line(ledger, chart, key, lines)
-    if charts.section_of(ledger, chart, key) is not StatementSection.COST:
+    line = charts.suggested_line(parsed, chart, key, lines)
+    if charts.section_of(parsed, chart, key) is not StatementSection.COST:
         return Belonging(line)
-    activity = _find_namesake(ledger.names.get(key, ""), activities)
+    activity = _find_namesake(parsed.names.get(key, ""), activities)
     if activity is None:
-        return Belonging(line, _suggest_project(ledger, chart, key, lines))
-    keeps_line = charts.names_direction(ledger, key)
+        return Belonging(line, _suggest_project(parsed, chart, key, lines))
+    keeps_line = charts.names_direction(parsed, key)
     return Belonging(line if keeps_line else activity.direction.value, activity)
 
 
@@ -37,25 +37,25 @@ def _find_namesake(name: str, activities: Sequence[Activity]) -> Activity | None
     return charts.suggested_initiative(name, granted | projects)
 
 
-def name_project(ledger: Ledger, key: str) -> str:
+def name_project(parsed: ParsedFile, key: str) -> str:
     """Return what an own project would be called if it were made of an account or an object."""
-    return ledger.names.get(key) or key.split(":", 1)[-1]
+    return parsed.names.get(key) or key.split(":", 1)[-1]
 
 
 def _suggest_project(
-    ledger: Ledger, chart: AccountChart, key: str, lines: Mapping[str, BookLine]
+    parsed: ParsedFile, chart: AccountChart, key: str, lines: Mapping[str, BookLine]
 ) -> Activity | None:
     """Return a new own project for an object, unless it looks like a part of the office."""
     if not dimension_of(key):
         return None
-    name = name_project(ledger, key)
+    name = name_project(parsed, key)
     if charts.line_by_name(name.lower(), StatementSection.COST, lines) not in {None, *FRAME_LINES}:
         return None
     cost_lines = {
-        charts.suggested_line(ledger, chart, account, lines)
-        for year in ledger.years.values()
+        charts.suggested_line(parsed, chart, account, lines)
+        for year in parsed.years.values()
         for account in year.parts.get(key, ())
-        if charts.section_of(ledger, chart, account) is StatementSection.COST
+        if charts.section_of(parsed, chart, account) is StatementSection.COST
     }
     if not cost_lines or (dimension_of(key) == _COST_CENTRES and cost_lines - {*FRAME_LINES}):
         return None

@@ -323,7 +323,7 @@ def test_destroyed_letters_are_taken_from_an_earlier_file(office):
     office.use(sie())
     office.bring(sie(NEXT, year=2017).decode(errors="replace").encode())
 
-    assert queries.books(office.session)[0].ledger.names["1930"] == "Företagskonto"
+    assert queries.books(office.session)[0].parsed.names["1930"] == "Företagskonto"
 
 
 def booked_by_initiative(session):

@@ -165,15 +165,15 @@ def test_a_month_of_last_year_is_not_last_year():
 
 
 def test_a_row_is_a_sum_by_its_amount_and_every_sum_is_named():
-    ledger = read(
+    parsed = read(
         "Konto;Namn;Saldo\n1930;Bank;300\n3980;Bidrag;-1000\n4010;Insatser;450\n"
         "4020;Total rehabilitering;250\n4999;Summa insatser;700\n;Summa kostnader;700\n"
         "8999;Beräknat resultat;300".encode()
     )
 
     amounts = {"1930": 300_00, "3980": -1000_00, "4010": 450_00, "4020": 250_00}
-    assert ledger.years[0].amounts == amounts
-    assert ledger.passed_over == [
+    assert parsed.years[0].amounts == amounts
+    assert parsed.passed_over == [
         "4999 Summa insatser (700\xa0kr)",
         "8999 Beräknat resultat (300\xa0kr)",
         "Summa kostnader (700)",

@@ -3,8 +3,8 @@
 import pytest
 
 from app.finance.books.domain import AccountChart, charts
-from app.finance.books.domain.ledger import Balances, Ledger, is_balance
 from app.finance.books.domain.lines import all_lines, member_line
+from app.finance.books.domain.parsed import Balances, ParsedFile, is_balance
 
 LINES = all_lines([member_line(1, "Region Norr"), member_line(2, "Norsjö kommun")])
 # The account in Kommun-Bas and in BAS, its name, the sign of its balance, and its line.
@@ -60,14 +60,14 @@ def ledger_of(chart, rows=ACCOUNTS, *, declared="", named=True):
         results={account: ore for account, ore in amounts.items() if not is_balance(account)},
     )
     names = {row[COLUMNS[chart]]: row[2] for row in rows if named}
-    return Ledger("SIE 4", chart=declared, names=names, years={0: year})
+    return ParsedFile("SIE 4", chart=declared, names=names, years={0: year})
 
 
 @pytest.mark.parametrize("chart", COLUMNS)
 def test_every_account_is_offered_its_line(chart):
-    ledger = ledger_of(chart)
+    parsed = ledger_of(chart)
     expected = {row[COLUMNS[chart]]: row[4] for row in ACCOUNTS}
-    assert {key: charts.suggested_line(ledger, chart, key, LINES) for key in expected} == expected
+    assert {key: charts.suggested_line(parsed, chart, key, LINES) for key in expected} == expected
 
 
 @pytest.mark.parametrize("chart", COLUMNS)

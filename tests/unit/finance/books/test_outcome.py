@@ -6,7 +6,6 @@ import pytest
 
 from app.finance.books.documents import read
 from app.finance.books.domain import AccountChart, charts, showing
-from app.finance.books.domain.ledger import Balances, Ledger
 from app.finance.books.domain.lines import all_lines, member_line
 from app.finance.books.domain.outcome import (
     Belonging,
@@ -15,6 +14,7 @@ from app.finance.books.domain.outcome import (
     Placing,
     whole_kronor,
 )
+from app.finance.books.domain.parsed import Balances, ParsedFile
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, funded
 from app.kernel.core.money import sum_by_key
 from tests.factories.books import BUREAU, DATA, OPEN, printed_rows, rows_of, sie
@@ -28,11 +28,11 @@ def outcome(
     content: bytes, index: int = 0, chosen: dict[str, Belonging] | None = None
 ) -> BookOutcome:
     """Return a year as the suggestions place it."""
-    ledger = read(content)
-    chart, year = charts.chart_of(ledger), ledger.years[index]
-    keys = ledger.to_place(0, "6")
-    places = {key: Belonging(charts.suggested_line(ledger, chart, key, LINES)) for key in keys}
-    posts = Placing(places | (chosen or {}), LINES, ledger.names, "6").posts
+    parsed = read(content)
+    chart, year = charts.chart_of(parsed), parsed.years[index]
+    keys = parsed.to_place(0, "6")
+    places = {key: Belonging(charts.suggested_line(parsed, chart, key, LINES)) for key in keys}
+    posts = Placing(places | (chosen or {}), LINES, parsed.names, "6").posts
     opening = BookOutcome(
         0, date.min, 0, compared=True, posts=posts(Balances(closing=year.opening))
     )
@@ -157,6 +157,6 @@ def test_kronor_are_rounded_from_ore_away_from_nothing():
 
 
 def test_a_kommuns_koncernkonto_is_suggested_as_cash():
-    ledger = Ledger("SIE 4", names={"1685": "Avräkning koncernkonto"})
+    parsed = ParsedFile("SIE 4", names={"1685": "Avräkning koncernkonto"})
 
-    assert charts.suggested_line(ledger, AccountChart.KOMMUN_BAS, "1685", LINES) == "cash"
+    assert charts.suggested_line(parsed, AccountChart.KOMMUN_BAS, "1685", LINES) == "cash"

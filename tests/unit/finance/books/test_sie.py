@@ -220,13 +220,13 @@ def test_a_file_that_ends_within_a_projects_amount_is_remarked_on(end, remarks):
 def test_objects_are_chosen_for_each_dimension():
     vouchers = "#VER A 1 20160301 x\n{\n#TRANS 4010 {1 10 6 a} 400\n#TRANS 4010 {1 10 6 b} 300\n}"
 
-    ledger = read(
+    parsed = read(
         sie(f"{OPEN}\n#PSALDO 0 201603 4010 {{1 10}} 650\n{vouchers}").replace(
             b"#SIETYP 1", b"#SIETYP 4"
         )
     )
 
-    parts = {key: amounts["4010"] for key, amounts in ledger.years[0].parts.items()}
+    parts = {key: amounts["4010"] for key, amounts in parsed.years[0].parts.items()}
     assert parts == {"1:10": 650_00, "6:a": 400_00, "6:b": 300_00}
 
 

@@ -48,7 +48,7 @@ class Balances:
 
 
 @dataclass(slots=True)
-class Ledger:
+class ParsedFile:
     """A whole file; ``years`` has 0 for its own year and -1 for the one before."""
 
     form: str  # "SIE 4", "Saldolista"
