@@ -45,7 +45,7 @@ class Activities:
 
     def __init__(self) -> None:
         self.ids: dict[int | str, int] = {}
-        self.aliases: dict[tuple[int, str], int] = {}  # budget rows that the office had joined
+        self.joins: dict[int, dict[int, int | None]] = defaultdict(dict)  # by project, then year
         self.initiatives = {
             row.id: row
             for row in _rows("SELECT id, application_id, name, direction FROM initiative")
@@ -87,8 +87,20 @@ class Activities:
         return self._add(*min(near, key=lambda grant: abs(grant[0] - year))[1:]) if near else None
 
     def of_name(self, name: str, year: int, line: str | None) -> int:
-        alias = self.aliases.get((year, _fold(name)))
-        return alias or self.find_grant(name, year) or self._add(None, name, line)
+        return self.find_grant(name, year) or self._add(None, name, line)
+
+    def join(self, row: Any) -> None:
+        """Keep what the office had said that a planned row is the same as, or that it is not."""
+        if self.find_grant(row.name, row.year):
+            return
+        project_id = self._add(None, row.name, row.line)
+        if not row.same_as:
+            if self.joins[project_id]:
+                self.joins[project_id].setdefault(row.year, None)
+        elif grant_id := self.find_grant(row.same_as, row.year):
+            self.joins[project_id][row.year] = grant_id
+        elif (other_id := self._add(None, row.same_as, row.line)) != project_id:
+            self.joins[other_id][row.year] = project_id
 
 
 def _point(table: str, row_id: int, activity_id: int | None) -> None:
@@ -104,7 +116,7 @@ def _point_budgets(activities: Activities) -> None:
         (
             "budget_line",
             "SELECT l.id, l.line, l.name, l.initiative_id, l.same_as, b.year FROM budget_line l "
-            "JOIN budget b ON b.id = l.budget_id ORDER BY b.year DESC, l.id DESC",
+            "JOIN budget b ON b.id = l.budget_id ORDER BY b.year, l.id",
         ),
         (
             "own_forecast",
@@ -115,12 +127,17 @@ def _point_budgets(activities: Activities) -> None:
             if row.initiative_id:
                 _point(table, row.id, activities.of_initiative(row.initiative_id))
             elif row.name and row.line in FRAME_LINES:
-                activity_id = activities.find_grant(row.same_as, row.year) or activities.of_name(
-                    row.name, row.year, row.line
-                )
-                _point(table, row.id, activity_id)
-                for name in (row.name, row.same_as) if row.same_as else ():
-                    activities.aliases[row.year, _fold(name)] = activity_id
+                _point(table, row.id, activities.of_name(row.name, row.year, row.line))
+                if table == "budget_line":
+                    activities.join(row)
+    for project_id, targets in activities.joins.items():
+        for year, target_id in targets.items():
+            _run(
+                "INSERT INTO activity_join (activity_id, year, target_id) VALUES (:id, :year, :target)",
+                id=project_id,
+                year=year,
+                target=target_id,
+            )
 
 
 def _is_project(key: str, own_line: str | None, account_lines: set[str]) -> bool:
@@ -228,6 +245,21 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("id", name=op.f("pk_activity")),
         sa.UniqueConstraint("application_id", name=op.f("uq_activity_application_id")),
     )
+    op.create_table(
+        "activity_join",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("activity_id", sa.Integer(), nullable=False),
+        sa.Column("year", sa.Integer(), nullable=False),
+        sa.Column("target_id", sa.Integer(), nullable=True),
+        *(
+            sa.ForeignKeyConstraint(
+                [column], ["activity.id"], name=op.f(f"fk_activity_join_{column}_activity")
+            )
+            for column in ("activity_id", "target_id")
+        ),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_activity_join")),
+        sa.UniqueConstraint("activity_id", "year", name=op.f("uq_activity_join_activity_id_year")),
+    )
     for table in POINTING:
         _add_pointer(table, "activity")
     _add_pointer("book_line", "activity", indexed=False)
@@ -286,4 +318,5 @@ def downgrade() -> None:
         _drop_pointer(table, "activity")
     op.execute("UPDATE budget_line SET same_as = '' WHERE same_as = name")
     _drop_pointer("book_line", "activity", indexed=False)
+    op.drop_table("activity_join")
     op.drop_table("activity")

@@ -4,7 +4,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.finance.activities import queries
-from app.finance.activities.models import StoredActivity
+from app.finance.activities.models import ActivityJoin, StoredActivity
 from app.finance.books.domain.lines import as_read
 from app.funding.applications.domain import InitiativeDirection
 from app.funding.ledger.domain.activities import Activity
@@ -42,10 +42,33 @@ def resolve_activity(session: Session, activity: Activity) -> Activity:
     if activity.is_funded or activity.project_id:
         return activity
     activity_id = store_activity(session, activity)
-    return queries.read_activities(session)[activity_id or 0]
+    return queries.read_activities(session).by_id[activity_id or 0]
 
 
 def set_direction(session: Session, activity: Activity | None, line: str | None) -> None:
     """Let an own project take the direction of the line that it was last put on."""
     if activity and activity.project_id and line in set(InitiativeDirection):
         session.get_one(StoredActivity, activity.project_id).direction = InitiativeDirection(line)
+
+
+def join(session: Session, project_id: int, year: int, other: Activity | None) -> None:
+    """From a year on, count an own project and another activity as one; None parts them.
+
+    A project counts as the grant that it is joined with. Another project counts as this one.
+    """
+    counters.lock(session, "activities")
+    partner = queries.read_activities(session).find_partner(project_id, year)
+    if partner and partner.project_id:
+        _set_target(session, partner.project_id, year, None)
+    if other and other.project_id:
+        _set_target(session, other.project_id, year, project_id)
+    is_granted = other is not None and other.is_funded
+    _set_target(session, project_id, year, store_activity(session, other) if is_granted else None)
+
+
+def _set_target(session: Session, project_id: int, year: int, target_id: int | None) -> None:
+    row = session.scalar(select(ActivityJoin).filter_by(activity_id=project_id, year=year))
+    row = row or ActivityJoin(activity_id=project_id, year=year)
+    row.target_id = target_id
+    session.add(row)
+    session.flush()

@@ -25,7 +25,8 @@ from sqlalchemy.orm import Session
 from app.association.organisation.domain import PartyType
 from app.association.organisation.models import MemberOrganisation
 from app.association.organisation.queries import get_association
-from app.finance.activities.queries import list_initiatives, list_projects, read_activities
+from app.finance.activities.domain import Activities
+from app.finance.activities.queries import list_granted, list_projects, read_activities
 from app.finance.books.domain import WAITING, BookState, charts, checks
 from app.finance.books.domain.lines import (
     MEMBER_PREFIX,
@@ -90,7 +91,7 @@ class _Placed:
 
     book: Book
     places: Mapping[str, Belonging]
-    activities: Mapping[int, Activity]
+    activities: Activities
     outcomes: dict[bool, BookOutcome | None] = field(default_factory=dict)  # as read, by ``before``
 
 
@@ -106,10 +107,9 @@ def _placements(*, book_ids: Sequence[int]) -> db.Statement:
     return select(*columns).where(Placement.book_id.in_(book_ids))
 
 
-def _to_places(book: Book, activities: Mapping[int, Activity]) -> dict[str, Belonging]:
+def _to_places(book: Book, activities: Activities) -> dict[str, Belonging]:
     return {
-        row.key: Belonging(row.line, activities.get(row.activity_id or 0))
-        for row in book.placements
+        row.key: Belonging(row.line, activities.get(row.activity_id)) for row in book.placements
     }
 
 
@@ -130,7 +130,7 @@ def _in_use(session: Session, first: int, last: int) -> list[_Placed]:
         asked = _used(first=date(unread[0], 1, 1), last=date(unread[-1], 12, 31))
         found = db.execute(session, asked).scalars().all()
         places: dict[int, dict[str, Belonging]] = {one.id: {} for one in found}
-        activities = read_activities(session) if found else {}
+        activities = read_activities(session) if found else Activities({}, {})
         place = cache(Belonging)  # most accounts stand on the same few lines
         for one in db.fetch_rows(session, _placements(book_ids=[*places])):
             places[one.book_id][one.key] = place(one.line, activities.get(one.activity_id))
@@ -143,7 +143,7 @@ def _in_use(session: Session, first: int, last: int) -> list[_Placed]:
 def of_book(
     book: Book,
     known: dict[str, BookLine],
-    activities: Mapping[int, Activity],
+    activities: Activities,
     *,
     before: bool = False,
 ) -> BookOutcome | None:
@@ -159,13 +159,33 @@ def _outcome(
     return placed.outcomes[before]
 
 
+def find_line_activities(
+    known: Mapping[str, BookLine], activities: Activities, year: int
+) -> dict[str, Activity]:
+    """Return the activity of each own line that was made for one."""
+    return {
+        key: activity
+        for key, line in known.items()
+        if line.activity_id and (activity := activities.resolve(line.activity_id, year))
+    }
+
+
 def _read(placed: _Placed, known: dict[str, BookLine], *, before: bool) -> BookOutcome | None:
     book = placed.book
     balances = book.parsed.years.get(book.year_index - before)
     if balances is None or book.ends_on is None:
         return None
-    placing = Placing(placed.places, known, book.parsed.names, book.dimension, placed.activities)
-    year = book.ends_on.year - before
+    year, activities = book.ends_on.year - before, placed.activities
+    joined = {
+        activities.get(project_id): activities.resolve(project_id, year)
+        for project_id in activities.joins
+    }
+    places = {
+        key: replace(place, activity=joined[place.activity]) if place.activity in joined else place
+        for key, place in placed.places.items()
+    }
+    line_activities = find_line_activities(known, activities, year)
+    placing = Placing(places, known, book.parsed.names, book.dimension, line_activities)
     ends_on = date(year, 12, 31) if before else book.ends_on
     opening = None
     if balances.opening:
@@ -314,7 +334,7 @@ def earlier_places(session: Session, found: Book) -> dict[str, Belonging]:
 def list_choices(session: Session, book: Book) -> list[Activity]:
     """Return the activities that a book's costs can be placed on."""
     year = (book.ends_on or date.max).year
-    return [*list_initiatives(session, year), *list_projects(session)]
+    return [*list_granted(session, year), *list_projects(session)]
 
 
 def suggestions(session: Session, book: Book) -> dict[str, Belonging]:

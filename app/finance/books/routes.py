@@ -9,7 +9,7 @@ from typing import Any
 from flask import Blueprint, flash, render_template, request, url_for
 
 from app.documents.files.domain import MAX_UPLOAD_SIZE
-from app.finance.activities.queries import label_activities, read_activities
+from app.finance.activities.queries import read_activities
 from app.finance.books import domain, forms, queries, services
 from app.finance.books.domain import (
     KEEP_BOOKS,
@@ -31,6 +31,7 @@ from app.finance.ledger import queries as ledger_queries
 from app.funding.figures.domain.exhibits import Table
 from app.funding.figures.services import as_workbook
 from app.funding.initiatives import queries as initiative_queries
+from app.funding.ledger.domain.activities import label_activities
 from app.funding.ledger.queries import activity_of
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
@@ -141,7 +142,7 @@ def place(book_id: int) -> ViewResponse:
         return _onwards(book)
     stored = queries.read_places(session, book)
     placed_on = (place.activity for place in stored.values() if place.activity)
-    choices = label_activities(session, [*queries.list_choices(session, book), *placed_on])
+    choices = label_activities([*queries.list_choices(session, book), *placed_on])
     places = queries.suggestions(session, book) | stored
     form = forms.placing_form(book, places, queries.lines(session), choices)
     sent = form.validate_on_submit()
@@ -404,7 +405,7 @@ def initiative(year: int, initiative_id: int) -> ViewResponse:
 @requires(SEE_BOOKS)
 def project(year: int, project_id: int) -> ViewResponse:
     """Show the accounts behind what is booked on an own project."""
-    activity = db.or_404(read_activities(db.session()).get(project_id))
+    activity = db.or_404(read_activities(db.session()).resolve(project_id, year))
     return _behind(year, activity.name, lambda post: post.purpose == activity)
 
 

@@ -244,7 +244,7 @@ def _resolve(
 
 
 def _move(
-    session: Session, actor: Actor | None, book: Book, places: Mapping[str, outcome.Belonging]
+    session: Session, actor: Actor, book: Book, places: Mapping[str, outcome.Belonging]
 ) -> bool:
     before = queries.read_places(session, book)
     places = {key: to for key, to in places.items() if to != before.get(key)}
@@ -259,20 +259,6 @@ def _move(
     now = {key: names(to) for key, to in places.items()}
     _note(session, actor, book, "placed", f"placerade {what}", replaced=replaced, now=now)
     return True
-
-
-def move_activity(
-    session: Session, *, actor: Actor | None, year: int, source: Activity, target: Activity
-) -> None:
-    """Place on one activity what a year's books have on another."""
-    _lock(session)
-    for book in queries.books(session):
-        if book.ends_on and book.ends_on.year == year:
-            places = queries.read_places(session, book).items()
-            moved = {
-                key: replace(at, activity=target) for key, at in places if at.activity == source
-            }
-            _move(session, actor, book, moved)
 
 
 def use(session: Session, *, actor: Actor, book: Book, version: int) -> None:

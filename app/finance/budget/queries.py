@@ -126,12 +126,18 @@ def latest_until(session: Session, year: int) -> Budget | None:
 
 def plan_of(session: Session, row: Budget) -> BudgetPlan:
     """Return a version as the rules read it."""
-    activities, amounts = read_activities(session), {}
+    activities, lines, amounts = read_activities(session), books.lines(session), {}
     for line in row.lines:
-        item = BudgetItem(line.line, line.name, activities.get(line.activity_id or 0))
+        own, joined = (
+            activities.get(line.activity_id),
+            activities.resolve(line.activity_id, row.year),
+        )
+        item = BudgetItem(line.line, line.name, own, None if joined == own else joined)
         amounts[item] = (line.ore, line.next_ore, line.last_ore)
     head = row.id, row.year, row.number, row.state, row.reference, row.decided_on
-    return BudgetPlan(*head, amounts, books.lines(session), row.reserved, activities)
+    return BudgetPlan(
+        *head, amounts, lines, row.reserved, books.find_line_activities(lines, activities, row.year)
+    )
 
 
 @db.prepared

@@ -35,7 +35,7 @@ _INTERIM = (8, 31)  # the day whose forecast is judged, in a year that is not un
 def _read_estimates(session: Session, years: Sequence[int]) -> Iterator[Entry]:
     """Yield the office's own forecasts."""
     for row in budget.own_forecasts(session, *years):
-        named = read_activities(session).get(row.activity_id or 0)
+        named = read_activities(session).resolve(row.activity_id, row.year)
         purpose = find_purpose(books.lines(session)[row.line], named)
         yield Entry(
             Stage.OFFICE_ESTIMATE, purpose, row.year, row.ore, row.why, row.made_on, line=row.line

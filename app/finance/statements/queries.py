@@ -288,7 +288,8 @@ def _doubles(
     if plan is None or books is None:
         return
     for row, other in ledger.list_doubles(session, plan, books.now):
-        text = f"Är budgetens rad {row.label} samma insats som {other.name}? De visas var för sig."
+        case = f" ({other.case_number})" if other.case_number else ""
+        text = f"Är budgetens rad {row.item.name} samma insats som {other.name}{case}?"
         yield domain.MissingInput(
             text, f"/ekonomi/{plan.year}/rader/{row.item.key}#samma", stops=False
         )

@@ -10,6 +10,7 @@ from sqlalchemy import (
     ColumnElement,
     Date,
     Integer,
+    Label,
     Select,
     Text,
     cast,
@@ -23,6 +24,8 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Session, aliased
 
+from app.association.register.models import Case
+from app.funding.applications.domain import InitiativeDirection
 from app.funding.applications.models import Application
 from app.funding.figures.domain import Measure as ReportedMeasure
 from app.funding.figures.models import Figure, FigureBatch
@@ -66,6 +69,7 @@ def with_activity(statement: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...
     )
     first_id = func.coalesce(Initiative.application_id, Application.extends_id, Application.id)
     return statement.outerjoin(Initiative, Initiative.id == initiative_id).add_columns(
+        _select_case_number(func.coalesce(Initiative.case_id, Application.case_id)),
         Initiative.id.label("initiative_id"),
         Initiative.payments_missing,
         first_id.label("first_application_id"),
@@ -74,12 +78,17 @@ def with_activity(statement: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...
     )
 
 
+def _select_case_number(case_id: Any) -> Label[str]:
+    return select(Case.number).where(Case.id == case_id).scalar_subquery().label("case_number")
+
+
 def to_activity(row: Any) -> Activity:
     return funded(
         row.activity_name,
         initiative_id=row.initiative_id,
         application_id=row.first_application_id,
-        direction=row.activity_direction,
+        direction=row.activity_direction or InitiativeDirection.INDIVIDUAL,
+        case_number=row.case_number or "",
         payments_missing=bool(row.payments_missing),
     )
 
@@ -221,6 +230,7 @@ def _select_reported(scope: _Scope, *, keys: Sequence[Any]) -> db.Statement:
             initiative.name.label("activity_name"),
             initiative.direction.label("activity_direction"),
             initiative.payments_missing,
+            _select_case_number(initiative.case_id),
             (report.final & (report.ends_on >= initiative.ends_on)).label("is_last"),
             report.number,
             report.ends_on,

@@ -155,7 +155,7 @@ class Placing:
     lines: Mapping[str, BookLine]
     names: Mapping[str, str]
     dimension: str
-    activities: Mapping[int, Activity] = field(default_factory=dict)
+    line_activities: Mapping[str, Activity] = field(default_factory=dict)  # of own lines
 
     def posts(self, balances: Balances) -> tuple[AccountPost, ...]:
         """Return every öre of a year once, on one line; what has no place is left out."""
@@ -183,16 +183,13 @@ class Placing:
                 continue
             own = self.places.get(key, _NOWHERE)
             own_line = self._line_of_object(own, line)
-            activity = own.activity or place.activity or self._activity_of(own_line)
+            activity = own.activity or place.activity or self.line_activities.get(own_line.key)
             object_name = self.names.get(key) or key.partition(":")[2]
             ore -= part
             yield AccountPost(account, name, own_line, sign * part, activity, object_name)
         yield AccountPost(
-            account, name, line, sign * ore, place.activity or self._activity_of(line)
+            account, name, line, sign * ore, place.activity or self.line_activities.get(line.key)
         )
-
-    def _activity_of(self, line: BookLine) -> Activity | None:
-        return self.activities.get(line.activity_id or 0)
 
     def _line_of_object(self, place: Belonging, account_line: BookLine) -> BookLine:
         """Return where an object's part of an account stands.

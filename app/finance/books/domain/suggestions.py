@@ -3,7 +3,13 @@
 from collections.abc import Mapping, Sequence
 
 from app.finance.books.domain import AccountChart, charts
-from app.finance.books.domain.lines import FRAME_LINES, STRUCTURAL, BookLine, StatementSection
+from app.finance.books.domain.lines import (
+    FRAME_LINES,
+    STRUCTURAL,
+    BookLine,
+    StatementSection,
+    as_read,
+)
 from app.finance.books.domain.outcome import Belonging
 from app.finance.books.domain.parsed import ParsedFile, dimension_of
 from app.funding.applications.domain import InitiativeDirection
@@ -24,7 +30,12 @@ def suggest_place(
         return Belonging(line)
     activity = _find_namesake(parsed.names.get(key, ""), activities)
     if activity is None:
-        return Belonging(line, _suggest_project(parsed, chart, key, lines))
+        is_ambiguous = any(
+            as_read(known.name) == as_read(parsed.names.get(key, "")) for known in activities
+        )
+        return Belonging(
+            line, None if is_ambiguous else _suggest_project(parsed, chart, key, lines)
+        )
     keeps_line = charts.names_direction(parsed, key)
     return Belonging(line if keeps_line else activity.direction.value, activity)
 

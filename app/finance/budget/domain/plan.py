@@ -112,6 +112,11 @@ class BudgetItem(NamedTuple):
     line: str
     name: str = ""
     activity: Activity | None = None
+    joined_with: Activity | None = None  # what its own project counts as in the budget's year
+
+    @property
+    def counts_as(self) -> Activity | None:
+        return self.joined_with or self.activity
 
     @classmethod
     def of(cls, activity: Activity) -> BudgetItem:
@@ -145,11 +150,11 @@ class BudgetItem(NamedTuple):
     @property
     def is_planned(self) -> bool:
         """Say whether it is an initiative that has a name, but no grant in Klubba."""
-        return self.is_initiative and not (self.activity and self.activity.is_funded)
+        return self.is_initiative and not (self.counts_as and self.counts_as.is_funded)
 
     def is_same(self, other: BudgetItem) -> bool:
         """Say whether two rows are for one activity."""
-        return self.activity is not None and self.activity == other.activity
+        return self.counts_as is not None and self.counts_as == other.counts_as
 
 
 Amounts = Mapping[BudgetItem, tuple[int, ...]]
@@ -216,12 +221,12 @@ class BudgetPlan:
     amounts: Amounts
     lines: Mapping[str, BookLine]
     reserved: Collection[str] = ()  # the names of the planned initiatives that nobody applies for
-    activities: Mapping[int, Activity] = field(default_factory=dict)  # that own lines are made for
+    line_activities: Mapping[str, Activity] = field(default_factory=dict)  # of own lines
 
     def purpose_of(self, item: BudgetItem) -> Activity | None:
         """Return the activity that a row is a cost of."""
         line = self.lines[item.line]
-        return find_purpose(line, item.activity or self.activities.get(line.activity_id or 0))
+        return find_purpose(line, item.counts_as or self.line_activities.get(line.key))
 
     @property
     def adopted(self) -> bool:

@@ -2,11 +2,12 @@
 
 from collections.abc import Callable
 from dataclasses import replace
+from functools import cached_property
 from typing import Any
 
 from flask import Blueprint, flash, render_template, request, url_for
 
-from app.finance.activities.queries import label_activities
+from app.finance.activities.queries import read_activities
 from app.finance.budget import queries
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET
 from app.finance.budget.forms import ForecastForm, Sent, TieForm
@@ -14,7 +15,7 @@ from app.finance.budget.services import following_up
 from app.finance.ledger.queries import Sources, read_outlook
 from app.funding.figures.services import as_workbook
 from app.funding.ledger.domain import Stage
-from app.funding.ledger.domain.activities import Activity
+from app.funding.ledger.domain.activities import Activity, label_activities
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
@@ -59,13 +60,12 @@ def year(year: int) -> ViewResponse:
     session, around = db.session(), of_year("outlook.year", year)
     money = Sources.read(session, year - 1, year)
     found, rows = money.outlook(year), url_for("outlook.row", year=year, key="-").removesuffix("-")
-    activities = (row.item.activity for row in found.rows)
     return render_template(
         "finance/budget/outlook.html",
         found=found,
         money=found.table(lambda row, column: f"{rows}{row}#{column}"),
         hindsight=money.hindsight(year),
-        unknown=[activity for activity in activities if activity and activity.payments_missing],
+        unknown=found.paid_unknown,
         **around,
     )
 
@@ -83,18 +83,13 @@ def tie(year: int, key: str) -> ViewResponse:
     """Join a row of the budget with the initiative that it is, or part them again."""
     shown = _Row(year, key)
     form, item = shown.tie_form(request.form), db.or_404(shown.budgeted)
-    target = {activity.key: activity for activity in shown.targets}.get(form.same_as.data)
-    change: dict[str, Any] = {
-        "year": year,
-        "name": item.name,
-        "source": item.activity,
-        "target": target,
-    }
+    other = {activity.key: activity for activity in shown.others}.get(form.same_as.data)
     if form.validate_on_submit() and form.run_service(
-        following_up.join, actor=require_actor(), **change
+        following_up.join, actor=require_actor(), year=year, item=item, other=other
     ):
-        how = f"ihop med {target.name}" if target else "för sig"
-        return flash_and_redirect(f"{item.name} räknas {how}.", ".year", year=year)
+        how = f"ihop med {shown.whole.labels.get(other, other.name)}" if other else "för sig"
+        message = f"Budgetens rad {item.name} räknas {how} från och med {year}."
+        return flash_and_redirect(message, ".year", year=year)
     return shown.page(tie=form)
 
 
@@ -119,31 +114,28 @@ class _Row:
             raise NotFound("Raden har inga belopp det året.")
         self.row = shown
         items = self.whole.plan.amounts if self.whole.plan and shown.entry else ()
-        own = [item for item in items if shown.entry and item.is_same(shown.entry.item)]
-        # The budget's row that can be joined: first one that already is.
-        self.budgeted = max(own, key=lambda item: item.name != shown.label, default=None)
+        own = (item for item in items if shown.entry and item.is_same(shown.entry.item))
+        # The own project in the budget that this row counts, which can be joined or parted.
+        self.budgeted = next(
+            (item for item in own if item.activity and item.activity.project_id), None
+        )
 
-    @property
-    def joined_with(self) -> Activity | None:
+    @cached_property
+    def partner(self) -> Activity | None:
         activity = self.budgeted.activity if self.budgeted else None
-        return activity if activity and activity.is_funded else None
+        project_id = (activity and activity.project_id) or 0
+        return read_activities(db.session()).find_partner(project_id, self.whole.year)
 
     @property
-    def targets(self) -> list[Activity]:
-        return [*filter(None, [self.joined_with]), *self.whole.unbudgeted]
-
-    @property
-    def can_be_joined(self) -> bool:
-        """Say whether there is a choice to make."""
-        if self.budgeted is None:
-            return False
-        return self.budgeted.name != self.row.label or bool(self.whole.unbudgeted)
+    def others(self) -> list[Activity]:
+        return [*filter(None, [self.partner]), *self.whole.unbudgeted]
 
     def tie_form(self, sent: Sent = None) -> TieForm:
-        form = TieForm(sent, data={"same_as": self.joined_with.key if self.joined_with else ""})
-        labels = label_activities(db.session(), self.targets)
+        form = TieForm(sent, data={"same_as": self.partner.key if self.partner else ""})
+        own = self.budgeted.activity if self.budgeted else None
+        labels = label_activities([*self.others, *filter(None, [own])])
         form.same_as.choices = {"": "Ingen annan"} | {
-            activity.key: text for activity, text in labels.items()
+            other.key: labels[other] for other in self.others
         }
         return form
 
@@ -164,7 +156,7 @@ class _Row:
             row=self.row,
             whole=self.whole,
             budgeted=self.budgeted,
-            ties=handles and self.can_be_joined and ties,
+            ties=handles and self.budgeted and self.others and ties,
             expects=handles and entry and not self.whole.closed and expects,
         )
 

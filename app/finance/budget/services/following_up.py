@@ -2,19 +2,21 @@
 
 from sqlalchemy.orm import Session
 
-from app.finance.activities.services import resolve_activity, store_activity
-from app.finance.books import services as books
+from app.finance.activities import services as activities
+from app.finance.activities.queries import read_activities
 from app.finance.budget import queries
+from app.finance.budget.domain.plan import BudgetItem
 from app.finance.budget.models import OwnForecast
 from app.finance.budget.services import locked, log
 from app.finance.ledger.domain import LedgerRow
 from app.funding.ledger.domain import Stage
-from app.funding.ledger.domain.activities import Activity, project
+from app.funding.ledger.domain.activities import Activity
 from app.funding.payments.domain import refuse_personal_numbers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
+from app.kernel.database import db
 
 
 def expect(
@@ -25,11 +27,13 @@ def expect(
     Raises:
         DomainError: on ``ore`` or ``why``.
     """
-    budget_year, activity_id = locked(session, year), store_activity(session, row.item.activity)
+    budget_year, activity = locked(session, year), row.item.activity
+    known = read_activities(session)
     earlier = [
         forecast
         for forecast in queries.own_forecasts(session, year)
-        if forecast.activity_id == activity_id and (activity_id or forecast.line == row.line.key)
+        if known.resolve(forecast.activity_id, year) == activity
+        and (activity or forecast.line == row.line.key)
     ]
     if ore is None:
         for forecast in earlier:
@@ -43,53 +47,25 @@ def expect(
         raise DomainError("forecast.why", field="why")
     refuse_personal_numbers(why=why)
     if not earlier or (earlier[-1].ore, earlier[-1].why) != (ore, why):
-        about = {"year": year, "line": row.line.key, "activity_id": activity_id}
+        about = {
+            "year": year,
+            "line": row.line.key,
+            "activity_id": activities.store_activity(session, activity),
+        }
         session.add(OwnForecast(**about, ore=ore, why=why, made_on=clock.today()))
         sentence = f"bedömde att {row.label} blir {format_kronor(ore)} under {year}: {why}"
         log(session, actor, budget_year, "expected", sentence)
 
 
 def join(
-    session: Session,
-    *,
-    actor: Actor | None,
-    year: int,
-    name: str,
-    source: Activity,
-    target: Activity | None,
+    session: Session, *, actor: Actor | None, year: int, item: BudgetItem, other: Activity | None
 ) -> None:
-    """Say that a named row of a year's budget is for another activity; None: an own project.
-
-    Of two own projects the budget's is kept, since next year's budget has it too.
-    """
+    """Say which other activity an own project in the budget is, from a year on; None: no other."""
     budget_year = locked(session, year)
-    outcome = f"samma insats som {target.name}" if target else "en insats för sig"
-    target = target or resolve_activity(session, project(name, direction=source.direction))
-    if target == source:
-        return
-    if not (source.is_funded or target.is_funded):
-        _merge(session, actor, year, target, into=source)
-    else:
-        _point_rows(session, year, name, source, target)
-        if not source.is_funded:
-            _merge(session, actor, year, source, into=target)
-    log(session, actor, budget_year, "tied", f"angav att budgetens rad {name} är {outcome}")
-
-
-def _point_rows(session: Session, year: int, name: str, source: Activity, target: Activity) -> None:
-    source_id, target_id = store_activity(session, source), store_activity(session, target)
-    for version in queries.versions(session, year):
-        for line in version.lines:
-            if (line.name, line.activity_id) == (name, source_id):
-                line.activity_id = target_id
-
-
-def _merge(
-    session: Session, actor: Actor | None, year: int, source: Activity, into: Activity
-) -> None:
-    """Move what a year's books and forecasts have on an own project to another activity."""
-    target_id = store_activity(session, into)
-    for forecast in queries.own_forecasts(session, year):
-        if forecast.activity_id == source.project_id:
-            forecast.activity_id = target_id
-    books.move_activity(session, actor=actor, year=year, source=source, target=into)
+    project_id = db.or_404(item.activity.project_id if item.activity else None)
+    if read_activities(session).find_partner(project_id, year) != other:
+        activities.join(session, project_id, year, other)
+        outcome = f"samma insats som {other.name}" if other else "en insats för sig"
+        log(
+            session, actor, budget_year, "tied", f"angav att budgetens rad {item.name} är {outcome}"
+        )

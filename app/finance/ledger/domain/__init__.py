@@ -14,7 +14,7 @@ from app.finance.budget.domain.plan import (
     is_contribution,
 )
 from app.funding.ledger.domain import Entry, Stage
-from app.funding.ledger.domain.activities import Activity
+from app.funding.ledger.domain.activities import UNALLOCATED, Activity, label_activities
 
 
 def budget_entries(plan: BudgetPlan, year: int) -> Iterator[Entry]:
@@ -25,7 +25,7 @@ def budget_entries(plan: BudgetPlan, year: int) -> Iterator[Entry]:
     )
     for item, amounts in plan.amounts.items():
         if ore := amounts[year - plan.year]:
-            is_own_row = item.activity and item.activity.name == item.name
+            is_own_row = item.counts_as and item.counts_as.name == item.name
             text = f"{'Budget' if is_own_row else item.name or 'Budget'}, {plan.words}"
             yield Entry(stage, plan.purpose_of(item), year, ore, text, href=href, line=item.line)
 
@@ -101,7 +101,16 @@ def group_rows(entries: Iterable[Entry], lines: Mapping[str, BookLine]) -> list[
         if item not in rows:
             rows[item] = LedgerRow(item, lines[item.line], item.label(lines))
         rows[item].entries.append(entry)
+    labels = label_activities(item.activity for item in rows if item.activity)
+    for item, row in rows.items():
+        row.label = labels[item.activity] if item.activity else row.label
     return [rows[item] for item in in_order(rows, lines)]
+
+
+def names_initiatives(entries: Iterable[Entry]) -> bool:
+    """Say whether the books tell initiatives apart. If not, a missing amount is not nought."""
+    booked = {entry.activity for entry in entries if entry.stage is Stage.BOOKED}
+    return UNALLOCATED not in booked or any(activity and activity.is_named for activity in booked)
 
 
 def list_unbudgeted(rows: Iterable[LedgerRow]) -> list[Activity]:
@@ -121,5 +130,5 @@ def find_doubles(rows: Sequence[LedgerRow]) -> list[tuple[LedgerRow, Activity]]:
         for row in rows
         if row.item.is_planned and row.budget is not None
         for other in unbudgeted
-        if are_alike(row.label, other.name) and (other.is_funded or not row.of(Stage.BOOKED))
+        if are_alike(row.item.name, other.name) and (other.is_funded or not row.of(Stage.BOOKED))
     ]

@@ -1,6 +1,6 @@
 """A year's whole ledger, and its table in Ekonomi. A cell is the sum of its entries."""
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
@@ -11,7 +11,13 @@ from app.finance.books.domain.outcome import rounded
 from app.finance.books.domain.showing import printed
 from app.finance.budget.domain import plan
 from app.finance.budget.domain.plan import BudgetPlan, Group
-from app.finance.ledger.domain import LedgerRow, find_doubles, group_rows, list_unbudgeted
+from app.finance.ledger.domain import (
+    LedgerRow,
+    find_doubles,
+    group_rows,
+    list_unbudgeted,
+    names_initiatives,
+)
 from app.finance.ledger.domain.forecast import OVERLAP, add_forecast, find_overlaps
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
 from app.funding.figures.domain.showing import percent
@@ -96,6 +102,23 @@ class Outlook:
     @property
     def doubles(self) -> list[tuple[LedgerRow, Activity]]:
         return find_doubles(self.rows)
+
+    @property
+    def labels(self) -> dict[Activity, str]:
+        return {row.item.activity: row.label for row in self.rows if row.item.activity}
+
+    @property
+    def paid_unknown(self) -> list[Activity]:
+        """Return the initiatives whose payments from before a move or upgrade are not entered."""
+        return [activity for activity in self.labels if activity.payments_missing]
+
+    def _print(self, shown: Sum, column: OutlookColumn, href: str) -> Cell:
+        activities = (row.item.activity for row, _ in shown.parts if column in shown.columns)
+        if column is OutlookColumn.PAID and any(
+            activity and activity.payments_missing for activity in activities
+        ):
+            return Cell("Okänt")
+        return printed(self.cell(shown, column), href)
 
     def total(self, section: StatementSection, stage: Stage = Stage.FORECAST) -> int:
         """Return a row of the resultaträkning."""
@@ -207,8 +230,7 @@ class Outlook:
                 ()
                 if shown.weight is RowWeight.HEADING
                 else tuple(
-                    printed(self.cell(shown, column), href(shown.key, column))
-                    for column in headings
+                    self._print(shown, column, href(shown.key, column)) for column in headings
                 ),
                 shown.weight,
             )
@@ -241,19 +263,16 @@ def build_outlook(
 ) -> Outlook:
     """Return a year's ledger with its forecast added."""
     rows = group_rows((entry for entry in ledger.entries if entry.year == year), lines)
-    add_forecast(rows, year, is_closed=booked_to == date(year, 12, 31))
+    is_closed, is_split = booked_to == date(year, 12, 31), names_initiatives(ledger.entries)
+    # Whole books that name no initiative leave nothing to forecast for each of them.
+    known = [row for row in rows if is_split or not (is_closed and row.item.activity)]
+    add_forecast(known, year, is_closed=is_closed)
     forecast = (entry for row in rows for entry in row.of(Stage.FORECAST))
     complete = {Stage.BUDGET} if budget and budget.adopted else set()
-    if booked_to and _names_initiatives(rows):
+    if booked_to and is_split:
         complete.add(Stage.BOOKED)
     whole = Ledger([*ledger.entries, *forecast], ledger.as_of, frozenset(complete))
     return Outlook(year, whole, rows, booked_to, budget)
-
-
-def _names_initiatives(rows: Iterable[LedgerRow]) -> bool:
-    """Say whether the books tell initiatives apart. If not, a missing amount is not nought."""
-    booked = [row for row in rows if row.line.is_for_initiatives and row.of(Stage.BOOKED)]
-    return not booked or any(row.item.activity for row in booked)
 
 
 def hindsight(now: Outlook, then: Outlook) -> str:

@@ -6,10 +6,15 @@ from datetime import date
 
 from app.finance.books.domain.outcome import BookOutcome, rounded
 from app.finance.books.domain.showing import printed
-from app.finance.ledger.domain import accounts_path, book_entries
+from app.finance.ledger.domain import accounts_path, book_entries, names_initiatives
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
 from app.funding.ledger.domain import Entry, Ledger, Measure
-from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity
+from app.funding.ledger.domain.activities import (
+    ADMINISTRATION,
+    UNALLOCATED,
+    Activity,
+    label_activities,
+)
 from app.kernel.core.money import sum_by_key
 from app.kernel.text.swedish import format_day
 
@@ -33,7 +38,7 @@ class Comparison:
     """One initiative in the books and in the ledger."""
 
     activity: Activity
-    booked: int
+    booked: int | None  # unknown when the books name no initiative
     used: int | None
     paid: int | None
     cost: int | None  # known only for a whole year that is wholly reported
@@ -52,14 +57,16 @@ class Comparison:
     @property
     def difference(self) -> int:
         """Return how much more is booked than expected; nought for rounding and when unknown."""
-        difference = 0 if self.expected is None else self.booked - self.expected
+        difference = (
+            0 if self.expected is None or self.booked is None else self.booked - self.expected
+        )
         return difference if abs(difference) > _A_KRONA else 0
 
     @property
     def verdict(self) -> Cell:
         if not self.activity.is_funded:
             return Cell("Eget projekt")
-        if self.expected is None:
+        if self.expected is None or self.booked is None:
             return Cell("Kan inte jämföras")
         if not self.difference:
             return Cell(f"Stämmer med {self.basis}", mark="done")
@@ -77,14 +84,19 @@ class Reconciliation:
     comparisons: Sequence[Comparison]
     unallocated: int
 
+    @property
+    def labels(self) -> dict[Activity, str]:
+        return label_activities(row.activity for row in self.comparisons)
+
     def table(self) -> Table | None:
         year, till = self.books.year, "" if self.books.whole_year else f"?till={self.books.ends_on}"
+        labels = self.labels
         rows = [
             Row(
                 str(row.activity.initiative_id or row.activity.key),
-                row.activity.name,
+                labels[row.activity],
                 (
-                    printed(row.booked, path and path + till),
+                    printed(row.booked, path + till if path and row.booked else ""),
                     printed(row.used),
                     _UNKNOWN if row.activity.payments_missing else printed(row.paid),
                     row.verdict,
@@ -130,10 +142,11 @@ def reconcile(books: BookOutcome, entries: Sequence[Entry]) -> Reconciliation:
     ledger = Ledger.on(
         [*entries, *book_entries(books)], None if books.whole_year else books.ends_on
     )
+    is_split = names_initiatives(ledger.entries)
     comparisons = [
         Comparison(
             activity,
-            ledger.total(Measure.BOOKED, year, activity),
+            ledger.total(Measure.BOOKED, year, activity) if is_split else None,
             ledger.amount(Measure.USED, year, activity),
             ledger.amount(Measure.PAID_FOR_YEAR, year, activity),
             _cost_of_year(ledger, year, activity) if books.whole_year else None,
@@ -206,16 +219,21 @@ def accruals_table(year: int, accruals: Sequence[Accrual]) -> Table:
 
     amounts = [split(accrual) for accrual in accruals]
     rows = [
-        Row(accrual.activity.key, accrual.activity.name, (*map(printed, ore), Cell(accrual.remark)))
+        Row(
+            accrual.activity.key,
+            accrual.activity.name,
+            (Cell(accrual.activity.case_number), *map(printed, ore), Cell(accrual.remark)),
+        )
         for accrual, ore in zip(accruals, amounts, strict=True)
     ]
     known = ([ore for ore in column if ore is not None] for column in zip(*amounts, strict=True))
     totals = [printed(sum(column) if column else None) for column in known]
     is_partial = any(accrual.accrued is None for accrual in accruals)
     remark = Cell("Summan är ofullständig." if is_partial else "")
-    rows += [Row("total", "Summa", (*totals, remark), RowWeight.SUM)] if rows else []
+    rows += [Row("total", "Summa", (Cell(""), *totals, remark), RowWeight.SUM)] if rows else []
     columns = (
         "Insats",
+        "Ärende",
         Measure.USED.heading(year),
         "Utbetalt den 31 december",
         "Upplupen kostnad",

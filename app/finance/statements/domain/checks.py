@@ -407,7 +407,7 @@ def unbooked(compared: Reconciliation) -> Iterator[FailedCheck]:
         if row.difference:
             initiative_id = row.activity.initiative_id
             text = (
-                f"{row.activity.name}: {rounded(row.booked)} är bokfört, men "
+                f"{compared.labels[row.activity]}: {rounded(row.booked or 0)} är bokfört, men "
                 f"{rounded(row.expected or 0)} är {row.basis} för {year}. Skillnaden är "
                 f"{rounded(abs(row.difference))}."
             )

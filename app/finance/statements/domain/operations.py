@@ -15,7 +15,12 @@ from app.finance.statements.domain.accounts import Books, period, row_key
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
 from app.funding.figures.domain.showing import number
 from app.funding.ledger.domain import Entry, Ledger, Measure
-from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity
+from app.funding.ledger.domain.activities import (
+    ADMINISTRATION,
+    UNALLOCATED,
+    Activity,
+    label_activities,
+)
 from app.kernel.core.money import NBSP, sum_by_key
 from app.kernel.text.swedish import format_day, join_words
 
@@ -155,17 +160,31 @@ def operating(books: Books, budget: Expected | None, forecast: Expected | None) 
     )
     own = books.columns(booked, _BEHIND)
     columns, remark = _beside(own, expected(budget), expected(forecast), books, -1)
+    remark = f"{remark} {_explain_unsplit(books)}".strip()
     return table("operating", HEADINGS["operating"], items, columns, remark)
+
+
+def _explain_unsplit(books: Books) -> str:
+    """Say so when only this year's books give the initiatives their salaries and rent."""
+    has_other_kinds = any(
+        _initiative(post) and not post.line.is_for_initiatives for post in books.now.posts
+    )
+    if not (has_other_kinds and books.before) or any(post.activity for post in books.before.posts):
+        return ""
+    return (
+        f"Bokföringen för {books.before.year} är inte uppdelad på insatser, så insatsernas löner, "
+        "hyror och liknande kostnader ingår det året i administrationen."
+    )
 
 
 def _initiative_items(columns: Iterable[Mapping[Activity, int]]) -> dict[Activity, Item]:
     """Return a row for each initiative that some column has, by name."""
     items: dict[Activity, Item] = {}
-    activities = {activity for column in columns for activity in column}
-    for activity in sorted(activities, key=lambda activity: activity.sort_key):
+    labels = label_activities(activity for column in columns for activity in column)
+    for activity in sorted(labels, key=lambda activity: activity.sort_key):
         has_namesake = any(item.key == row_key(activity) for item in items.values())
         items[activity] = Item(
-            activity.key if has_namesake else row_key(activity), activity.name, rare=True
+            activity.key if has_namesake else row_key(activity), labels[activity], rare=True
         )
     return items
 

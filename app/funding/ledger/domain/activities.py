@@ -1,7 +1,10 @@
 """What money is for: a funded initiative, an own project or administration (ADR 54)."""
 
+from collections import Counter
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from enum import StrEnum
+from typing import Any
 
 from app.funding.applications.domain import InitiativeDirection
 
@@ -27,6 +30,7 @@ class Activity:
     initiative_id: int | None = field(compare=False, default=None)  # once the agreement is signed
     project_id: int | None = field(compare=False, default=None)
     payments_missing: bool = field(compare=False, default=False)  # from before a move or upgrade
+    case_number: str = field(compare=False, default="")
 
     @property
     def is_funded(self) -> bool:
@@ -57,22 +61,17 @@ def initiative_key(initiative_id: int) -> str:
 
 
 def funded(
-    name: str,
-    *,
-    initiative_id: int | None = None,
-    application_id: int | None = None,
-    direction: InitiativeDirection | None = None,
-    payments_missing: bool = False,
+    name: str, *, initiative_id: int | None = None, application_id: int | None = None, **facts: Any
 ) -> Activity:
     """Return a granted activity. Until its agreement is signed, its application identifies it."""
+    key = initiative_key(initiative_id) if initiative_id else f"grant-{application_id}"
     return Activity(
-        initiative_key(initiative_id) if initiative_id else f"grant-{application_id}",
+        key,
         ActivityKind.FUNDED,
         name,
-        direction or InitiativeDirection.INDIVIDUAL,
-        application_id,
-        initiative_id,
-        payments_missing=payments_missing,
+        application_id=application_id,
+        initiative_id=initiative_id,
+        **facts,
     )
 
 
@@ -84,3 +83,15 @@ def project(
     """Return an activity that has no grant in Klubba. Without an id it is not saved yet."""
     key = f"project-{project_id}" if project_id else f"new-{name}"
     return Activity(key, ActivityKind.PROJECT, name, direction, project_id=project_id)
+
+
+def label_activities(activities: Iterable[Activity]) -> dict[Activity, str]:
+    """Return their names. Namesakes get their case number, or "eget projekt"."""
+    unique = list(dict.fromkeys(activities))
+    counts = Counter(activity.name for activity in unique)
+    return {
+        activity: activity.name
+        if counts[activity.name] == 1
+        else f"{activity.name} ({activity.case_number if activity.is_funded else 'eget projekt'})"
+        for activity in unique
+    }

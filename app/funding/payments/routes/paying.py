@@ -5,6 +5,7 @@ from collections.abc import Iterable
 from flask import Blueprint, flash, render_template, request
 
 from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.activities import label_activities
 from app.funding.ledger.queries import read_grants
 from app.funding.payments import documents, forms, queries, routes
 from app.funding.payments.domain import HANDLE_MONEY, SEE_PAYMENTS, WITH_ASSOCIATION, RequestState
@@ -93,6 +94,7 @@ def by_initiative() -> ViewResponse:
         every=every,
         year=year,
         years=years,
+        labels=label_activities(money.activity for *_, money in every),
         columns=list_columns(year),
     )
 

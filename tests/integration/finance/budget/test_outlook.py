@@ -214,6 +214,8 @@ def test_a_row_that_is_joined_with_a_project_in_the_books_is_one_row_everywhere(
     ]
     values = export(desk.session, "finsam", 2017).parts[2].values
     assert {42_000 * KR, 90_000 * KR} <= {value.fact.value for value in values if value.fact}
+    page = desk.send(row, desk.client.get(row).form(row) | {"same_as": ""})
+    assert [cells(page, name)[3] for name in ("Lotsen", booked.name)] == ["–", "42 000"]
 
 
 def test_a_revision_tells_what_it_changes_and_what_is_already_spent(desk, found):

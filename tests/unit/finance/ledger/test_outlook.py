@@ -15,7 +15,7 @@ from app.finance.books.domain.lines import (
 from app.finance.books.domain.outcome import find_purpose
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
 from app.finance.ledger.domain.outlook import OutlookColumn, build_outlook, hindsight
-from app.funding.ledger.domain import Entry, Ledger, Stage
+from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import funded, project
 
 LINES = all_lines([member_line(4, "Älvby kommun")])
@@ -171,3 +171,13 @@ def test_what_is_returned_has_its_own_column_and_is_not_expected_to_be_spent():
     entries = posts(STEPS, budget=300, granted=250, returned=40, paid=100)
 
     assert rows(*entries)["Stegen"] == "300 250 40 100 – 210 90"
+
+
+def test_whole_books_that_name_no_initiative_give_it_neither_an_outcome_nor_a_forecast():
+    entries = [*posts(STEPS, granted=250), *posts(BudgetItem(INDIVIDUAL), booked=200)]
+
+    ledger = outlook(entries, YEAR_END).ledger
+
+    measures = (Measure.BOOKED, Measure.FORECAST)
+    assert [ledger.amount(measure, 2026, STEPS.activity) for measure in measures] == [None, None]
+    assert [ledger.for_initiatives(measure, 2026) for measure in measures] == [200_00, 200_00]

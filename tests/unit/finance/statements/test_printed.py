@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from app.finance.activities.domain import Activities
 from app.finance.books.domain import sie
 from app.finance.books.domain.lines import StatementSection
 from app.finance.books.domain.outcome import KeyFigures, whole_kronor
@@ -121,7 +122,10 @@ def computed(year):
             for key, line in places
         ],
     )
-    both = of_book(book, LINES, PROJECTS), of_book(book, LINES, PROJECTS, before=True)
+    both = (
+        of_book(book, LINES, Activities(PROJECTS, {})),
+        of_book(book, LINES, Activities(PROJECTS, {}), before=True),
+    )
     years = [
         KeyFigures(
             one.year,

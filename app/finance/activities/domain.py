@@ -1,0 +1,36 @@
+"""The stored activities, and what each counts as in a year."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from app.funding.ledger.domain.activities import Activity
+
+
+@dataclass(frozen=True, slots=True)
+class Activities:
+    """``joins`` has, for an own project, its target from each year on; None is no target."""
+
+    by_id: Mapping[int, Activity]
+    joins: Mapping[int, Mapping[int, int | None]]
+
+    def get(self, activity_id: int | None) -> Activity | None:
+        return self.by_id.get(activity_id or 0)
+
+    def find_target(self, activity_id: int, year: int) -> int | None:
+        """Return what a project is directly joined with in a year."""
+        targets = self.joins.get(activity_id, {})
+        return targets.get(max((first for first in targets if first <= year), default=0))
+
+    def resolve(self, activity_id: int | None, year: int) -> Activity | None:
+        """Return what a stored activity counts as in a year."""
+        chain = [activity_id or 0]
+        while target_id := self.find_target(chain[-1], year):
+            if target_id in chain:  # joined both ways, in different years
+                return self.by_id[min(chain[chain.index(target_id) :])]
+            chain.append(target_id)
+        return self.by_id.get(chain[-1])
+
+    def find_partner(self, project_id: int, year: int) -> Activity | None:
+        """Return the activity that a project is joined with in a year, in either direction."""
+        joined = (other for other in self.joins if self.find_target(other, year) == project_id)
+        return self.get(self.find_target(project_id, year) or next(joined, None))
