@@ -191,7 +191,9 @@ def _read(placed: _Placed, known: dict[str, BookLine], *, before: bool) -> BookO
     if balances.opening:
         posts = placing.posts(Balances(closing=balances.opening))
         opening = BookOutcome(year - 1, date(year - 1, 12, 31), book.id, compared=True, posts=posts)
-    return BookOutcome(year, ends_on, book.id, before, placing.posts(balances), opening)
+    return BookOutcome(
+        year, ends_on, book.id, before, placing.posts(balances), opening, balances.starts_on
+    )
 
 
 def periods(session: Session, years: Collection[int]) -> dict[date, BookOutcome]:

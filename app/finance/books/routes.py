@@ -198,10 +198,12 @@ def _describe_consequences(book: Book) -> Iterator[str]:
     if book.state is BookState.IN_USE or book.ends_on is None:
         return
     session, year, parsed = db.session(), book.ends_on.year, book.parsed
-    last_seen = parsed.last_voucher_on or parsed.made_on
-    if last_seen and not book.year_index and last_seen < book.ends_on.replace(day=1):
-        fact = "Filens sista verifikation är från" if parsed.last_voucher_on else "Filen skapades"
-        yield f"{fact} {last_seen}, men den anges gälla till och med {book.ends_on}."
+    yield from checks.list_period_doubts(parsed, book.year_index, book.ends_on)
+    for title in filter(None, services.book_users(session, book.ends_on)):
+        yield (
+            f"{title} är låst och bygger på de belopp som används nu. Dokumentet ändras inte, men "
+            "Klubba visar var den nya filen avviker från det."
+        )
     outcomes = queries.outcomes(session, [year - 1, year])
     if current := outcomes.get(year):
         other = queries.book(session, current.book_id)

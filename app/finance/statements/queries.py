@@ -242,6 +242,8 @@ def _faults(
 ) -> Iterator[domain.FailedCheck]:
     year = outcome.year
     yield from checks.added(tables)
+    yield from checks.odd_year(outcome)
+    yield from checks.wrong_side(outcome)
     if waiting := books.waiting(session, year):
         yield checks.unplaced([*map(waiting.parsed.called, waiting.unplaced)], waiting.place)
     if not outcome.compared:
@@ -275,6 +277,9 @@ def _lacks(
         why = "att jämföra med" if whole else "att jämföra med och göra en prognos av"
         text = f"Det finns ingen fastställd budget för {year} {why}."
         yield domain.MissingInput(text, f"/budget/{year}", stops=False)
+    if found and whole and found.opening(found.now) is None:
+        text = f"Kassaflödet kan inte räknas ut, eftersom ingående balanser för {year} saknas."
+        yield domain.MissingInput(text, "/bokforing", stops=False)
     if found and found.before is None:
         what = "resultaträkningens jämförelsetal" if found.now.opening else "jämförelsetalen"
         text = f"Bokföringen för {year - 1} saknas, så {what} är tomma."

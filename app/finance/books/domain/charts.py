@@ -45,7 +45,7 @@ _OWN = {
         "taxes": "25",
         "prepaid": "297",
         "contributions": "398",
-        "sale_gains": "397",
+        "sale_gains": "381 397",
         "sale_losses": "797",
         "rent": "50",
         "board": "641 724",
@@ -59,6 +59,8 @@ _OWN = {
         "other_cost": "79 89",
         "fin_income": "80 81 82 83",
         "unrealised_gains": "829 832",
+        "unrealised_losses": "827 837",
+        "unrealised_reversed": "828 838",
         "fin_cost": "84",
         "extraordinary": "87 88",
         "closing": "899",
@@ -87,12 +89,12 @@ _BEGINNINGS = {
     }
     for chart, own in _OWN.items()
 }
-_UNREALISED = r"^(?!.*valuta).*(?:oreal|verkligt värde|värdeförändring)"
+_UNREALISED = r"^(?!.*valuta).*(?:oreal|verkligt värde|värdeförändring|nedskr)"
 # A word in the name says more than the number, but only within the number's section.
 _WORDS = {
     "sale_gains": r"reavinst|realisationsvinst|vinst.*(?:avyttr|försälj)|försälj.*anläggning",
     "sale_losses": r"reaförlust|realisationsförlust|förlust.*(?:avyttr|försälj)",
-    "unrealised_reversed": r"återf.*(?:oreal|värde)",
+    "unrealised_reversed": r"återf.*(?:oreal|värde|nedskr)",
     "unrealised_gains": _UNREALISED,
     "unrealised_losses": _UNREALISED,
     "financial_sale_gains": r"(?:vinst|försälj|avyttr).*(?:anläggning|\banl\b|långfristig)",

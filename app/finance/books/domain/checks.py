@@ -117,6 +117,31 @@ def to_keep(parsed: ParsedFile) -> ParsedFile:
     return replace(kept, names={key: name for key, name in parsed.names.items() if key in used})
 
 
+def describe_odd_start(starts_on: date | None, ends_on: date) -> str:
+    """Say so when books do not begin on 1 January of the year that they end in."""
+    if starts_on in {None, date(ends_on.year, 1, 1)}:
+        return ""
+    return (
+        f"Bokföringen gäller {starts_on}–{ends_on}, men redovisas som om den började den "
+        f"1 januari {ends_on.year}."
+    )
+
+
+def list_period_doubts(parsed: ParsedFile, year_index: int, ends_on: date) -> Iterator[str]:
+    """Yield what in a file speaks against the period that somebody has stated."""
+    if odd_start := describe_odd_start(parsed.years[year_index].starts_on, ends_on):
+        yield f"{odd_start} Det behöver förklaras i årsredovisningen."
+    signs = {
+        "Filen säger själv att den går till": parsed.covers_to_on,
+        "Filens sista verifikation är från": parsed.last_voucher_on,
+        "Filen skapades": parsed.made_on,
+    }
+    for sign, day in () if year_index else signs.items():
+        if day and day < ends_on.replace(day=1):
+            yield f"{sign} {day}, men den anges gälla till och med {ends_on}."
+            return
+
+
 def likely_end(parsed: ParsedFile) -> date | None:
     """Return the day that the books seem to reach; somebody is always asked."""
     own, voucher = parsed.years[0], parsed.last_voucher_on

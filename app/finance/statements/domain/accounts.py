@@ -180,6 +180,7 @@ def balance_sheet(books: Books) -> Table:
     items = (
         heading("assets_heading", "Tillgångar"),
         optional(StatementSection.FIXED_ASSETS),
+        heading("current_heading", "Omsättningstillgångar"),
         _section(StatementSection.RECEIVABLES),
         optional(StatementSection.PLACEMENTS),
         _section(StatementSection.CASH),
@@ -202,7 +203,10 @@ def without_second_sum(one: Table) -> Table:
     """Return a table as it is printed: without anläggningstillgångar the assets have one sum."""
     if any(row.key == StatementSection.FIXED_ASSETS for row in one.rows):
         return one
-    return replace(one, rows=tuple(row for row in one.rows if row.key != "current_assets"))
+    return replace(
+        one,
+        rows=tuple(row for row in one.rows if row.key not in {"current_heading", "current_assets"}),
+    )
 
 
 def _flows(booked: BookOutcome, opening: BookOutcome | None) -> dict[str, int]:

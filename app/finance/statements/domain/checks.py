@@ -6,7 +6,8 @@ from itertools import product
 from typing import NamedTuple
 
 from app.finance.books.domain.charts import BetterPlace
-from app.finance.books.domain.checks import OpeningGap
+from app.finance.books.domain.checks import OpeningGap, describe_odd_start
+from app.finance.books.domain.lines import SECTION_WORDS, StatementSection
 from app.finance.books.domain.outcome import BookOutcome, rounded, whole_kronor
 from app.finance.budget.domain.plan import LUMP, is_contribution
 from app.finance.budget.domain.sharing import MemberShare
@@ -455,6 +456,25 @@ def broken(year: int, breaks: Iterable[OpeningGap]) -> Iterator[FailedCheck]:
     for one in breaks:
         key = f"BOOKS:{one.account or one.name}:{one.opened - one.closed}"
         yield FailedCheck(key, "BOOKS", one.words, f"/bokforing/{year}")
+
+
+def odd_year(booked: BookOutcome) -> Iterator[FailedCheck]:
+    """Yield that the books are of a shortened or extended year, as a first one may be (BOOKS)."""
+    if text := describe_odd_start(booked.starts_on, booked.ends_on):
+        key, href = f"BOOKS:start:{booked.starts_on}", f"/bokforing/{booked.year}"
+        yield FailedCheck(key, "BOOKS", text, href, stops=True)
+
+
+def wrong_side(booked: BookOutcome) -> Iterator[FailedCheck]:
+    """Yield a warning when financial income or costs have the other's sign (rule PLACE)."""
+    for section in (StatementSection.FIN_INCOME, StatementSection.FIN_COST):
+        if (ore := booked.total(section)) < -_HALF_A_KRONA:
+            text = (
+                f"”{SECTION_WORDS[section]}” är {rounded(ore)}, alltså med omvänt tecken. "
+                "Kontrollera att kontona står på rätt rad."
+            )
+            href = f"/bokforing/{booked.year}/rader/{section}"
+            yield FailedCheck(f"PLACE:{section}:{ore}", "PLACE", text, href)
 
 
 def unplaced(accounts: Sequence[str], href: str) -> FailedCheck:

@@ -1,13 +1,14 @@
 """The association's own notes, which follow the computed ones and continue their numbers. Pure."""
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from app.funding.figures.domain.exhibits import Caption, Chapter, Part, tables_in
 
 _LABEL = re.compile(r"not\s*(\d+)\b[\s.:–—-]*", re.IGNORECASE)
 _HEADING = re.compile(r"\s*(?:#{1,6}\s+(.+)|\*\*(not\s*\d.*)\*\*\s*)", re.IGNORECASE)
+_REFERENCE = re.compile(r"\bnot\s+(\d{1,3})\b", re.IGNORECASE)
 COMMENT = "Kommentar till noterna"
 
 
@@ -47,3 +48,20 @@ def number_notes(notes: Iterable[OwnNote], computed: Iterable[Part]) -> Iterator
         name = note.heading[typed.end() :] if typed else note.heading
         yield Caption(f"Not {number}. {name}" if name else f"Not {number}")
         yield from note.parts
+
+
+def has_references(text: str) -> bool:
+    return _REFERENCE.search(text) is not None
+
+
+def describe_references(text: str, notes: Sequence[Part]) -> Iterator[str]:
+    """Yield what each note that a text refers to by number is today. The numbers can shift."""
+    captions = [table.caption for table in tables_in([Chapter("", tuple(notes))])]
+    captions += [part.text for part in notes if isinstance(part, Caption)]
+    names = {
+        int(label[1]): label.string[label.end() :] for label in map(_LABEL.match, captions) if label
+    }
+    lines = (line for line in text.split("\n") if not _HEADING.fullmatch(line))
+    for number in dict.fromkeys(map(int, _REFERENCE.findall("\n".join(lines)))):
+        today = f"som nu är ”{names[number]}”" if number in names else "som inte finns"
+        yield f"Texten hänvisar till not {number}, {today}. Kontrollera att numret stämmer."

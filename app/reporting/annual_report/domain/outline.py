@@ -1,5 +1,6 @@
 """What a document is made of: usual sections, tables and annexes, and its flaws. Pure."""
 
+import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
@@ -25,6 +26,9 @@ T = TypeVar("T")
 
 GOALS = "goals"  # the table of the association's own goals
 BOARD = "board"  # the table of the board and the auditors
+
+# Klubba numbers the annexes itself.
+_ANNEX_LABEL = re.compile(r"^bilaga\s*\d+[\s.:–—-]+(?=\S)", re.IGNORECASE)
 
 
 @dataclass(frozen=True, slots=True)
@@ -291,9 +295,13 @@ class Draft:
         keys = usual(self.computed.kind, section.key).exhibits
         tables = self._publishable([part for key in keys for part in self._exhibits(key)])
         text = prose.filled(section.text, self.computed.fields)
-        pictures = self.pictures.get(section.id, ())
+        pictures = [
+            replace(picture, caption=prose.filled(picture.caption, self.computed.fields))
+            for picture in self.pictures.get(section.id, ())
+        ]
         if section.key != "notes":
-            return (*filter(None, [text]), *pictures, *tables)
+            # Without prose, a picture would part the heading from its table.
+            return (text, *pictures, *tables) if text else (*tables, *pictures)
         comment, own_notes = notes.split_notes(text)
         own_notes += [
             notes.OwnNote(chapter.heading, chapter.parts)
@@ -367,6 +375,7 @@ class Draft:
         for section in self.sections:
             if section.is_annex and section.key in self.annex_order:
                 chapter = self.chapter(section)
+                chapter = replace(chapter, heading=_ANNEX_LABEL.sub("", chapter.heading))
                 annexes[section.key] = (chapter,) if chapter.parts else ()
         return {key: annexes[key] for key in (*self.annex_order, *annexes) if key in annexes}
 
@@ -391,13 +400,23 @@ class Draft:
 
     def in_text(self, section: Written) -> list[prose.Remark]:
         """Return what there is to say about the very words of a section."""
-        text = f"{section.heading}\n{section.text}"
+        captions = (picture.caption for picture in self.pictures.get(section.id, ()))
+        text = "\n".join([section.heading, section.text, *captions])
         remarks = prose.remarks(text, self.computed.fields) + [
             prose.Remark(f"{number} ser ut som ett personnummer.", stops=False)
             for number in sensitive.truncated_personal_numbers(text)
         ]
         if self.secret_names and initiatives.compile_names(self.secret_names).search(text):
             remarks.append(prose.Remark("Texten nämner en insats med sekretess.", stops=False))
+        if notes.has_references(section.text):
+            printed = [
+                part
+                for other in self.sections
+                if other.key == "notes"
+                for part in self.parts(other)
+            ]
+            references = notes.describe_references(section.text, printed)
+            remarks += [prose.Remark(sentence, stops=False) for sentence in references]
         if self.computed.kind is not PaperKind.PLAN and section.key != "notes":
             remarks += [
                 prose.Remark(f"”{note.heading}” är en not. Flytta den till avsnittet Noter.")

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections import Counter
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from datetime import date
 from hashlib import sha256
+from pathlib import PurePath
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
@@ -84,6 +86,15 @@ def send(
     return len(new)
 
 
+def _name_attachments(files: list[FileVersion]) -> Iterator[str]:
+    """Yield their names, numbered where two are the same."""
+    seen: Counter[str] = Counter()
+    for file in files:
+        seen[file.filename] += 1
+        path, count = PurePath(file.filename), seen[file.filename]
+        yield file.filename if count == 1 else f"{path.stem} {count}{path.suffix}"
+
+
 def _mail(
     session: Session, found: YearDocument, to: Recipient, files: list[FileVersion], message: str
 ) -> YearSending:
@@ -102,8 +113,8 @@ def _mail(
         subject_type=found.__tablename__,
         subject_id=found.id,
         attachments=[
-            {"sha256": one.sha256, "filename": one.filename, "media_type": one.media_type}
-            for one in files
+            {"sha256": file.sha256, "filename": filename, "media_type": file.media_type}
+            for file, filename in zip(files, _name_attachments(files), strict=True)
         ],
     )
     return YearSending(

@@ -43,6 +43,7 @@ ACCOUNTS = [
     ("7810", "7973", "Förlust vid avyttring av inventarier", 1, "sale_losses"),
     ("7920", "7832", "Avskrivning inventarier", 1, "depreciation"),
     ("7980", "7730", "Nedskrivning av inventarier", 1, "impairment"),
+    ("8570", "8370", "Nedskrivning av kortfristiga placeringar", 1, "unrealised_losses"),
     ("8440", "8310", "Ränteintäkter", -1, "fin_income"),
     ("8470", "8321", "Orealiserad vinst värdepapper", -1, "unrealised_gains"),
     ("8469", "8329", "Återföring av orealiserad vinst", 1, "unrealised_reversed"),

@@ -233,3 +233,15 @@ def test_objects_are_chosen_for_each_dimension():
 @pytest.mark.parametrize(("made_on", "proposed"), [("20160108", False), ("20160401", True)])
 def test_only_a_late_file_proposes_that_the_year_before_is_whole(made_on, proposed):
     assert checks.propose_previous_year(read(sie(f"#GEN {made_on}{OPEN}"))) is proposed
+
+
+def test_a_file_that_says_it_ends_in_november_speaks_against_a_whole_year():
+    parsed = read(sie("\n#OMFATTN 20161130\n#GEN 20170220" + OPEN))
+
+    doubts = [
+        list(checks.list_period_doubts(parsed, 0, day))
+        for day in (date(2016, 11, 30), date(2016, 12, 31))
+    ]
+
+    assert [len(sentences) for sentences in doubts] == [0, 1]
+    assert "2016-11-30" in doubts[1][0]

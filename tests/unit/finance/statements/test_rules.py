@@ -394,3 +394,17 @@ def test_costs_that_are_moved_between_lines_overtake_a_frozen_document_and_a_los
     assert not [*checks.overtaken(frozen, [*map(accounts.without_second_sum, tables(LAST))])]
     (fault,) = checks.overtaken(frozen, tables(booked(2023, state=900, audit=800, cash=500)))
     assert fault.text.endswith("Det gäller Not 2. Verksamhetens kostnader.")
+
+
+@pytest.mark.parametrize(
+    ("starts_on", "stops"),
+    [(date(2024, 1, 1), []), (None, []), (date(2023, 7, 1), [True]), (date(2024, 4, 1), [True])],
+)
+def test_books_that_do_not_begin_with_the_year_must_be_explained(starts_on, stops):
+    assert [fault.stops for fault in checks.odd_year(replace(NOW, starts_on=starts_on))] == stops
+
+
+def test_negative_financial_income_is_pointed_out():
+    faults = checks.wrong_side(booked(2024, fin_income=-108, fin_cost=5))
+
+    assert [fault.key for fault in faults] == ["PLACE:fin_income:-10800"]

@@ -24,7 +24,7 @@ from app.funding.figures.domain.exhibits import (
     count_cell,
     iter_words,
 )
-from app.reporting.annual_report.domain import PaperKind, check_interim_period, initiatives
+from app.reporting.annual_report.domain import PaperKind, check_interim_period, initiatives, notes
 from app.reporting.annual_report.domain.board import Term, build_board_table
 from app.reporting.annual_report.domain.initiatives import AcceptedReport, InitiativeFacts
 from app.reporting.annual_report.domain.outline import AnnexKind, Draft, Written
@@ -285,3 +285,18 @@ def test_a_transparent_png_is_put_on_white_and_stays_lossless(mode):
 def test_what_is_no_usable_picture_is_refused_with_the_reason(content, reason):
     with pytest.raises(UnusableFileError, match=reason):
         clean_picture(content)
+
+
+def test_a_reference_to_a_note_is_told_what_that_number_is_today():
+    printed = [
+        Table("note_3", "Not 6. Kortfristiga fordringar", ("",), ()),
+        Caption("Not 7. Leasing"),
+    ]
+
+    sentences = notes.describe_references("## Not 9 Leasing\nSe not 6, not 7 och not 8.", printed)
+
+    assert [sentence.split(", ")[1].partition(".")[0] for sentence in sentences] == [
+        "som nu är ”Kortfristiga fordringar”",
+        "som nu är ”Leasing”",
+        "som inte finns",
+    ]
