@@ -38,7 +38,8 @@ _PROTECT = {ord("*"): "\ue000", ord("_"): "\ue001"}
 _RESTORE = {0xE000: "*", 0xE001: "_"}
 _URL = re.compile(r"[a-z]+:(?://)?[!-~]+", re.IGNORECASE)  # after percent-encoding
 _BARE_LINK = re.compile(
-    r"(?P<web>(?:https?://|www\.)[^\s<>\"”]*[^\s<>\"”.,;:!?)\]’'])|(?P<mail>[\w.+-]+@[\w-]+(?:\.[\w-]+)+)"
+    r"(?P<web>(?:https?://|www\.)[^\s<>\"”]*[^\s<>\"”.,;:!?)\]’'])"
+    r"|(?P<mail>[\w.+-]+@[\w-]+(?:\.[\w-]+)+)"
 )
 
 
@@ -129,8 +130,15 @@ def _find_bare_links(
     links = [(fmt["fran"], fmt["till"]) for fmt in formats if "lank" in fmt]
     for match in _BARE_LINK.finditer(text):
         if not any(start < match.end() and match.start() < end for start, end in links):
-            url = f"mailto:{match[0]}" if match["mail"] else _PARSER.normalizeLink(match[0])
-            yield {"fran": match.start(), "till": match.end(), "lank": url}
+            end = match.end()
+            # A closing bracket belongs to an address that has opened it.
+            while text.startswith(")", end) and text.count("(", match.start(), end) > text.count(
+                ")", match.start(), end
+            ):
+                end += 1
+            address = text[match.start() : end]
+            url = f"mailto:{address}" if match["mail"] else _PARSER.normalizeLink(address)
+            yield {"fran": match.start(), "till": end, "lank": url}
 
 
 _AMOUNT = re.compile(
@@ -575,8 +583,10 @@ def _row_xml(
 def _column_widths(table: ProseTable) -> list[int]:
     """Size each column by its content. Headers may wrap between words."""
     wanted = []
-    for index, column in enumerate(zip(*table.rows, strict=True)):
+    for index in range(len(table.heads or table.rows[0])):
+        column = [row[index] for row in table.rows]
         head = cell_text(table.heads[index]) if table.heads else ""
-        longest = max(map(len, (*map(cell_text, column), *(f"{word}  " for word in head.split()))))
+        words = (f"{word}  " for word in head.split())
+        longest = max(map(len, (*map(cell_text, column), *words)), default=0)
         wanted.append(min(longest, _MAX_COLUMN_CHARS) + 3)
     return [_GRID_WIDTH * chars // sum(wanted) for chars in wanted]

@@ -252,7 +252,9 @@ def reported(session: Session, found: Initiative) -> dict[Key, int]:
     }
 
 
-def list_years(session: Session, initiative: Initiative, money: Account) -> list[YearAccount]:
+def list_year_accounts(
+    session: Session, initiative: Initiative, money: Account
+) -> list[YearAccount]:
     """Return an initiative's money year by year."""
     ledger, activity = read_initiative(session, initiative), activity_of(initiative)
     years = sorted({*money.years, *ledger.by_year(Measure.GRANTED)})

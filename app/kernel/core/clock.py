@@ -35,6 +35,11 @@ def local_date(moment: datetime) -> date:
     return moment.astimezone(STOCKHOLM).date()
 
 
+def start_of_year(year: int) -> datetime:
+    """The moment when a year begins in Sweden."""
+    return datetime(year, 1, 1, tzinfo=STOCKHOLM)
+
+
 def start_from(moment: datetime) -> None:
     """Set the clock to ``moment`` and let it keep running (development and browser tests only)."""
     global _source  # noqa: PLW0603 -- one process has one clock

@@ -35,6 +35,7 @@ from sqlalchemy.orm import DeclarativeBase, InstrumentedAttribute, Session
 from sqlalchemy.orm.exc import StaleDataError
 from sqlalchemy.types import TypeDecorator
 
+from app.kernel.core import clock
 from app.kernel.core.days import MeetingDate, date_slug
 from app.kernel.core.errors import NotFound
 from app.kernel.database import storage
@@ -380,7 +381,8 @@ def from_row(row_type: type[R], row: Any, **overrides: Any) -> R:
 
 def list_years(session: Session, column: InstrumentedAttribute[Any]) -> tuple[int, ...]:
     """Return every year from the column's latest date down to its earliest."""
-    first, last = execute(session, _select_min_max(column)).one()
+    extremes = execute(session, _select_min_max(column)).one()
+    first, last = (clock.local_date(at) if isinstance(at, datetime) else at for at in extremes)
     return tuple(range(last.year, first.year - 1, -1)) if first else ()
 
 

@@ -9,6 +9,7 @@ from urllib.parse import urlencode
 
 from app.funding.applications import domain
 from app.funding.applications.domain import ENDED, PENDING, applicants_word, changes
+from app.kernel.core.clock import local_date
 from app.kernel.text.table_writer import Cell, Ore
 
 
@@ -153,7 +154,7 @@ def export_row(one: Listed) -> tuple[Cell, ...]:
         one.organisation_number,
         domain.KIND_WORDS[one.kind],
         domain.DIRECTION_WORDS[one.direction] if one.direction else "",
-        one.submitted_at.date() if one.submitted_at else None,
+        local_date(one.submitted_at) if one.submitted_at else None,
         one.word,
         Ore(one.applied_ore),
         None if one.granted_ore is None else Ore(one.granted_ore),

@@ -7,7 +7,7 @@ import json
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
-from datetime import UTC, date, datetime
+from datetime import date
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Select, Text, and_, case, cast, false, func, or_, select
@@ -98,8 +98,8 @@ def _with_words(session: Session, text: str) -> Iterator[ColumnElement[bool]]:
 
 def _narrowing(wanted: Wanted) -> Iterator[ColumnElement[bool]]:
     if wanted.year is not None:
-        yield Application.submitted_at >= datetime(wanted.year, 1, 1, tzinfo=UTC)
-        yield Application.submitted_at < datetime(wanted.year + 1, 1, 1, tzinfo=UTC)
+        yield Application.submitted_at >= clock.start_of_year(wanted.year)
+        yield Application.submitted_at < clock.start_of_year(wanted.year + 1)
     if wanted.standing in STATES_OF:
         yield Application.state.in_(STATES_OF[wanted.standing])
     if wanted.standing in OUTCOMES_OF:
@@ -233,7 +233,7 @@ def granted_by_year(session: Session, first: int) -> dict[str, int]:
 
 
 def _since(first: int) -> ColumnElement[bool]:
-    return and_(_HANDED_IN, Application.submitted_at >= datetime(first, 1, 1, tzinfo=UTC))
+    return and_(_HANDED_IN, Application.submitted_at >= clock.start_of_year(first))
 
 
 def by_kind(session: Session, first: int) -> list[KindSum]:

@@ -200,7 +200,7 @@ def initiative_panel(session: Session, found: Initiative, actor: Actor) -> Initi
     )
     values = summary(session, found, actor)
     values |= {
-        "years": queries.list_years(session, found, values["money"]),
+        "years": queries.list_year_accounts(session, found, values["money"]),
         "columns": list_columns(),
     }
     return InitiativePanel(20, "funding/payments/_panel.html", values, to_do)

@@ -32,7 +32,7 @@ _Kansli_\t1 080\t1 065
 
 
 @cache
-def made(kind: Any, released: bool, field: str) -> Any:
+def made(kind: Any, released: bool, field: str, text: str = TEXT) -> Any:
     """Return minutes or a summons with the text in its second part."""
     with zipfile.ZipFile(RELEASED) as kept:
         template = kept.read(str(kind.template))
@@ -43,7 +43,7 @@ def made(kind: Any, released: bool, field: str) -> Any:
     for row in rows:
         row[field] = []
     laid_out = parse_prose if field == "bakgrund" else parse_prose_lines
-    rows[1][field] = laid_out(TEXT, marked=True)
+    rows[1][field] = laid_out(text, marked=True)
     about = Properties("", "", "", "", datetime(2020, 1, 1, tzinfo=UTC))
     return render(template, data, properties=about, vocabulary=kind.vocabulary).content
 
@@ -130,3 +130,11 @@ def test_a_number_is_told_in_a_template_without_lists():
     assert (
         texts(filled(template, {"text": parse_prose("7. Sju", marked=True)}).content)[0] == "7. Sju"
     )
+
+
+def test_a_table_of_heads_alone_is_printed():
+    content = made(KALLELSE, False, "bakgrund", "Plats | Tid | Lokal")
+
+    path = "//w:tbl[w:tblPr/w:tblCaption/@w:val='Tabell: Plats, Tid, Lokal']/w:tr/w:tc"
+    cells = docx.Document(BytesIO(content)).element.xpath(path)
+    assert [cell.xpath("string(.)") for cell in cells] == ["Plats", "Tid", "Lokal"]

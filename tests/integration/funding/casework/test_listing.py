@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import io
-from datetime import timedelta
+from datetime import UTC, date, datetime, timedelta
 
 import openpyxl
 import pytest
+from sqlalchemy import update
 
 from app.association.organisation.domain import BodyKind
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState
-from app.funding.applications.models import Preparation
-from app.funding.casework.domain.lists import StateGroup, Wanted
+from app.funding.applications.models import Application, Preparation
+from app.funding.casework.domain.lists import StateGroup, Wanted, export_row
 from app.funding.casework.models import SavedView
 from app.funding.casework.queries import lists
 from app.funding.casework.services import saved_views
@@ -275,3 +276,16 @@ def test_the_pages_of_a_long_list_hold_each_application_once(db_session, world, 
     assert len(first) == lists.PAGE + 1
     assert len({one.id for one in [*first[: lists.PAGE], *second]}) == lists.PAGE + 5
     assert first[0].submitted_at - second[-1].submitted_at > timedelta(hours=50)
+
+
+def test_an_application_from_just_after_new_year_belongs_to_the_new_year(db_session, world):
+    application = create_application(db_session, state=S.SUBMITTED)
+    db_session.execute(
+        update(Application).values(submitted_at=datetime(2017, 12, 31, 23, 17, tzinfo=UTC))
+    )
+    office = world.actor(world.director, Role.DIRECTOR)
+
+    (row,) = lists.applications(db_session, office, Wanted(year=2018))
+
+    assert (lists.years(db_session), row.id) == ((2018,), application.id)
+    assert export_row(row)[6] == date(2018, 1, 1)

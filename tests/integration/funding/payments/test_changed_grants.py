@@ -61,14 +61,14 @@ def test_rule_pay_a_lowered_line_holds_payments_from_the_attested_paragraph(stor
         approve(story, second)
     assert "mer än de 10 000 kr" in story.office.get(second.place).words
     assert requesting.can_be_listed(story.session, first)
-    (year, *_) = queries.list_years(
+    (year, *_) = queries.list_year_accounts(
         story.session, story.initiative, queries.account(story.session, story.initiative)
     )
     assert year.granted == year.unsigned + year.returned + year.paid + year.approved + year.free
     assert year.unsigned > 0
     story.agree(change)
     account = queries.account(story.session, story.initiative)
-    assert queries.list_years(story.session, story.initiative, account)[0].unsigned == 0
+    assert queries.list_year_accounts(story.session, story.initiative, account)[0].unsigned == 0
     assert queries.account(story.session, story.initiative).left_in(2017) == 50_000 * KR
 
 

@@ -213,3 +213,15 @@ def test_lines_hold_the_words_of_every_block(text) -> None:
         return [next(iter(one.values())) for one in blocks]
 
     assert told(map(line_to_block, parse_prose_lines(text, marked=True))) == told(marked(text))
+
+
+@pytest.mark.parametrize(
+    ("text", "linked"),
+    [
+        ("Se https://a.example/Norsjo_(kommun).", "https://a.example/Norsjo_(kommun)"),
+        ("(se https://a.example/Norsjo_(kommun))", "https://a.example/Norsjo_(kommun)"),
+        ("(se https://a.example/Norsjo)", "https://a.example/Norsjo"),
+    ],
+)
+def test_an_address_keeps_the_brackets_that_it_opens(text, linked):
+    assert [(span.text, span.link) for span in split_spans(text) if span.link] == [(linked, linked)]
