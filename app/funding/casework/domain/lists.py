@@ -185,9 +185,12 @@ def span_of(text: str) -> Span:
     return Span(text) if text in set(Span) else Span.FIVE
 
 
+_EARLIEST_YEAR = 1990  # before any samordningsförbund
+
+
 def first_year(span: Span, today: date) -> int:
     """Return the first calendar year of a span that ends with this year."""
-    return date.min.year if span is Span.ALL else today.year + 1 - int(span)
+    return _EARLIEST_YEAR if span is Span.ALL else today.year + 1 - int(span)
 
 
 @dataclass(frozen=True, slots=True)

@@ -208,7 +208,7 @@ def test_the_statistics_add_up_by_year_kind_direction_and_kommun(
     assert lists.applied_by_year(db_session, 2017) == {
         str(year): 15_000_000 for year in range(2017, 2021)
     }
-    assert sum(lists.granted_by_year(db_session, 1).values()) == 30_000_000
+    assert sum(lists.granted_by_year(db_session, 2004).values()) == 30_000_000
     assert lists.by_kind(db_session, 2017) == [("esf", "individual", 60_000_000, 30_000_000)]
     assert [name for name, *_ in lists.by_municipality(db_session, 2017)] == [
         "Norsjö",
