@@ -42,10 +42,10 @@ from app.kernel.core import clock as time
 from app.kernel.core.errors import DomainError
 from tests.factories import board, cycle
 from tests.factories.applications import full_answers
+from tests.factories.changes import Story, agreed, plain
 from tests.factories.economy import KR, RENT, STAFF, financed
 from tests.factories.meetings import create_meeting
 from tests.factories.people import actor_for, create_world
-from tests.integration.funding.initiatives.test_changes import Story, agreed, plain
 from tests.integration.meetings.minutes.exchange_help import emptied
 
 CAUSE = "Rättelse 1 av § 5"

@@ -21,10 +21,10 @@ from app.funding.rulings.queries import frame as frame_queries
 from app.kernel.core.actor import Role
 from app.kernel.database import counters
 from tests.factories import cycle
+from tests.factories.changes import Story
 from tests.factories.moving import DATA, bring, press
 from tests.factories.people import create_login, create_person, create_seat, create_world
 from tests.factories.reports import send_report
-from tests.integration.funding.initiatives.test_changes import Story
 
 LIST = DATA / "4-beviljade-insatser" / "beviljade_insatser.csv"
 TEXT = DATA / "4-beviljade-insatser" / "Pågående insatser.docx"
