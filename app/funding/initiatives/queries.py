@@ -106,15 +106,22 @@ def _sides() -> Subquery:
 
 def owner_side(session: Session, found: Initiative) -> list[models.Collaborator]:
     """Return each person on the owner's side once, with the part that was given last."""
+    rows = db.execute(session, _select_owner_side(initiative_id=found.id)).scalars()
+    return list({one.person_id: one for one in rows}.values())
+
+
+@db.prepared
+def _select_owner_side(*, initiative_id: int) -> db.Statement:
     sides = _sides()
-    rows = session.scalars(
+    return (
         select(models.Collaborator)
         .join(sides, sides.c.application_id == models.Collaborator.application_id)
-        .where(sides.c.initiative_id == found.id, models.Collaborator.part != WriterPart.FORMER)
+        .where(
+            sides.c.initiative_id == initiative_id, models.Collaborator.part != WriterPart.FORMER
+        )
         .options(joinedload(models.Collaborator.person))
         .order_by(models.Collaborator.id)
     )
-    return list({one.person_id: one for one in rows}.values())
 
 
 def former_owners(session: Session, found: Initiative) -> list[tuple[str, Person]]:
@@ -219,12 +226,19 @@ def granted_by_year(session: Session, found: Initiative) -> dict[int, int]:
     return ruling_queries.granted_by_year(session, application_ids(found))
 
 
+@db.prepared
+def _select_agreements(*, ids: list[int]) -> db.Statement:
+    parts = selectinload(Agreement.reports), selectinload(Agreement.payments)
+    return select(Agreement).where(Agreement.id.in_(ids)).options(*parts)
+
+
 def list_signed_agreements(session: Session, found: Initiative) -> Sequence[Agreement]:
     """Return its signed agreements that still say something, in the order they were signed."""
     ids = [found.agreement_id, *(one.agreement_id for one in found.extensions)]
-    parts = selectinload(Agreement.reports), selectinload(Agreement.payments)
-    asked = select(Agreement).where(Agreement.id.in_(ids)).options(*parts)
-    rows = db.memoize(session, f"agreements {ids}", lambda: session.scalars(asked).all())
+    query = _select_agreements(ids=ids)
+    rows = db.memoize(
+        session, f"agreements {ids}", lambda: db.execute(session, query).scalars().all()
+    )
     known = {one.id: one for one in rows}
     return agreement_domain.counting([known[one] for one in ids])
 
