@@ -1,5 +1,5 @@
 .DEFAULT_GOAL := help
-.PHONY: help run backup test test-system test-all sure sure-static bench kills mutants lock docs migration first-migration release install base dev
+.PHONY: help run backup test test-system test-all sure sure-static types lint bench kills mutants lock docs migration first-migration release install base dev
 PYTHON ?= python3
 PYTEST_WORKERS ?= 2
 export PYTHON
@@ -33,10 +33,14 @@ sure: sure-static  ## Format, lint, types, imports, templates, docs, then tests 
 	$(BIN)/python scripts/coverage_gate.py .coverage.json
 	MACHINE_RUNS=30 $(BIN)/pytest tests/integration/decisions/matters/test_machine.py -k every_action
 
-sure-static: dev  ## The gates that run no tests
+sure-static: lint types  ## The gates that run no tests
+
+types: dev
+	$(BIN)/mypy
+
+lint: dev
 	$(BIN)/ruff format --check .
 	$(BIN)/ruff check .
-	$(BIN)/mypy
 	$(BIN)/lint-imports --no-cache
 	$(BIN)/djlint templates --lint
 	$(BIN)/python -m app.devtools.docs --check
