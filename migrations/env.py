@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
-from alembic import context
+from alembic import context, op
 from sqlalchemy import Connection, Enum
 
 from app import PACKAGES
@@ -68,6 +69,8 @@ def _migrate(connection: Connection) -> None:
             raise RuntimeError(f"the migration leaves rows that point at nothing: {broken[:5]}")
 
 
+# Rebuilding a SQLite table would otherwise reflect every table that it leads to: half the time.
+op.batch_alter_table = partial(op.batch_alter_table, reflect_kwargs={"resolve_fks": False})
 engine = make_engine(context.config.attributes["url"])
 with engine.begin() as opened:
     _migrate(opened)

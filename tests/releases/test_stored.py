@@ -25,6 +25,7 @@ from app.association.accounts.models import User
 from app.association.organisation.models import Body, MemberOrganisation
 from app.association.register.models import Record
 from app.decisions.matters.queries import list_signed
+from app.finance.books import queries as books
 from app.funding.casework import exchange as of_applications
 from app.funding.payments.queries import payments, payments_missing
 from app.funding.reports.queries import every_schedule
@@ -122,6 +123,12 @@ def assert_payments_and_reports_are_kept(session: Session, unpacked: Path) -> No
     assert payments_missing(session) == []  # and nobody is asked to enter them again
 
 
+def assert_comparison_figures_are_kept(session: Session) -> None:
+    """The year before the first file was over when that was made, so it is still shown."""
+    first_year, _ = books.first_years(session)
+    assert books.outcome(session, first_year - 1).compared
+
+
 def assert_paragraphs_have_their_records(session: Session) -> None:
     """Migration 046 links by file and order; the record's own words must name the same §."""
     records = session.scalars(select(Record).where(Record.content.startswith("Beslut §"))).all()
@@ -148,6 +155,7 @@ def test_a_backup_opens_whole(restored: tuple[Flask, backup.Manifest], unpacked:
     with app.app_context(), db.new_session(read_only=True) as session:
         if manifest.schema:  # release 1 recorded none
             assert_payments_and_reports_are_kept(session, unpacked)
+            assert_comparison_figures_are_kept(session)
         else:
             assert_release_1_is_not_misread(session)
         assert_paragraphs_have_their_records(session)
