@@ -28,6 +28,8 @@ class Association(Base):
     telephone: Mapped[str] = mapped_column(default="")
     email: Mapped[str] = mapped_column(default="")
     web_page: Mapped[str] = mapped_column(default="")
+    hidden_features: Mapped[list[str]] = mapped_column(JSON, default=list)  # values of Feature
+    shows_first_steps: Mapped[bool] = mapped_column(default=False)  # from set-up until dismissed
     version_id: Mapped[int] = mapped_column()
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it

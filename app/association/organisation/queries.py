@@ -26,6 +26,7 @@ from app.association.organisation.models import (
 )
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Role
+from app.kernel.core.features import Feature
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Base, Statement, prepared
@@ -41,6 +42,15 @@ class PageHead(NamedTuple):
     email: str
     telephone: str
     postal_address: str
+    hidden_features: list[str]
+    shows_first_steps: bool
+
+    @property
+    def hidden(self) -> frozenset[Feature]:
+        return frozenset(map(Feature, self.hidden_features))
+
+    def uses(self, feature: str) -> bool:
+        return Feature(feature) not in self.hidden
 
 
 class MemberBoard(NamedTuple):
@@ -97,13 +107,24 @@ def find_association(session: Session) -> Association | None:
 
 def page_head(session: Session) -> PageHead | None:
     """Return the name and addresses that pages show of the association, or None before set-up."""
-    return db.fetch_first(session, PageHead, _page_head())
+    return db.memoize(session, "page_head", lambda: db.fetch_first(session, PageHead, _page_head()))
+
+
+def hidden_features(session: Session) -> frozenset[Feature]:
+    """Return the features that are turned off. A page has read them already, for its header."""
+    head = page_head(session)
+    return head.hidden if head else frozenset()
 
 
 @prepared
 def _page_head() -> Statement:
     return select(
-        Association.name, Association.email, Association.telephone, Association.postal_address
+        Association.name,
+        Association.email,
+        Association.telephone,
+        Association.postal_address,
+        Association.hidden_features,
+        Association.shows_first_steps,
     )
 
 
@@ -133,6 +154,10 @@ def bodies(session: Session, day: date | None = None) -> Sequence[Body]:
     rank = case({BodyKind.BOARD: 0, BodyKind.PREPARATORY: 2}, value=Body.kind, else_=1)
     found = select(Body).where(_lasts(Body.ended_on, day))
     return session.scalars(found.order_by(rank, Body.name, Body.id)).all()
+
+
+def find_preparatory_group(session: Session, day: date) -> Body | None:
+    return next((body for body in bodies(session, day) if body.kind is BodyKind.PREPARATORY), None)
 
 
 def body(session: Session, body_id: int) -> Body:

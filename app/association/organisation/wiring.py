@@ -5,7 +5,8 @@ from flask import Flask
 
 from app.association.organisation import queries, routes, services
 from app.association.organisation.domain import SEE_ASSOCIATION, SENTENCES
-from app.association.organisation.routes import numbers, papers, parts
+from app.association.organisation.domain.features import SENTENCES as FEATURE_SENTENCES
+from app.association.organisation.routes import features, numbers, papers, parts
 from app.documents.sealing.services import certificate_name
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
@@ -28,6 +29,7 @@ _PEOPLE = (
 
 def init_app(app: Flask) -> None:
     errors.register_messages(SENTENCES)
+    errors.register_messages(FEATURE_SENTENCES)
     ui.association_of_page.subscribe(routes.association_of_page)
     tasks.subscribe(routes.association_tasks)
     certificate_name.subscribe(services.name_of)

@@ -7,7 +7,9 @@ from typing import NamedTuple
 from flask import Flask, request, url_for
 
 from app.kernel.core.actor import Actor, Permission
+from app.kernel.core.features import Feature, is_shown
 from app.kernel.http.authz import current_actor
+from app.kernel.http.ui import association_of_page
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,6 +75,11 @@ def add_item(
     items.sort(key=lambda entry: entry.order)
 
 
+def _hidden_features() -> frozenset[Feature]:
+    association = next(iter(association_of_page()), None)
+    return association.hidden if association else frozenset()
+
+
 def init_app(app: Flask) -> None:
     """Register the template globals ``menu`` and ``public_menu``."""
 
@@ -80,11 +87,13 @@ def init_app(app: Flask) -> None:
     def href(endpoint: str) -> str:
         return url_for(endpoint)
 
+    def list_items(hidden: frozenset[Feature]) -> list[MenuItem]:
+        items = app.extensions.get("menu", [])
+        return [entry for entry in items if is_shown(app.view_functions[entry.endpoint], hidden)]
+
     @lru_cache(maxsize=1024)
-    def build_menu(actor: Actor | None, endpoint: str) -> Menu:
-        visible = [
-            entry for entry in app.extensions.get("menu", []) if entry.permission.allows(actor)
-        ]
+    def build_menu(actor: Actor | None, endpoint: str, hidden: frozenset[Feature]) -> Menu:
+        visible = [entry for entry in list_items(hidden) if entry.permission.allows(actor)]
         best_match = max(visible, key=lambda entry: entry.match_length(endpoint), default=None)
         current = best_match if best_match and best_match.match_length(endpoint) else None
         by_section = {
@@ -105,13 +114,11 @@ def init_app(app: Flask) -> None:
         return Menu(sections, links if len(links) > 1 else (), user_links)
 
     def menu() -> Menu:
-        return build_menu(current_actor(), request.endpoint or "")
+        return build_menu(current_actor(), request.endpoint or "", _hidden_features())
 
     @lru_cache(maxsize=1024)
-    def build_public_menu(endpoint: str) -> Menu:
-        entries = [
-            entry for entry in app.extensions.get("menu", []) if entry.section == PUBLIC_PAGES
-        ]
+    def build_public_menu(endpoint: str, hidden: frozenset[Feature]) -> Menu:
+        entries = [entry for entry in list_items(hidden) if entry.section == PUBLIC_PAGES]
         links = (
             MenuLink(entry.label, href(entry.endpoint), entry.match_length(endpoint) > 0)
             for entry in entries
@@ -119,6 +126,6 @@ def init_app(app: Flask) -> None:
         return Menu(tuple(links), (), ())
 
     def public_menu() -> Menu:
-        return build_public_menu(request.endpoint or "")
+        return build_public_menu(request.endpoint or "", _hidden_features())
 
     app.jinja_env.globals.update(menu=menu, public_menu=public_menu)

@@ -3,6 +3,7 @@
 from flask import Flask
 
 from app.association.organisation.services import seat_used
+from app.association.organisation.services.features import unless_hidden
 from app.association.register import services as register
 from app.documents.files.services import register_renderer
 from app.kernel.core import errors, hooks
@@ -36,7 +37,7 @@ def init_app(app: Flask) -> None:
     hooks.tasks.subscribe(tasks.summons_tasks)
     hooks.tasks.subscribe(agenda.author_tasks)
     hooks.tasks.subscribe(tasks.reply_tasks)
-    worker.periodic_tasks.subscribe(summoning.remind_unopened)
+    worker.periodic_tasks.subscribe(unless_hidden(summoning.remind_unopened))
     worker.periodic_tasks.subscribe(worker.throttle(replying.ask_after_lost_seats))
     menu.add_item(
         app,

@@ -276,7 +276,7 @@ def duty_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     years = [today.year]
     if date.min < queries.began(session) < date(today.year, 1, 1):
         years.insert(0, today.year - 1)
-    return _waiting_plan(session, today) + [
+    return [
         Task(
             one.heading,
             url_for("planning.duty", year=one.due_on.year, kind=one.kind),
@@ -286,8 +286,9 @@ def duty_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     ]
 
 
-def _waiting_plan(session: Session, today: date) -> list[Task]:
-    day = queries.first_waiting(session, today)
+def plan_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+    """Point out to the office a planned day that is near and is no meeting yet."""
+    day = queries.first_waiting(session, today) if is_office(actor, None) else None
     if day is None or day - today > _WAITS:
         return []
     text = f"Fastställ årsplanen för {day.year}, så att dagarna blir sammanträden"

@@ -2,6 +2,7 @@
 
 from flask import Flask
 
+from app.association.organisation.services.features import unless_hidden
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.jobs import worker
@@ -17,4 +18,4 @@ def init_app(app: Flask) -> None:
     minutes.paragraph_panels.subscribe(routes.comment_panel)
     workspace_panels.subscribe(routes.review_panel)
     tasks.subscribe(routes.review_tasks)
-    worker.periodic_tasks.subscribe(services.remind)
+    worker.periodic_tasks.subscribe(unless_hidden(services.remind))

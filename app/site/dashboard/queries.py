@@ -20,6 +20,7 @@ from sqlalchemy import (
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.accounts.models import User
+from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Association, Body, Seat
 from app.association.register.models import Case
 from app.documents.files.models import Stationery
@@ -36,7 +37,7 @@ from app.kernel.database import audit_log, db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.counters import Counter
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda.domain import NOT_OVER, UNSENT, MeetingEvent, MeetingState
+from app.meetings.agenda.domain import NOT_OVER, MeetingEvent, MeetingState
 from app.meetings.agenda.models import Meeting
 from app.reporting.annual_report.domain import KIND_WORDS
 from app.reporting.annual_report.models import YearDocument, YearSection
@@ -92,8 +93,8 @@ def coming_meetings(session: Session, actor: Actor, today: date) -> Sequence[Mee
     ).all()
 
 
-class Beginning(NamedTuple):
-    """What a new association has done of what comes first."""
+class Progress(NamedTuple):
+    """Which of its first steps a new association has done."""
 
     people: bool
     letterhead: bool
@@ -102,33 +103,46 @@ class Beginning(NamedTuple):
     mail: bool
     numbers: bool
     look: bool
+    group_id: int | None  # the first group that prepares applications
+    group_name: str | None
+    group_seated: bool
 
 
 _FEWEST = 3  # in a board
 
 
-def beginning(session: Session) -> Beginning | None:
-    """Return how far a new association has come; nothing once it has sent a summons."""
-    board = select(Seat.person_id).where(Seat.role.in_(BOARD_ROLES)).distinct()
-    logins = select(User.id).where(User.person_id.in_(board))
-    found = session.execute(
-        select(
-            select(func.count()).select_from(board.subquery()).label("seats"),
-            exists().where(Association.postal_address != "").label("address"),
-            exists().where(Meeting.id.is_not(None)).label("meeting"),
-            select(func.count()).select_from(logins.subquery()).label("users"),
-            exists().where(OutboxMessage.sent_at.is_not(None)).label("sent"),
-            exists().where(Meeting.state.not_in((*UNSENT, MeetingState.CANCELLED))).label("met"),
-            exists().where(Counter.said + Counter.brought > 0).label("numbers"),
-            exists().where(Stationery.file_version_id.is_not(None)).label("look"),
-        )
-    ).one()
-    if found.met:
-        return None
-    people, logged_in = found.seats >= _FEWEST, found.users >= _FEWEST
-    return Beginning(
-        people, found.address, found.meeting, logged_in, found.sent, found.numbers, found.look
+def read_progress(session: Session, today: date) -> Progress:
+    board = (
+        select(Seat.person_id)
+        .join(Body, Body.id == Seat.body_id)
+        .where(Body.kind == BodyKind.BOARD)
+        .distinct()
     )
+    logins = select(User.id).where(User.person_id.in_(board))
+    groups = select(Body.id).where(
+        Body.kind == BodyKind.PREPARATORY, or_(Body.ended_on.is_(None), Body.ended_on >= today)
+    )
+    group = groups.order_by(Body.id).limit(1)
+    seat_count = select(func.count()).select_from(board.subquery()).scalar_subquery()
+    login_count = select(func.count()).select_from(logins.subquery()).scalar_subquery()
+    # An association that has begun to number from 1 has no other numbers to give.
+    has_numbers = or_(
+        exists().where(Counter.said + Counter.brought > 0),
+        exists().where(Meeting.state.not_in((*NOT_OVER, MeetingState.CANCELLED))),
+    )
+    statement = select(
+        (seat_count >= _FEWEST).label("people"),
+        exists().where(Association.postal_address != "").label("letterhead"),
+        exists().where(Meeting.id.is_not(None)).label("meeting"),
+        (login_count >= _FEWEST).label("logins"),
+        exists().where(OutboxMessage.sent_at.is_not(None)).label("mail"),
+        has_numbers.label("numbers"),
+        exists().where(Stationery.file_version_id.is_not(None)).label("look"),
+        group.label("group_id"),
+        group.with_only_columns(Body.name).label("group_name"),
+        exists().where(Seat.body_id.in_(groups)).label("group_seated"),
+    )
+    return db.fetch_all(session, Progress, statement)[0]
 
 
 def bodies(session: Session, addresses: set[str]) -> dict[str, str]:

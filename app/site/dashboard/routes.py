@@ -13,8 +13,11 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
+from app.association.organisation.domain import MANAGE_ASSOCIATION
+from app.association.organisation.services.features import dismiss_first_steps
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.core.features import Feature, filter_shown
 from app.kernel.core.hooks import Task, sort_tasks, tasks
 from app.kernel.core.settings import settings
 from app.kernel.database import db
@@ -47,7 +50,8 @@ _WEEK = timedelta(days=7)
 def index() -> ViewResponse:
     """Show today's meeting, what the person has to do by when, and what others have done."""
     session, actor, day = db.session(), require_actor(), clock.today()
-    meetings = queries.coming_meetings(session, actor, day)
+    uses_meetings = Feature.MEETINGS not in organisation.hidden_features(session)
+    meetings = queries.coming_meetings(session, actor, day) if uses_meetings else []
     today = [one for one in meetings if one.held_on <= day]
     meetings = meetings[len(today) :]
     coming = meetings[0].day if meetings else None
@@ -59,7 +63,6 @@ def index() -> ViewResponse:
     some, more = domain.taken_in(own)
     numbers = Counter(domain.when(task, day, coming) for task in own)
     groups: dict[domain.When, list[dict[str, Any]]] = {when: [] for when in domain.When}
-    new = all(one.state in UNSENT for one in [*today, *meetings])
     shown = _shown(session, [*first, *some])
     for task, row in zip(some, shown[len(first) :], strict=True):
         groups[domain.when(task, day, coming)].append(row)
@@ -69,7 +72,7 @@ def index() -> ViewResponse:
         stopped=heartbeat.current_failures(session) if _looks_after() else [],
         faults=startup.find_problems(settings()) if _looks_after() else [],
         looks_after=_looks_after(),
-        steps=_first_steps(session) if new and actor.may(domain.REMIND_OTHERS) else [],
+        steps=_first_steps(session) if actor.may(MANAGE_ASSOCIATION) else [],
         groups=[
             (_heading(when, coming), domain.spaced(numbers[when]), rows)
             for when, rows in groups.items()
@@ -81,6 +84,7 @@ def index() -> ViewResponse:
         date=day,
         today=today if everything else [],
         meetings=meetings,
+        uses_meetings=uses_meetings,
         cards=[] if everything else _cards(session, actor, [*today, *meetings], day),
         words=STATE_WORDS,
         since=since,
@@ -93,23 +97,40 @@ def index() -> ViewResponse:
 
 
 def _first_steps(session: Session) -> list[dict[str, Any]]:
-    """Return what a new association does first, each with whether it is done."""
-    found = queries.beginning(session)
-    if found and not settings().smtp_host:  # letters that are kept as files reach nobody
-        found = found._replace(mail=False)
-    if found is None or all(found):
+    """Return what a new association does first, until all of it is done or it is dismissed."""
+    head = organisation.page_head(session)
+    if head is None or not head.shows_first_steps:
         return []
+    progress = queries.read_progress(session, clock.today())
     board = url_for("association.newcomer", body_id=organisation.board(session).id)
-    steps = (
-        ("Flytta in styrelsen, protokollen och diariet", url_for("moving_in.index"), found.people),
-        ("Eller skriv in ledamöter och ersättare en i taget", board, found.people),
-        ("Fyll i adressen som ska stå i breven", url_for("association.edit"), found.letterhead),
-        ("Ange nästa § och nästa diarienummer", url_for("association.next_numbers"), found.numbers),
-        ("Ladda upp logotyp och brevmall", url_for("association.papers"), found.look),
-        ("Planera det första sammanträdet", url_for("meetings.new"), found.meeting),
-        ("Bjud in ledamöterna att logga in", url_for("accounts.invite_all"), found.logins),
-        ("Se att brev går fram", url_for("overview.installation"), found.mail),
-    )
+    steps = [
+        (
+            "Flytta in styrelsen, protokollen och diariet",
+            url_for("moving_in.index"),
+            progress.people,
+        ),
+        ("Eller skriv in ledamöter och ersättare en i taget", board, progress.people),
+    ]
+    if head.uses(Feature.APPLICATIONS):
+        steps.append(_group_step(progress))
+    steps += [
+        ("Fyll i adressen som ska stå i breven", url_for("association.edit"), progress.letterhead),
+        (
+            "Ange nästa § och nästa diarienummer",
+            url_for("association.next_numbers"),
+            progress.numbers,
+        ),
+        ("Ladda upp logotyp och brevmall", url_for("association.papers"), progress.look),
+    ]
+    if head.uses(Feature.MEETINGS):
+        steps.append(("Planera det första sammanträdet", url_for("meetings.new"), progress.meeting))
+    has_mail = progress.mail and bool(settings().smtp_host)  # mail kept as files reaches nobody
+    steps += [
+        ("Bjud in ledamöterna att logga in", url_for("accounts.invite_all"), progress.logins),
+        ("Se att brev går fram", url_for("overview.installation"), has_mail),
+    ]
+    if all(done for _, _, done in steps):
+        return []
     return [
         {
             "text": text,
@@ -119,6 +140,22 @@ def _first_steps(session: Session) -> list[dict[str, Any]]:
         }
         for text, href, done in steps
     ]
+
+
+def _group_step(progress: queries.Progress) -> tuple[str, str, bool]:
+    if progress.group_id is None:
+        return "Skapa gruppen som bereder ansökningar", url_for("association.features"), False
+    href = url_for("association.newcomer", body_id=progress.group_id)
+    return f"Lägg till personerna i {progress.group_name}", href, progress.group_seated
+
+
+@pages.post("/oversikt/dolj-forsta-stegen")
+@requires(MANAGE_ASSOCIATION)
+def hide_first_steps() -> ViewResponse:
+    """Dismiss the first steps."""
+    with db.transaction() as session:
+        dismiss_first_steps(session, actor=require_actor())
+    return redirect_to("overview.index")
 
 
 class Card(NamedTuple):
@@ -245,7 +282,9 @@ def _looks_after() -> bool:
 
 
 def _tasks() -> list[Task]:
-    answers = tasks(db.session(), require_actor(), clock.today())
+    session, actor, today = db.session(), require_actor(), clock.today()
+    subscribers = filter_shown(tasks, organisation.hidden_features(session))
+    answers = [list_tasks(session, actor, today) for list_tasks in subscribers]
     return sort_tasks([task for answer in answers for task in answer])
 
 

@@ -20,7 +20,6 @@ def test_an_association_is_set_up_and_invites_its_first_colleague(open_house, cl
     house = open_house(nothing, scripts=scripts)
     founder = house.visitor()
     found(founder)
-    log_in(founder, ADDRESS)
     address = invite(founder)
     accept(house.visitor(), address)
 
@@ -38,6 +37,7 @@ def found(founder):
     founder.fill("Region", "Region Västerbotten")
     founder.fill("Kommuner", "Älvby kommun\nForsby kommun")
     founder.press("Spara och fortsätt", "Styrelsen")
+    founder.press("Spara och fortsätt", "Delar som används")
     founder.press("Spara och fortsätt", "Du själv")
     founder.fill("Förnamn", "Astrid")
     founder.fill("Efternamn", "Modig")
@@ -46,8 +46,8 @@ def found(founder):
     founder.told("Forsby kommun")
     founder.fill("Välj ett lösenord", PASSWORD)
     founder.fill("Samma lösenord en gång till", PASSWORD)
-    founder.press("Lägg upp förbundet", "Logga in")
-    founder.told("Förbundet är upplagt.")
+    founder.press("Lägg upp förbundet", acts.OVERVIEW)
+    founder.told("Förbundet är upplagt och du är inloggad.")
 
 
 def log_in(visitor, address):

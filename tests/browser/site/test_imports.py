@@ -87,6 +87,7 @@ def set_up(tuva):
     tuva.fill("Kommuner", "Björkå kommun\nTallviks kommun")
     tuva.press("Spara och fortsätt", "Styrelsen")
     tuva.fill("Styrelsens nästa § i år", "57")
+    tuva.press("Spara och fortsätt", "Delar som används")
     tuva.press("Spara och fortsätt", "Du själv")
     tuva.fill("Förnamn", "Tuva")
     tuva.fill("Efternamn", "Lindelöf")
@@ -94,8 +95,7 @@ def set_up(tuva):
     tuva.press("Spara och fortsätt", "Kontrollera dina svar")
     tuva.fill("Välj ett lösenord", PASSWORD)
     tuva.fill("Samma lösenord en gång till", PASSWORD)
-    tuva.press("Lägg upp förbundet", "Logga in")
-    log_in(tuva, ADDRESS)
+    tuva.press("Lägg upp förbundet", acts.OVERVIEW)
 
 
 def move_in(tuva, folder):

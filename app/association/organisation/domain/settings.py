@@ -1,6 +1,7 @@
 """The settings as their page and the log have them, and what they may be. Pure."""
 
 from collections.abc import Iterator
+from collections.abc import Set as AbstractSet
 from datetime import date
 from typing import NamedTuple
 
@@ -12,6 +13,7 @@ from app.association.organisation.domain import (
     check_pattern,
 )
 from app.kernel.core.errors import DomainError
+from app.kernel.core.features import Feature
 
 
 class SettingDescription(NamedTuple):
@@ -127,6 +129,29 @@ BY_HEADING = {
 }
 SETTINGS = {name: one for group in BY_HEADING.values() for name, one in group.items()}
 _LONGEST = 60  # letters of a value that a sentence quotes
+
+# By heading, or by name where a setting differs from its heading. The rest are always shown.
+_FEATURES = {
+    "Kallelse och dagordning": Feature.MEETINGS,
+    "Beslut och paragrafer": Feature.MEETINGS,
+    "Justering och anslag": Feature.MEETINGS,
+    "Sammanträdesplan": Feature.APPLICATIONS,
+    "Ansökningar": Feature.APPLICATIONS,
+    "Rapporter": Feature.APPLICATIONS,
+    "smallest_answers": Feature.YEAR,
+    "Året": Feature.YEAR,
+    "equity_percent": Feature.MONEY,
+}
+
+
+def group_shown_settings(hidden: AbstractSet[Feature]) -> dict[str, dict[str, SettingDescription]]:
+    """Return the settings by heading, without those of hidden features."""
+    groups: dict[str, dict[str, SettingDescription]] = {}
+    for heading, settings in BY_HEADING.items():
+        for name, setting in settings.items():
+            if _FEATURES.get(name, _FEATURES.get(heading)) not in hidden:
+                groups.setdefault(heading, {})[name] = setting
+    return groups
 
 
 def changes(before: Charter, after: Charter) -> Iterator[tuple[str, list[tuple[str, str]]]]:

@@ -10,8 +10,11 @@ from flask import Blueprint, g, render_template, request, url_for
 from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Session
 
-from app.association.accounts.services import PersonFacts
+from app.association.accounts import queries as accounts
+from app.association.accounts.routes import start_session
+from app.association.accounts.services import PersonFacts, sessions
 from app.association.organisation import domain, forms, queries, services
+from app.association.organisation.domain.features import check_features, list_labels
 from app.association.organisation.domain.numbers import Numbered
 from app.association.organisation.domain.seats import (
     Shortcoming,
@@ -19,11 +22,14 @@ from app.association.organisation.domain.seats import (
     organisation_number,
     shortcomings,
 )
-from app.association.organisation.domain.settings import BY_HEADING
+from app.association.organisation.domain.settings import SETTINGS, group_shown_settings
+from app.association.organisation.forms.features import FeaturesForm
+from app.association.organisation.services.features import choose_features
 from app.config import COMMAND
 from app.kernel.core import clock
-from app.kernel.core.actor import Actor
+from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.core.features import Feature
 from app.kernel.core.hooks import PanelLink, Task
 from app.kernel.core.settings import settings as kernel_settings
 from app.kernel.database import audit_log, db
@@ -53,7 +59,9 @@ def index() -> ViewResponse:
         party_words=domain.PARTY_WORDS,
         bodies=[(b, sum(seat.body_id == b.id for seat in seats)) for b in bodies],
         body_words=domain.BODY_WORDS,
-        outside=[seat for seat in seats if seat.body_id is None],
+        outside=[
+            seat for seat in seats if seat.body_id is None and seat.role is not Role.APPLICANT
+        ],
         boards=boards,
         missing=_missing(session, seats, has_boards=bool(boards)),
         entries=audit_log.list_entries(session, association),
@@ -81,12 +89,13 @@ def _missing(
     if not queries.charter(session).data_protection_officer:
         settings = f"{url_for('association.settings')}#data_protection_officer"
         lines.append(("Dataskyddsombudets kontaktuppgifter saknas.", settings))
-    if not queries.charter(session).appeal_court:
-        court = f"{url_for('association.settings')}#appeal_court"
-        lines.append(("Förvaltningsrätten som beslut överklagas till saknas.", court))
-    if not has_boards:
-        lines.append(("Ingen anslagstavla är inlagd.", "#anslagstavlor"))
-    lines += _board_gaps(members)
+    if Feature.MEETINGS not in queries.hidden_features(session):
+        if not queries.charter(session).appeal_court:
+            court = f"{url_for('association.settings')}#appeal_court"
+            lines.append(("Förvaltningsrätten som beslut överklagas till saknas.", court))
+        if not has_boards:
+            lines.append(("Ingen anslagstavla är inlagd.", "#anslagstavlor"))
+        lines += _board_gaps(members)
     return [PanelLink(text, href, kind="warning") for text, href in lines]
 
 
@@ -142,13 +151,16 @@ def edit() -> ViewResponse:
 def settings() -> ViewResponse:
     """Show what the charter and the rules of procedure decide; the office changes it."""
     charter = queries.charter(db.session())
-    form = forms.SettingsForm(obj=domain.as_written(charter))
+    hidden = queries.hidden_features(db.session())
+    groups = group_shown_settings(hidden)
+    left_out = dict.fromkeys(set(SETTINGS).difference(*groups.values()))
+    form = forms.SettingsForm.with_fields(left_out, obj=domain.as_written(charter))
     may_manage = require_actor().may(domain.MANAGE_ASSOCIATION)
     if (
         may_manage
         and form.validate_on_submit()
         and form.run_service(
-            services.change_settings, actor=require_actor(), charter=form.to_charter()
+            services.change_settings, actor=require_actor(), charter=form.to_charter(charter)
         )
     ):
         return flash_and_redirect("Inställningarna är sparade.", "association.settings")
@@ -158,7 +170,9 @@ def settings() -> ViewResponse:
         default=domain.as_written(domain.Charter()),
         changed=domain.differing(charter),
         may_manage=may_manage,
-        groups=BY_HEADING,
+        groups=groups,
+        used=list_labels(set(Feature) - hidden),
+        unused=list_labels(hidden),
         words=domain.LOGIN_FACTOR_WORDS,
     )
 
@@ -175,7 +189,7 @@ class _Step:
     name: str
     label: str
     form: type[Form]
-    start: dict[str, str]
+    start: dict[str, Any]
     check: Callable[[Any], None] = lambda _form: None
 
 
@@ -203,6 +217,13 @@ _STEPS = (
         _check_members,
     ),
     _Step("styrelsen", "Styrelsen", forms.SetUpBoardForm, {"board_name": "Styrelsen"}),
+    _Step(
+        "delar",
+        "Delar",
+        FeaturesForm,
+        {"features": ["meetings", "applications"], "group_name": "Utvecklingsgruppen"},
+        lambda form: check_features(form.to_features()),
+    ),
     _Step("du", "Du själv", forms.SetUpDirectorForm, {}),
 )
 _BY_NAME = {step.name: step for step in _STEPS}
@@ -300,11 +321,11 @@ def set_up_check() -> ViewResponse:
     if any(step.name not in _kept() for step in _STEPS):
         return _next()
     form = forms.SetUpPasswordForm()
-    if form.validate_on_submit() and form.run_service(_make, form):
-        flask.session.pop(_KEPT)
-        flask.session.pop(_KNOWN, None)
-        told = "Förbundet är upplagt. Logga in med din e-postadress och lösenordet."
-        return flash_and_redirect(told, "accounts.login")
+    if form.validate_on_submit() and (login := form.run_for_result(_make, form)):
+        start_session(login)  # also forgets the answers and the code
+        return flash_and_redirect("Förbundet är upplagt och du är inloggad.", "overview.index")
+    features_form = _answered(FeaturesForm, "delar")
+    chosen = features_form.to_features()
     given = _whole_answer()
     present = {party for _, party in given["members"]}
     given["members"] = [(name, domain.PARTY_WORDS[party]) for name, party in given["members"]]
@@ -315,6 +336,8 @@ def set_up_check() -> ViewResponse:
         steps=steps,
         missing=missing,
         numbered=Numbered,
+        used=list_labels(chosen),
+        group_name=features_form.group_name.data if Feature.APPLICATIONS in chosen else "",
         **given,
     )
 
@@ -334,10 +357,19 @@ def _whole_answer() -> dict[str, Any]:
     }
 
 
-def _make(session: Session, form: forms.SetUpPasswordForm) -> None:
+def _make(session: Session, form: forms.SetUpPasswordForm) -> sessions.SignedInAs:
     if form.password.data != form.again.data:
         raise DomainError("accounts.passwords_differ", field="again")
-    services.set_up(session, password=form.password.data or "", **_whole_answer())
+    answers, features_form = _whole_answer(), _answered(FeaturesForm, "delar")
+    services.set_up(session, password=form.password.data or "", **answers)
+    user = db.or_404(accounts.user_by_email(session, answers["director"].email))
+    choose_features(
+        session,
+        actor=sessions.actor_of(user),
+        features=features_form.to_features(),
+        group_name=features_form.group_name.data or "",
+    )
+    return sessions.open_for(session, user, user_agent=request.user_agent.string)
 
 
 def _found() -> queries.PageHead | None:
@@ -388,7 +420,7 @@ def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]
         words = pluralize(len(lacking), "En sak saknas", "saker saknas")
         text = f"{words} bland medlemmar och platser i styrelsen"
         ending.append(Task(text=text, href=url_for("association.index")))
-    if gaps := _board_gaps(members):
+    if (gaps := _board_gaps(members)) and Feature.MEETINGS not in queries.hidden_features(session):
         ending.append(
             Task(
                 text="Ange medlemmarnas anslagstavlor och registratorer",

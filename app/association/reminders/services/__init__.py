@@ -33,6 +33,7 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import sender_name
+from app.association.organisation.queries import hidden_features
 from app.association.reminders import queries
 from app.association.reminders.domain import USUAL_DAYS, is_time, next_day
 from app.association.reminders.models import Reminder, StoppedReminder
@@ -40,6 +41,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.days import is_office_hours
 from app.kernel.core.errors import DomainError
+from app.kernel.core.features import filter_shown
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
 from app.kernel.database.audit_log import HasIdentity
@@ -96,7 +98,8 @@ def standings(session: Session) -> list[AwaitedState]:
     """Return everything that is awaited, what is due first first."""
     today = clock.today()
     last, stopped = queries.last_days(session), queries.stopped(session)
-    found = [one for answer in awaited(session, today) for one in answer]
+    subscribers = filter_shown(awaited, hidden_features(session))
+    found = [one for list_awaited in subscribers for one in list_awaited(session, today)]
     return [
         AwaitedState(
             one,

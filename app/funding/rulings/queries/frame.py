@@ -8,6 +8,7 @@ from typing import Any
 from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session
 
+from app.association.organisation.queries import hidden_features
 from app.funding.applications import domain, models
 from app.funding.applications.models import Application
 from app.funding.ledger.domain import Measure
@@ -18,6 +19,7 @@ from app.funding.rulings.domain import Ruling, Stage
 from app.funding.rulings.domain.frame import YEARS_SHOWN, FrameFacts, FrameYear, frame_years
 from app.funding.rulings.models import ApplicationDecision, FundFrame, GrantLine
 from app.kernel.core import clock
+from app.kernel.core.features import Feature
 from app.kernel.core.hooks import Hook
 
 budgeted: Hook[[Session, int], str] = Hook()
@@ -44,8 +46,10 @@ def room(
     """Return the room this year and the next three, with what a ruling would take (rule FRAME).
 
     An ``application`` that is on an agenda is counted by its proposal there; ``ruling`` is what
-    its page is about to say.
+    its page is about to say. An association that keeps no budget here weighs it against no frame.
     """
+    if application and Feature.MONEY in hidden_features(session):
+        return []
     first = clock.today().year
     years = {*range(first, first + YEARS_SHOWN), *(ruling.by_year if ruling else ()), *also}
     facts = frame_facts(session, years, application=application, ruling=ruling)

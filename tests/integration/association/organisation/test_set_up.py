@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from datetime import date
+from typing import Any
 
 import pytest
 from sqlalchemy import func, select
@@ -16,6 +17,7 @@ from app.association.organisation.domain import PartyType
 from app.association.organisation.models import Association, MemberOrganisation
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
+from app.kernel.core.features import Feature
 from tests.conftest import Clock
 from tests.factories import people as factory
 from tests.support.html_client import HtmlClient, Page
@@ -34,10 +36,11 @@ MEMBERS = {
     "regions": "Region Älvlandet",
     "municipalities": "Älvby kommun\n\n Norrsele kommun ",
 }
+FEATURES = {"features": ["meetings", "applications"], "group_name": "Utvecklingsgruppen"}
 DIRECTOR = {"given_name": "Maj", "family_name": "Lindell", "email": "maj@alvbygden.example"}
 
 
-def answer(client: HtmlClient, step: str, /, **values: str) -> Page:
+def answer(client: HtmlClient, step: str, /, **values: Any) -> Page:
     return client.post(f"/kom-igang/{step}", data=values)
 
 
@@ -45,6 +48,7 @@ def answer_everything(client: HtmlClient) -> None:
     answer(client, "forbundet", **FACTS)
     answer(client, "medlemmar", **MEMBERS)
     answer(client, "styrelsen", board_name="Förbundsstyrelsen")
+    answer(client, "delar", **FEATURES)
     answer(client, "du", **DIRECTOR)
 
 
@@ -55,6 +59,7 @@ def test_members_are_told_apart_as_people_list_them(client: HtmlClient, typed: s
     answer(client, "forbundet", **FACTS)
     answer(client, "medlemmar", **MEMBERS | {"municipalities": typed})
     answer(client, "styrelsen", board_name="Förbundsstyrelsen")
+    answer(client, "delar", **FEATURES)
     answer(client, "du", **DIRECTOR)
 
     words = client.get("/kom-igang/kontrollera").words
@@ -79,7 +84,8 @@ def test_one_thing_per_page_and_everything_is_made_at_the_end(
     for name, values, following in (
         ("forbundet", FACTS, "medlemmar"),
         ("medlemmar", MEMBERS, "styrelsen"),
-        ("styrelsen", {"board_name": "Förbundsstyrelsen", **NUMBERS}, "du"),
+        ("styrelsen", {"board_name": "Förbundsstyrelsen", **NUMBERS}, "delar"),
+        ("delar", FEATURES, "du"),
         ("du", DIRECTOR, "kontrollera"),
     ):
         assert client.get(f"/kom-igang/{name}").status_code == 200
@@ -89,7 +95,14 @@ def test_one_thing_per_page_and_everything_is_made_at_the_end(
     for shown in ("222000-0000", "Norrsele kommun Kommun", "Förbundsstyrelsen", "Maj Lindell"):
         assert shown in words
     made = answer(client, "kontrollera", password=PASSWORD, again=PASSWORD)
-    assert made.location == "/logga-in"
+    assert made.location == "/oversikt"
+    assert client.get("/oversikt").status_code == 200
+    assert queries.hidden_features(db_session) == {Feature.MONEY, Feature.YEAR}
+    group = queries.find_preparatory_group(db_session, date(2017, 2, 15))
+    assert group.name == "Utvecklingsgruppen"
+    steps = client.get("/oversikt").tree.xpath("//main//a/@href")
+    assert f"/forbundet/organ/{group.id}/personer/ny" in steps
+    client.post("/logga-ut")
     form = {"email": DIRECTOR["email"], "password": PASSWORD}
     assert client.post("/logga-in", data=form).location == "/oversikt"
     page = client.get("/forbundet")
@@ -102,6 +115,15 @@ def test_one_thing_per_page_and_everything_is_made_at_the_end(
     numbers = client.get("/forbundet/nummer").words
     assert "Nästa blir § 57." in numbers
     assert "Nästa blir 2017/0014." in numbers
+
+
+def test_no_group_is_made_without_applications(client: HtmlClient, db_session: Session) -> None:
+    answer_everything(client)
+    assert answer(client, "delar", features=["applications"]).status_code == 422
+    answer(client, "delar", **FEATURES | {"features": ["meetings"]})
+    answer(client, "kontrollera", password=PASSWORD, again=PASSWORD)
+
+    assert [body.name for body in queries.bodies(db_session)] == ["Förbundsstyrelsen"]
 
 
 def test_what_was_typed_is_kept_between_the_steps(client: HtmlClient) -> None:

@@ -6,9 +6,11 @@ import pytest
 from sqlalchemy import select
 
 from app.association.accounts.models import Person
+from app.association.organisation.services.features import choose_features
 from app.association.register.models import Record
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.rulings import queries
+from app.kernel.core.features import Feature
 from app.kernel.text.parsing import parse_ore
 from app.meetings.agenda import queries as agenda_queries
 from tests.factories import board, cycle
@@ -57,6 +59,17 @@ def test_the_clauses_are_shown_before_the_proposal_is_saved(office, db_session, 
     answer = office.post(address, data=_form())
     assert answer.headers["Location"].endswith(f"/ansokningar/{application.id}/dagordning")
     assert queries.proposal(db_session, application.id).kind is DecisionKind.GRANT
+
+
+def test_no_frame_is_shown_to_an_association_without_a_budget(office, db_session, application):
+    address = f"/ansokningar/{application.id}"
+    office.post(f"{address}/forslag", data=_form())
+    pages = [address, f"{address}/forslag", f"{address}/dagordning"]
+    assert ["Ramen" in office.get(page).words for page in pages] == [True] * 3
+
+    choose_features(db_session, actor=None, features={Feature.MEETINGS, Feature.APPLICATIONS})
+
+    assert ["Ramen" in office.get(page).words for page in pages] == [False] * 3
 
 
 def test_after_the_summons_it_is_said_what_the_others_read(office, db_session, world, application):

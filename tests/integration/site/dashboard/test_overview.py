@@ -9,6 +9,7 @@ import pytest
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from app.association.organisation import queries as organisation
 from app.association.organisation.models import Seat
 from app.association.register.models import Case
 from app.kernel.core import clock as kernel_clock
@@ -296,6 +297,7 @@ def test_a_new_association_is_led_through_what_comes_first(
     client: HtmlClient, db_session: Session, sign_in: SignIn, clock: Clock
 ) -> None:
     world = factory.create_world(db_session)
+    organisation.get_association(db_session).shows_first_steps = True
     sign_in(client, world.director)
     page = client.get("/oversikt")
     assert "Så kommer ni igång" in page.words
@@ -306,4 +308,6 @@ def test_a_new_association_is_led_through_what_comes_first(
 
     make.send_summons(db_session, world, make.create_seed_meeting(db_session, world))
 
+    assert "Så kommer ni igång" in client.get("/oversikt").words
+    client.post("/oversikt/dolj-forsta-stegen")
     assert "Så kommer ni igång" not in client.get("/oversikt").words

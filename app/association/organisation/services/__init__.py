@@ -577,7 +577,7 @@ def set_up(
     """
     if queries.find_association(session) is not None:
         raise DomainError("association.exists")
-    association = models.Association(**asdict(_checked(facts)))
+    association = models.Association(**asdict(_checked(facts)), shows_first_steps=True)
     session.add(association)
     user = create_first_login(session, facts=director, password=password)
     actor = Actor(user.id, user.person_id, director.name)

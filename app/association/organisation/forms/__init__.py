@@ -556,9 +556,9 @@ class SettingsForm(InlineConflictForm):
         description="Månad och dag, till exempel 04-01.",
     )
 
-    def to_charter(self) -> Charter:
-        """Return what was typed, as the services want it."""
-        return domain.as_kept(self.to_dataclass(Charter))
+    def to_charter(self, stored: Charter) -> Charter:
+        """Return the stored settings with what was typed; those left off the page are kept."""
+        return domain.as_kept(replace(domain.as_written(stored), **self.service_kwargs))
 
 
 class PapersForm(Form):

@@ -1,0 +1,123 @@
+"""Only the features that an association uses are shown."""
+
+from __future__ import annotations
+
+import pkgutil
+from dataclasses import replace
+
+import pytest
+
+from app.association.organisation import queries, services
+from app.association.organisation.services.features import choose_features, unless_hidden
+from app.association.reminders import services as reminders
+from app.kernel.core.actor import Role
+from app.kernel.core.features import FEATURES_BY_NAME, Feature
+from app.kernel.core.hooks import Hook
+from tests.factories import meetings as make
+
+PAGE = "/forbundet/installningar/delar"
+
+
+@pytest.fixture
+def browser(client, world, sign_in):
+    sign_in(client, world.director)
+    return client
+
+
+def list_menu(page):
+    return page.tree.xpath("//nav[@aria-label='Huvudmeny']//a/text()")
+
+
+def test_every_name_in_the_table_of_features_exists():
+    for name in FEATURES_BY_NAME:
+        pkgutil.resolve_name(name)
+
+
+@pytest.mark.parametrize(
+    ("features", "sections", "public"),
+    [
+        ({Feature.MEETINGS}, ["Möten"], {"Beslut", "Anslagstavla", "Protokoll"}),
+        ({Feature.MONEY}, ["Ekonomi"], set()),
+    ],
+)
+def test_menus_hide_what_is_off_and_its_urls_answer(
+    browser, db_session, features, sections, public
+):
+    choose_features(db_session, actor=None, features=features)
+
+    assert list_menu(browser.get("/oversikt")) == ["Översikt", *sections, "Diarium"]
+    assert set(list_menu(browser.get("/anslagstavla"))) == public
+    for path in ("/ansokningar", "/ansokningar/ram", "/sammantraden", "/bokforing"):
+        assert browser.get(path).status_code == 200
+
+
+def test_open_work_is_listed_before_it_is_hidden_and_returns_with_its_feature(
+    browser, db_session, world
+):
+    make.create_seed_meeting(db_session, world)
+
+    def list_meeting_tasks():
+        return browser.get("/oversikt/att-gora").tree.xpath(
+            "//main//a[contains(@href, '/2017-02-24')]/@href"
+        )
+
+    before = list_meeting_tasks()
+    question = browser.post(PAGE, data={"features": ["money"]})
+    assert question.status_code == 200
+    assert list_meeting_tasks() == before != []
+
+    browser.post(PAGE, data={"features": ["money"], "confirmed": question.value("confirmed")})
+    assert list_meeting_tasks() == []
+
+    assert browser.post(PAGE, data={"features": ["money", "meetings"]}).status_code < 400
+    assert list_meeting_tasks() == before
+
+
+@pytest.mark.parametrize("features", [[], ["applications"], ["meetings", "year"], ["annat"]])
+def test_a_feature_is_refused_without_those_it_requires(browser, db_session, features):
+    assert browser.post(PAGE, data={"features": features, "group_name": ""}).status_code == 422
+    assert queries.hidden_features(db_session) == set()
+
+
+def test_hidden_settings_keep_their_values_when_the_others_are_saved(browser, db_session):
+    stored = replace(queries.charter(db_session), move_percent=25)
+    services.change_settings(db_session, actor=None, charter=stored)
+    choose_features(db_session, actor=None, features={Feature.MEETINGS})
+
+    page = browser.get("/forbundet/installningar")
+    (form,) = page.tree.xpath("//main//form")
+    values = dict(form.form_values())
+    assert not {"move_percent", "interim_report", "arrivals_by_mail"} & set(form.inputs.keys())
+    browser.post("/forbundet/installningar", data=values | {"summons_days": "9"})
+
+    db_session.expire_all()
+    assert queries.charter(db_session) == replace(stored, summons_days=9)
+
+
+def test_reminders_pause_while_their_feature_is_off(db_session, world, monkeypatch):
+    calls = []
+
+    def remind(*_):
+        calls.append("called")
+        return []
+
+    remind.__module__ = "app.funding.reports.notifications"
+    monkeypatch.setattr(reminders, "awaited", Hook())
+    reminders.awaited.subscribe(remind)
+    for features, count in (({Feature.MEETINGS}, 0), (set(Feature), 2)):
+        choose_features(db_session, actor=None, features=features)
+        reminders.standings(db_session)
+        unless_hidden(remind)(db_session)
+        assert len(calls) == count
+
+
+def test_applicants_are_not_listed_with_the_office(browser, new_client, sign_in):
+    def list_office():
+        return browser.get("/forbundet").tree.xpath(
+            "//section[.//@id='kansli' or @id='kansli']//li//text()"
+        )
+
+    before = list_office()
+    sign_in(new_client(), Role.APPLICANT)
+
+    assert list_office() == before != []
