@@ -188,10 +188,18 @@ class _SimpleParsedField(_ParsedField):
 
 
 class DateField(_SimpleParsedField):
-    """A date."""
+    """A date. One that is typed without its year is shown again with it."""
 
     def parse(self, text: str) -> dt.date:
-        return parsing.parse_date(text)
+        return parsing.parse_near_date(text)
+
+    def _value(self) -> str:
+        typed = super()._value()
+        try:
+            parsing.parse_date(typed)
+        except parsing.ParseError:
+            return typed if self.data is None else self.format_value(self.data)
+        return typed
 
 
 class TimeField(_SimpleParsedField):

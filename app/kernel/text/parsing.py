@@ -5,6 +5,7 @@ with a message that names the cause.
 """
 
 import re
+from contextlib import suppress
 from datetime import date, time
 from decimal import Decimal
 from itertools import accumulate, pairwise
@@ -40,6 +41,7 @@ _COMPACT_DATE = re.compile(r"(?P<year>(?:\d\d)?\d\d)(?P<month>\d\d)(?P<day>\d\d)
 _MONTH_AND_YEAR = re.compile(rf"(?P<month>(?:{_MONTH})[a-z]*)\.?\s+(?P<year>\d{{4}})|\d{{4}}-\d\d?")
 _TIME_SUFFIX = re.compile(r"(?:[ t]\d\d?:\d\d(:\d\d(\.\d+)?)?z?|,? kl\.? ?\d\d?([.:]\d\d)?)$")
 _HALF_A_YEAR = 6  # months
+_NEAR_DAYS = 120  # the same day in any other year is then twice as far away
 _MAX_YEARS_AHEAD = 30  # how far into the future a two-digit year may lie
 _DATE_HINT = "Skriv datumet som år-månad-dag, till exempel 2017-02-24."
 
@@ -63,6 +65,22 @@ def parse_date(text: str, *, year: int | None = None) -> date:
         actual_weekday = _WEEKDAYS[parsed.weekday()]
         raise ParseError(f"{parsed} är en {actual_weekday}, inte en {weekday}. Kontrollera dagen.")
     return parsed
+
+
+def parse_near_date(text: str) -> date:
+    """Like ``parse_date``, but a date without a year is accepted when it is clearly near today.
+
+    For what somebody types today. A date in a file may be of any year.
+    """
+    try:
+        return parse_date(text)
+    except ParseError:
+        for year in range(today().year - 1, today().year + 2):
+            with suppress(ParseError):
+                day = parse_date(text, year=year)
+                if abs((day - today()).days) <= _NEAR_DAYS:
+                    return day
+        raise
 
 
 _DATE_PATTERNS = (

@@ -171,6 +171,27 @@ def test_a_day_without_its_year_is_told_with_the_nearest_and_can_be_typed_so(
     assert parsing.parse_date(whole)
 
 
+@pytest.mark.parametrize(
+    ("text", "day"),
+    [
+        ("26 februari", date(2027, 2, 26)),
+        ("fredag 8 jan", date(2027, 1, 8)),
+        ("1/12", date(2026, 12, 1)),
+        ("26 februari 2020", date(2020, 2, 26)),
+        ("3 juli", None),
+        ("29 februari", None),
+        ("torsdag 26 februari", None),
+    ],
+)
+def test_a_typed_day_needs_no_year_when_it_is_near(monkeypatch, text, day):
+    monkeypatch.setattr(parsing, "today", lambda: date(2026, 12, 23))
+    if day:
+        assert parsing.parse_near_date(text) == day
+    else:
+        with pytest.raises(parsing.ParseError):
+            parsing.parse_near_date(text)
+
+
 @given(st.dates(date(1900, 1, 1), date(2100, 12, 31)))
 def test_a_day_in_iso_is_that_day(day):
     assert parsing.parse_date(day.isoformat()) == day
