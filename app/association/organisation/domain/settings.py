@@ -140,7 +140,6 @@ _FEATURES = {
     "Rapporter": Feature.APPLICATIONS,
     "smallest_answers": Feature.YEAR,
     "Året": Feature.YEAR,
-    "equity_percent": Feature.MONEY,
 }
 
 
