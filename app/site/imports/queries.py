@@ -9,6 +9,7 @@ from sqlalchemy import Column, Table, select, tuple_
 from sqlalchemy.orm import Session, selectinload
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Association
 from app.kernel.core import clock
 from app.kernel.database import append_only, db
@@ -26,12 +27,16 @@ def context(session: Session) -> Context:
     found = organisation.find_association(session)
     if found is None:
         return Context()
+    bodies, charter = organisation.bodies(session), organisation.charter(session)
     return Context(
         association=found.name,
         board=organisation.board(session).name,
-        bodies=tuple(body.name for body in organisation.bodies(session)),
+        bodies=tuple(body.name for body in bodies),
         members=tuple(member.name for member in organisation.members(session)),
         today=clock.today(),
+        groups=tuple(b.name for b in bodies if b.kind is BodyKind.PREPARATORY and not b.ended_on),
+        term_starts=charter.term_starts,
+        term_years=charter.term_years,
     )
 
 

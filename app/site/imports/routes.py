@@ -213,6 +213,7 @@ def _view(kind: Kind, row: ImportRow, place: str, known: str) -> dict[str, Any]:
         "row": row,
         "known": known,
         "marked": moves.marked(row),
+        "list": row.extra.get("list", ""),
         "asked_of_all": moves.asked_of_all(group, row),
         "facts": [
             (one.label, "Ja" if one.type is Type.YES else one.choices.get(text, text))

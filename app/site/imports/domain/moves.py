@@ -93,9 +93,14 @@ def corrected(
 
 
 def asked_of_all(group: Group, row: ImportRow) -> set[str]:
-    """Return the fields that a row is asked about, and that are as a rule the same in all rows."""
+    """Return the fields that a row is asked about, and that are as a rule the same in all rows.
+
+    A row may name more such fields in ``extra["shared"]``. Its answers then stay within the rows
+    that have the same ``extra["list"]``.
+    """
     asked = row.doubts.keys() | row.faults.keys() if not row.left_out else set()
-    return {one.name for one in group.fields if one.shared} & asked
+    shared = {one.name for one in group.fields if one.shared}
+    return shared.union(row.extra.get("shared", ())) & asked
 
 
 def filled_in(
@@ -105,6 +110,8 @@ def filled_in(
     found = []
     for data in rows:
         names = asked_of_all(groups[data["group"]], restored(groups, data))
+        if data["extra"].get("list") != model["extra"].get("list"):
+            names = set()
         answers = {name: text for name in names if (text := model["values"].get(name))}
         doubts = {name: text for name, text in data["doubts"].items() if name not in answers}
         found.append({**data, "values": data["values"] | answers, "doubts": doubts})

@@ -6,12 +6,13 @@ A person's own facts go before those of the heading above, and those before what
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from datetime import date, timedelta
 from typing import Any
 
 from app.association.organisation.domain import ROLE_WORDS, BodyKind, PartyType
 from app.kernel.core.actor import Role
 from app.kernel.text.cleaning import clean_line, fold_for_search
-from app.kernel.text.swedish import join_words
+from app.kernel.text.swedish import format_day, join_words
 from app.site.imports.domain import mentions as told
 from app.site.imports.domain import people_lists
 from app.site.imports.domain.mentions import About
@@ -103,7 +104,10 @@ def _row(entry: Mentioned, once: Facts, context: Context) -> ImportRow:
     if not role and facts.get(About.ORDER) and About.ORDER in entry.own:
         role = Role.SUBSTITUTE
     body = told.body_named(facts.get(About.BODY, context.board), context)
+    group = body if not role and body != context.board else ""  # named, but without a role
     body = "" if role in OUTSIDE or not role else body
+    if group:
+        facts = entry.above | entry.own  # a term that is said once is the board's
     member = told.member_named(clean_line(fold_for_search(facts.get(About.MEMBER, ""))), context)
     email = facts.get(About.EMAIL, "")
     given, family, sure = told.name_parts(clean_line(facts.get(About.NAME, "")), email)
@@ -116,7 +120,7 @@ def _row(entry: Mentioned, once: Facts, context: Context) -> ImportRow:
         "role": role,
         "member_organisation": "" if role in OUTSIDE else member,
         "order_of_call": facts.get(About.ORDER) if role == Role.SUBSTITUTE else None,
-        **_term(facts, entry.own, doubts),
+        **_term(facts, entry.own, doubts, context if body == context.board else None),
     }
     read = "\n".join(entry.read)
     if facts.get(About.NAME) == told.VACANT:
@@ -126,19 +130,66 @@ def _row(entry: Mentioned, once: Facts, context: Context) -> ImportRow:
     if "former" in facts:
         doubts[""] = f"”{facts['former']}”: tas bara med om du väljer det."
     doubts = dict(_lacking(values, context)) | doubts
-    return ImportRow(SEATS.name, values, read, entry.where, doubts, left_out="former" in facts)
+    row = ImportRow(SEATS.name, values, read, entry.where, doubts, left_out="former" in facts)
+    return row if role else _ask_for_role(row, group, context)
 
 
-def _term(facts: Facts, own: Facts, doubts: dict[str, str]) -> dict[str, Any]:
+def _ask_for_role(row: ImportRow, heading: str, context: Context) -> ImportRow:
+    """Ask what somebody without a role is; one answer serves everybody under the same heading."""
+    row = replace(row, extra={"list": heading or context.board, "shared": ["role", "body"]})
+    if not heading:
+        return row
+    is_new = heading not in context.bodies
+    body = context.groups[0] if is_new and len(context.groups) == 1 else heading
+    doubts = {name: text for name, text in row.doubts.items() if name != "member_organisation"}
+    doubts["role"] = (
+        "Står inte i filen. Välj Gruppmedlem om personen ingår i gruppen. "
+        "Utan uppdrag läggs personen bara in i personregistret."
+    )
+    if body != heading:
+        doubts["body"] = (
+            f"Filen nämner {heading}. Är det {body}? Ett annat namn ger ett nytt organ."
+        )
+    elif is_new:
+        doubts["body"] = f"{body} finns inte ännu och läggs till om personen får ett uppdrag."
+    return replace(row, values={**row.values, "body": body}, doubts=doubts)
+
+
+def _term(
+    facts: Facts, own: Facts, doubts: dict[str, str], board: Context | None
+) -> dict[str, Any]:
+    """Return the first and last day. ``board`` is given for a seat in the board."""
     days = {about: facts.get(about, "") for about in (About.FROM, About.TO)}
     if years := facts.get(About.YEARS):
         whole = {About.FROM: years[:4], About.TO: f"20{years[-2:]}"}
         days = {a: own.get(a) or (About.YEARS not in own and days[a]) or whole[a] for a in days}
+    if board and re.fullmatch(r"(?:19|20)\d\d", days[About.FROM]):
+        days, questions = _board_term(int(days[About.FROM]), days[About.TO], board)
+        doubts |= questions
     for about, day in ((About.FROM, "01-01"), (About.TO, "12-31")):
         if re.fullmatch(r"\d{4}", days[about]):
             days[about] += f"-{day}"
             doubts[about] = "Bara året står i filen. Kontrollera dagen."
     return {about: "" if key(text) in _OPEN_ENDED else text for about, text in days.items()}
+
+
+def _board_term(year: int, end: str, context: Context) -> tuple[dict[About, str], dict[str, str]]:
+    """Fit bare years to the association's term of office (rule F11); return days and doubts.
+
+    Before this year's term begins, only the office knows whether the board is in office already.
+    """
+    first = date.fromisoformat(f"{year}-{context.term_starts}")
+    last = first.replace(year=year + context.term_years) - timedelta(days=1)
+    setting = f"Enligt Inställningar börjar mandatperioden den {format_day(first, 'd MMMM')}."
+    days = {About.FROM: first.isoformat(), About.TO: end}
+    doubts = {About.FROM.value: f"Bara året står i filen. {setting} Kontrollera dagen."}
+    if end == str(last.year):
+        days[About.TO] = last.isoformat()
+        doubts[About.TO] = "Bara året står i filen. Kontrollera dagen."
+    if year == context.today.year and context.today < first:
+        days[About.FROM] = f"år {year}"  # no date, so it has to be answered
+        doubts[About.FROM] = f"Vilken dag börjar uppdraget? {setting} Ändra där om det är fel."
+    return days, doubts
 
 
 def _lacking(values: dict[str, Any], context: Context) -> Iterator[tuple[str, str]]:

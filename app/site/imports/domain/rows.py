@@ -71,6 +71,9 @@ class Context:
     bodies: tuple[str, ...] = ()
     members: tuple[str, ...] = ()
     today: date = date.min
+    groups: tuple[str, ...] = ()  # the bodies that prepare applications
+    term_starts: str = "01-01"  # month and day of the board's term of office
+    term_years: int = 4
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,6 +154,8 @@ def day_of(text: str) -> date:
     """Read a day, also the number that Excel shows for one when it has lost its format."""
     if re.fullmatch(r"[3-5]\d{4}", text):
         return date(1899, 12, 30) + timedelta(days=int(text))
+    if re.fullmatch(r"år \d{4}", text):
+        raise parsing.ParseError("Filen anger bara året. Skriv datumet som år-månad-dag.")
     return parsing.parse_date(text)
 
 

@@ -26,7 +26,9 @@ def _body_name(session: Session, row: ImportRow) -> str | None:
     if row["role"] in people.OUTSIDE:
         return None
     known = context(session)
-    return mentions.body_named(row["body"] or known.board, known)
+    in_only_group = row["role"] == Role.MEMBER and len(known.groups) == 1
+    default = known.groups[0] if in_only_group else known.board
+    return mentions.body_named(row["body"] or default, known)
 
 
 def _known(saving: Saving, row: ImportRow) -> str:

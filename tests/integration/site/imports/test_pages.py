@@ -13,6 +13,8 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
+from app.association.organisation.domain import BodyKind
+from app.association.organisation.services import add_body
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import settings
@@ -52,6 +54,27 @@ def test_the_board_is_seated_as_the_list_says_and_who_has_left_only_when_chosen(
         date(2026, 12, 31),
     )
     assert bring(office, BOARD_LIST).words.count("Finns redan") == 9
+
+
+def test_one_answer_seats_a_table_without_roles_in_the_group(db_session, office):
+    group = add_body(db_session, actor=None, name="Utvecklingsgruppen", kind=BodyKind.PREPARATORY)
+    text = (
+        "Styrelsen 2023-2026\nÅsa Ek, ordförande, Björkå kommun\n\n"
+        "Lokala samverkansgruppen (LSG):\n"
+        "Lars Lövgren, Björkå kommun, lars@bjorka.example\n"
+        "Malin Lind, Arbetsförmedlingen, malin@af.example"
+    )
+    review = bring(office, text=text)
+    place = review.tree.xpath("//button[starts-with(@value, 'same:')]/@value")[-1][len("same:") :]
+
+    data = review.form() | {f"r{place}.role": "member", "do": f"same:{place}"}
+    press(office, office.post(review.request.path, data=data, follow_redirects=True))
+
+    seats = organisation.seats_in(db_session, body_id=group.id)
+    assert {(s.name, s.role, s.member_organisation, s.valid_to) for s in seats} == {
+        ("Lars Lövgren", Role.MEMBER, "Björkå kommun", None),
+        ("Malin Lind", Role.MEMBER, "Arbetsförmedlingen", None),
+    }
 
 
 def test_every_refused_row_is_told_at_once_and_nothing_is_saved_until_all_is_right(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date
 
 import pytest
@@ -150,6 +151,23 @@ def test_a_term_is_read_where_it_is_said_and_marked_where_it_is_not(text, first,
     days = [day and date.fromisoformat(day) for day in (first, last)]
     assert [row["valid_from"], row["valid_to"]] == days
     assert len(row.doubts.keys() & {"valid_from", "valid_to"}) == unsure
+
+
+@pytest.mark.parametrize(
+    ("years", "first", "last"),
+    [
+        ("2023-2026", date(2023, 4, 1), date(2026, 12, 31)),
+        ("2023-2027", date(2023, 4, 1), date(2027, 3, 31)),
+        ("2027-2030", None, date(2030, 12, 31)),
+    ],
+)
+def test_bare_years_follow_the_term_of_office_or_are_asked_about(years, first, last):
+    context = replace(KNOWN, term_starts="04-01", today=date(2027, 2, 10))
+
+    (row,) = KIND.rows(as_pasted(f"Styrelsen {years}\nÅsa Ek, ledamot"), context)
+
+    assert (row["valid_from"], row["valid_to"]) == (first, last)
+    assert ("valid_from" in row.faults) is (first is None)
 
 
 def test_other_bodies_auditors_the_office_and_those_who_have_left_are_told_apart():
