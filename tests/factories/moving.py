@@ -32,7 +32,9 @@ MEMBERS = {
 @kept
 def new_association(session: Session, password: str | None = None) -> User:
     """Make the association as it is on its first day; return its director."""
-    people.create_association(session, name="Samordningsförbundet Björkådalen", town="Björkå")
+    people.create_association(
+        session, name="Samordningsförbundet Björkådalen", town="Björkå", shows_first_steps=True
+    )
     for name, party in MEMBERS.items():
         people.create_member(session, name, party)
     people.create_body(session)
