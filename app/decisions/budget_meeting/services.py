@@ -37,19 +37,24 @@ def notice_text(session: Session, meeting: Meeting, occasion: str) -> str:
 
 
 def on_summons_sent(session: Session, actor: Actor | None, meeting: Meeting) -> None:
-    """Announce a public meeting, again when its time or place is new, or call it back."""
+    """Announce a public meeting, again when its time or place is new, or call it back.
+
+    After a summons that was sent outside Klubba, the office chooses whether registrars are mailed.
+    """
+    summons = agenda_queries.last_summons(session, meeting.id)
+    is_outside = summons is not None and summons.outside is not None
     occasion = queries.announced_occasion(session, meeting)
     announcements = queries.announcements_by_board(session, meeting.id)
     if not occasion:
         if announcements:
-            _withdraw(session, actor, meeting, announcements)
+            _withdraw(session, actor, meeting, announcements, is_outside=is_outside)
         return
     for board in queries.list_boards(session, clock.today()):
         earlier = announcements.get(board.id)
         if earlier is not None and earlier.occasion == occasion:
             continue
         _save(session, meeting, board, occasion, posted_on=None)
-        if board.registrar_email:
+        if board.registrar_email and not is_outside:
             _request_posting(session, actor, meeting, board, occasion)
 
 
@@ -58,10 +63,13 @@ def _withdraw(
     actor: Actor | None,
     meeting: Meeting,
     announcements: dict[int, MeetingAnnouncement],
+    *,
+    is_outside: bool,
 ) -> None:
+    requested = notifications.latest_requests(session, meeting.id)
     addresses = {board.id: board.registrar_email for board in organisation.notice_boards(session)}
     for board_id, announcement in announcements.items():
-        if addresses[board_id]:
+        if addresses[board_id] and (not is_outside or addresses[board_id] in requested):
             notifications.queue_withdrawal(
                 session,
                 meeting_id=meeting.id,

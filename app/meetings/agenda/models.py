@@ -18,6 +18,7 @@ from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, OccasionType, enum_check
 from app.meetings.agenda.domain import Hours, InviteePart, MeetingState, ReplyAnswer, SummonsKind
 from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, WaitingReason
+from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
 
 
 def _plain_day(context: DefaultExecutionContext) -> date:
@@ -224,15 +225,22 @@ class Invitee(Base):
 
 
 class Summons(Base):
-    """One sending of the summons: frozen, registered, never changed (rule SUM)."""
+    """One sending of the summons: frozen, registered, never changed (rule SUM).
+
+    With ``outside_on`` the office sent it itself, and ``sent_at`` and ``sent_by`` tell who recorded
+    that and when. It has no document if it was recorded after the meeting.
+    """
 
     __tablename__ = "summons"
     __table_args__ = (
         enum_check("kind", SummonsKind),
         UniqueConstraint("meeting_id", "version"),
         CheckConstraint(
-            "(kind = 'cancellation') = (file_version_id IS NULL)", name="document_unless_cancelled"
+            "(kind = 'cancellation') = (file_version_id IS NULL) OR outside_on IS NOT NULL",
+            name="document_unless_cancelled",
         ),
+        enum_check("outside_method", OutsideMethod),
+        CheckConstraint("(outside_on IS NULL) = (outside_method IS NULL)", name="outside_in_full"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
@@ -243,9 +251,15 @@ class Summons(Base):
     sent_by: Mapped[str]
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     late: Mapped[bool]  # sent later than the rules of procedure ask
+    outside_on: Mapped[date | None]
+    outside_method: Mapped[OutsideMethod | None]
 
     file_version: Mapped[FileVersion | None] = relationship()
     recipients: Mapped[list[SummonsRecipient]] = relationship(order_by="SummonsRecipient.id")
+
+    @property
+    def outside(self) -> OutsideSending | None:
+        return build_sending(self.outside_on, self.outside_method)
 
     @property
     def data(self) -> dict[str, Any]:
@@ -263,7 +277,7 @@ class SummonsRecipient(Base):
     summons_id: Mapped[int] = mapped_column(ForeignKey("summons.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     name: Mapped[str]
-    email: Mapped[str]  # empty when the person has none and gets it on paper
+    email: Mapped[str]  # empty when the person gets it on paper, or outside Klubba
     outbox_message_id: Mapped[int | None] = mapped_column(ForeignKey("outbox_message.id"))
 
     person: Mapped[Person] = relationship()

@@ -9,11 +9,13 @@ from app.kernel.core import errors, hooks
 from app.kernel.http import menu
 from app.kernel.jobs import worker
 from app.meetings.agenda import domain, policies, routes
+from app.meetings.agenda.domain.outside import SENTENCES as OUTSIDE_SENTENCES
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.meetings import MovedMeeting, own_cases
 from app.meetings.agenda.routes import (  # add pages
     agenda,
     by_link,
+    outside,
     planning,
     summons,
     tasks,
@@ -24,6 +26,7 @@ from app.meetings.agenda.services import replying, summoning
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
+    errors.register_messages(OUTSIDE_SENTENCES)
     app.url_map.converters["day"] = routes.DayConverter
     app.register_blueprint(routes.pages)
     app.register_blueprint(by_link.pages)

@@ -124,7 +124,8 @@ MEETING = Format(
         "up is written as attested. No identity of a database row is in the file: people are named "
         "by a key of their own, cases by number, agenda items and paragraphs by their place in the "
         "list (from 1), files by document and version. The file is UTF-8 with sorted keys, two "
-        "spaces of indentation and a line end."
+        "spaces of indentation and a line end. A summons with `outside_on` was sent outside Klubba "
+        "on that day; its `sent_at` and `sent_by` tell when and by whom that was recorded."
     ),
     key="meeting",
     root=FilePart(
@@ -233,6 +234,8 @@ MEETING = Format(
         "paragraph.notes_marked_up": 2,
         "ballot.question": 2,
         "agenda_item.ruling": 3,
+        "summons.outside_on": 3,
+        "summons.outside_method": 3,
         **{f"paragraph.{name}": 3 for name in ("draft", "ruling", "summoned_proposal")},
         **{f"motion.{name}": 3 for name in ("part_keys", "target_id", "ruling", "ending")},
         **{
@@ -276,7 +279,10 @@ def _backwards(path: str, one: Json, *, another_day: bool) -> Iterator[JsonProbl
 
 def _summonses(document: Json) -> Iterator[JsonProblem]:
     for place, summons in enumerate(document["summonses"]):
-        if (summons["kind"] == "cancellation") != (summons["file"] is None):
+        is_outside = summons.get("outside_on") is not None
+        if is_outside != (summons.get("outside_method") is not None):
+            yield JsonProblem(f"$.summonses[{place}].outside_method", "anges ihop med outside_on")
+        if not is_outside and (summons["kind"] == "cancellation") != (summons["file"] is None):
             expected = "väntade en fil, utom för ett inställt sammanträde."
             yield JsonProblem(f"$.summonses[{place}].file", expected)
 

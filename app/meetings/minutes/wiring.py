@@ -16,6 +16,7 @@ from app.meetings.minutes.policies import READ_DECISIONS
 from app.meetings.minutes.queries import writing as writing_queries
 from app.meetings.minutes.routes import (  # they bring the others along
     attendance,
+    held,
     panel,
     reading,
     room,

@@ -36,6 +36,7 @@ class MeetingEvent(StrEnum):
     BEGIN_AGENDA = "begin_agenda"
     SUMMON = "summon"
     OPEN = "open"
+    RECORD_HELD = "record_held"
     CLOSE = "close"
     FREEZE = "freeze"
     UNLOCK = "unlock"
@@ -124,6 +125,7 @@ MEETING_MACHINE: StateMachine[MeetingState, MeetingEvent, MeetingFacts] = StateM
         Transition(_S.DRAFTING, _E.SUMMON, _S.SUMMONED, _SUMMON),
         Transition(_S.SUMMONED, _E.SUMMON, _S.SUMMONED, _SUMMON),
         Transition(_S.SUMMONED, _E.OPEN, _S.IN_SESSION),
+        Transition(_S.DRAFTING, _E.RECORD_HELD, _S.IN_SESSION),
         Transition(_S.IN_SESSION, _E.CLOSE, _S.MINUTES_DRAFTING),
         Transition(_S.MINUTES_DRAFTING, _E.FREEZE, _S.FROZEN),
         Transition(_S.FROZEN, _E.UNLOCK, _S.MINUTES_DRAFTING),

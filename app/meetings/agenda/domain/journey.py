@@ -159,6 +159,18 @@ _SUMMON_AGAIN = NextStep(
 )
 
 
+RECORD_HELD = NextStep(
+    "Skriv protokollet",
+    "minutes.record_held",
+    "Dagen har passerat. Registrera att sammanträdet har hållits. Ingen kallelse skickas.",
+)
+
+
+def awaits_record(state: MeetingState, last_day: date, today: date) -> bool:
+    """Say whether the meeting's day has passed without a summons in Klubba."""
+    return state in domain.UNSENT and last_day < today
+
+
 LEAD = NextStep("Led mötet", "minutes.lead", "Ärendet, yrkandena och orden att säga, ett i taget.")
 
 
@@ -225,6 +237,8 @@ def lacks(facts: AgendaFacts) -> tuple[Lack, ...]:
     """Return what is missing before the meeting, the most pressing first; nothing once it began."""
     if facts.state not in domain.AGENDA_OPEN:
         return ()
+    if awaits_record(facts.state, facts.held_on, facts.today):
+        return tuple(_regulars(facts))
     late = () if facts.state is _S.SUMMONED else _late(facts, "summons", "")
     return (*late, *_regulars(facts), *_on_paper(facts), *_items(facts), *_changed(facts))
 

@@ -29,5 +29,5 @@ from app.meetings.agenda.queries.meetings import (
     meetings_that_day,
 )
 from app.meetings.agenda.queries.replies import ReplyRow, replies
-from app.meetings.agenda.queries.sending import last_document
+from app.meetings.agenda.queries.sending import last_document, last_summons
 from app.meetings.agenda.queries.sent import annex_read, papers, sent_papers

@@ -24,6 +24,7 @@ from app.kernel.mail.statuses import DeliveryStatus, derive_status
 from app.kernel.text import json_notation, sensitive
 from app.meetings.agenda import domain
 from app.meetings.agenda.domain.agenda import election_words
+from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
 from app.meetings.agenda.models import Meeting
 
 
@@ -181,6 +182,12 @@ class SummonsRow(NamedTuple):
     file_version_id: int | None
     data: str  # what the newest was made from, as JSON; empty for those before it
     recipients: tuple[RecipientRow, ...]
+    outside_on: date | None = None
+    outside_method: OutsideMethod | None = None
+
+    @property
+    def outside(self) -> OutsideSending | None:
+        return build_sending(self.outside_on, self.outside_method)
 
 
 class StoryRow(NamedTuple):

@@ -170,6 +170,8 @@ def summonses(session: Session, meeting_id: int) -> tuple[SummonsRow, ...]:
             Summons.sent_at,
             Summons.sent_by,
             Summons.late,
+            Summons.outside_on,
+            Summons.outside_method,
             Summons.file_version_id,
             case((once, func.coalesce(cast(FileVersion.data, Text), "")), else_="").label("data"),
             *_GOT,
@@ -198,6 +200,10 @@ def last_summons(session: Session, meeting_id: int, *wanted: ColumnElement[bool]
         .limit(1)
         .options(joinedload(Summons.file_version))
     )
+
+
+def has_sent_from_klubba(session: Session, meeting_id: int) -> bool:
+    return last_summons(session, meeting_id, Summons.outside_on.is_(None)) is not None
 
 
 def last_invitation(session: Session, meeting_id: int) -> str | None:

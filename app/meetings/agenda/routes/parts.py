@@ -169,6 +169,7 @@ def sending_shown(sent: SummonsRow) -> dict[str, Any]:
         "sent_at": sent.sent_at,
         "sent_by": sent.sent_by,
         "late": sent.late,
+        "outside": sent.outside,
         "count": pluralize(len(sent.recipients), "en person", "personer"),
         "delivered": delivered(sent.recipients),
         "recipients": [_recipient(one) for one in sent.recipients],

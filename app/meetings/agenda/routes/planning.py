@@ -76,15 +76,19 @@ def new() -> ViewResponse:
     if form.validate_on_submit() and (
         made := form.run_for_result(services.create_meeting, actor=require_actor(), **values)
     ):
+        if made.hours.ends <= clock.now():
+            return redirect_to("minutes.record_held", day=made.day)
         words = "Sammanträdet är planerat. De fasta ärendena finns på dagordningen."
         return flash_and_redirect(words, "meetings.workspace", day=made.day)
-    return _form_page(form, "Planera sammanträde", url_for("meetings.index"))
+    heading = "Registrera hållet sammanträde" if "hallet" in request.args else "Planera sammanträde"
+    return _form_page(form, heading, url_for("meetings.index"))
 
 
 def _form_page(form: Form, heading: str, back: str, meeting: Meeting | None = None) -> ViewResponse:
     return form.render(
         "meetings/agenda/form.html",
         page_heading=heading,
+        held="hallet" in request.args,
         back=back,
         meeting=meeting,
         entries=audit_log.list_entries(db.session(), meeting, limit=20) if meeting else (),
@@ -116,8 +120,13 @@ def cancel(day: date) -> ViewResponse:
     if form.run_on_submit(summoning.cancel_meeting, meeting=meeting, link=link):
         return flash_and_redirect("Sammanträdet är inställt.", "meetings.workspace", day=day)
     newest = sending.last_summons(db.session(), meeting.id)
-    told = len(newest.recipients) if newest else 0
-    return form.render("meetings/agenda/cancel.html", meeting=meeting, told=told)
+    from_klubba = sending.has_sent_from_klubba(db.session(), meeting.id)
+    return form.render(
+        "meetings/agenda/cancel.html",
+        meeting=meeting,
+        told=len(newest.recipients) if newest and from_klubba else 0,
+        summoned_outside=newest is not None and not from_klubba,
+    )
 
 
 @routes.pages.post(f"{_ONE}/hall-anda")

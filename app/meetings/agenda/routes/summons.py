@@ -115,7 +115,12 @@ def summons(day: date) -> ViewResponse:
         return _preview(meeting, SendForm())
     sent = queries.last_document(db.session(), meeting.id)
     if sent is None:
-        return render_template("meetings/agenda/unsent.html", meeting=meeting)
+        return render_template(
+            "meetings/agenda/unsent.html",
+            meeting=meeting,
+            held=meeting.state not in {*domain.AGENDA_OPEN, domain.MeetingState.CANCELLED},
+            sendings=[*map(parts.sending_shown, sending.summonses(db.session(), meeting.id))],
+        )
     return _read(meeting, sent)
 
 
@@ -141,7 +146,7 @@ def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     if not form.is_submitted():
         form.after_version.data = newest.version if newest else 0
     who = summoning.whom_it_concerns(whole.convened.everybody, newest, context)
-    rows = _recipients(meeting, newest) if newest else []
+    rows = _recipients(meeting, newest) if newest and not newest.outside else []
     opened = sum(row["opened"][0] == "done" for row in rows)
     inside = screening.list_unapproved_findings(session, journey.finds_in_summons(context))
     in_annexes = screening.list_unapproved_findings(
@@ -158,6 +163,7 @@ def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         context=before.data if before and not changed else context,
         before=before,
         changed=changed,
+        awaits_record=journey.awaits_record(meeting.state, meeting.hours.last_day, clock.today()),
         late=domain.summons_is_late(meeting.day, clock.today(), days),
         last_day=domain.last_summons_day(meeting.day, days),
         days=days,

@@ -13,7 +13,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Task
 from app.kernel.http import ui
 from app.meetings.agenda import queries, services
-from app.meetings.agenda.domain import MeetingState, last_summons_day, replying
+from app.meetings.agenda.domain import MeetingState, journey, last_summons_day, replying
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries.meetings import meetings_to_summon
 from app.meetings.agenda.queries.replies import AheadRow, called_by_seats, replies_ahead
@@ -30,6 +30,10 @@ def summons_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     found = []
     for row in meetings_to_summon(session, today, until):
         day = ui.short_date(row.held_on)
+        if journey.awaits_record(row.state, row.hours.last_day, today):
+            href = url_for("minutes.record_held", day=row.held_on)
+            found.append(Task(f"Skriv protokollet från sammanträdet {day}", href))
+            continue
         text, due = f"Skicka kallelsen till sammanträdet {day}", last_summons_day(row.held_on, days)
         rule = f"{days} dagar före sammanträdet enligt arbetsordningen"
         if row.state is MeetingState.SUMMONED:

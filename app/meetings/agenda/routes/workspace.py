@@ -85,6 +85,7 @@ def workspace(day: date) -> ViewResponse:
         office=office,
         reads=reads,
         open=meeting.state in domain.AGENDA_OPEN,
+        has_begun=meeting.state in domain.AGENDA_OPEN and meeting.hours.begins <= clock.now(),
         state_word=domain.STATE_WORDS[meeting.state],
         state_mark=parts.STATE_MARKS[meeting.state],
         steps=_steps(whole, days),
@@ -111,12 +112,15 @@ def workspace(day: date) -> ViewResponse:
 
 def _steps(whole: MeetingWhole, days: int | None) -> list[dict[str, str]]:
     """Return the steps of a meeting, with the days of what has been done and of what comes."""
+    taken = {event: clock.local_date(at) for event, at in whole.story.taken.items()}
+    if whole.summonses and whole.summonses[0].outside_on:
+        taken[domain.MeetingEvent.SUMMON] = whole.summonses[0].outside_on
     made = journey.steps(
         whole.meeting.state,
         planned_on=whole.meeting.case.opened_on,
         held_on=whole.meeting.day,
         summons_days=days,
-        taken={event: clock.local_date(at) for event, at in whole.story.taken.items()},
+        taken=taken,
     )
     return [
         {
@@ -182,6 +186,8 @@ def _next(meeting: Meeting, panels: Sequence[Panel], *, office: bool) -> dict[st
     begins = journey.can_be_led(meeting.state, meeting.held_on, clock.today())
     if begins and policies.chairs_its_body(require_actor(), meeting):
         found = journey.LEAD
+    if office and journey.awaits_record(meeting.state, meeting.hours.last_day, clock.today()):
+        found = journey.RECORD_HELD
     if found is None or not may_open(found.endpoint, meeting):
         return None
     text = next((panel.next_text for panel in panels if panel.next_text), found.text)

@@ -8,7 +8,14 @@ from app.meetings.agenda.documents import SinceSent, since_sent
 from app.meetings.agenda.domain import Panel
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.notifications import calendar_event
-from app.meetings.agenda.services.agenda import previous_changed, step, update_case, wait_again
+from app.meetings.agenda.services.agenda import (
+    begin_agenda,
+    previous_changed,
+    step,
+    update_case,
+    wait_again,
+)
+from app.meetings.agenda.services.outside import record_past_summons
 from app.meetings.agenda.services.planning import create_meeting
 from app.meetings.agenda.services.summoning import draft_summons, summons_data, summons_sent
 from app.meetings.agenda.services.waiting import (

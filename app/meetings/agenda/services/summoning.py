@@ -60,7 +60,7 @@ if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
 summons_sent: Hook[[Session, Actor | None, Meeting], None] = Hook()
-"""Called when a summons, a revised one or a cancellation has been sent."""
+"""Called when a summons, a revised one or a cancellation has been sent, here or outside."""
 
 
 class Concerned(NamedTuple):
@@ -84,7 +84,7 @@ def whom_it_concerns(
     had = {row.person_id: row for row in newest.recipients} if newest else {}
     now = {person.person_id for person in called}
     new = frozenset(now - had.keys())
-    if newest is None or newest.file_version is None:
+    if newest is None or newest.file_version is None or newest.outside:
         return Concerned(tuple(called), new=new)
     removed = tuple(who_got(row for row in had.values() if row.person_id not in now))
     added = tuple(person for person in called if person.person_id in new)
@@ -171,7 +171,7 @@ def send_summons(
         title=f"Kallelse {meeting.day.text}",
         after=before.file_version if before else None,
     )
-    _keep_numbers(session, context)
+    keep_numbers(session, context)
     kind = SummonsKind.REVISED if before else SummonsKind.FIRST
     sent = _record(session, actor, meeting, kind, version, who.letters, file=file, late=late)
     closed = _stays_inside(session, actor, meeting, context, release_reason)
@@ -240,7 +240,7 @@ def _advance(
     step(session, actor=actor, meeting=meeting, event=event, facts=facts, sentence=sentence)
 
 
-def _keep_numbers(session: Session, context: dict[str, Any]) -> None:
+def keep_numbers(session: Session, context: dict[str, Any]) -> None:
     """Let the sent numbers stand; beside the version count, for it is no conflict."""
     for item in context["arenden"]:
         session.execute(
@@ -387,6 +387,10 @@ def cancel_meeting(
     newest = sending.last_summons(session, meeting.id)
     if newest is None:
         return
+    if not sending.has_sent_from_klubba(session, meeting.id):  # the office tells them itself
+        meeting.calendar_sequence += 1
+        summons_sent(session, actor, meeting)
+        return
     kind = SummonsKind.CANCELLATION
     people = who_got(newest.recipients)
     sent = _record(session, actor, meeting, kind, newest.version + 1, len(people))
@@ -428,7 +432,9 @@ def remind_unopened(session: Session) -> None:
 def _remind(session: Session, meeting: Meeting) -> None:
     queries.lock_meeting(session, meeting.id)
     sent = queries.last_document(session, meeting.id)
-    if sent is None or is_moved(meeting, sent):  # the reminder would name the wrong day
+    if sent is None or sent.outside:
+        return
+    if is_moved(meeting, sent):  # the reminder would name the wrong day
         return
     link = absolute_url(MEETING_PATH.format(day=meeting.day.slug))
     people = list(_unopened(session, meeting, sending.deliveries(session, sent.id)))

@@ -61,6 +61,10 @@ def open_meeting(
         event=MeetingEvent.OPEN,
         sentence=f"öppnade sammanträdet {meeting.day.text}",
     )
+    return begin_minutes(session, meeting, opened_at)
+
+
+def begin_minutes(session: Session, meeting: Meeting, opened_at: time | None) -> Minutes:
     minutes = Minutes(meeting_id=meeting.id, opened_at=opened_at or meeting.starts_at)
     session.add(minutes)
     session.add_all(_roster(session, meeting))
@@ -75,7 +79,9 @@ def _roster(session: Session, meeting: Meeting) -> list[Attendance]:
     seats = organisation_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
     for seat in seats:
         found.setdefault(seat.person_id, _seated(seat))
-    for seat in organisation_queries.office_at(session, meeting.held_on):
+    office = organisation_queries.office_at(session, meeting.held_on)
+    # The office's seats begin at set-up, which may be after a meeting that is recorded afterwards.
+    for seat in office or organisation_queries.office_at(session, clock.today()):
         found.setdefault(seat.person_id, _official(seat))
     for person in writing.invited_guests(session, meeting.id):
         guest = Attendance(person_id=person.id, capacity=Capacity.GUEST, present=False)

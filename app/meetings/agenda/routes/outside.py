@@ -1,0 +1,39 @@
+"""The page that records a summons sent outside Klubba."""
+
+from datetime import date
+
+from app.kernel.core import clock
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.meetings.agenda import domain
+from app.meetings.agenda.domain import journey
+from app.meetings.agenda.domain.outside import build_sending
+from app.meetings.agenda.forms import OutsideSummonsForm
+from app.meetings.agenda.policies import PLAN_MEETINGS
+from app.meetings.agenda.queries import sending
+from app.meetings.agenda.routes import meeting_for, pages
+from app.meetings.agenda.services.outside import record_outside_summons
+
+
+@pages.route("/<day:day>/kallelse/utanfor-klubba", methods=GET_POST)
+@requires(PLAN_MEETINGS)
+def summons_outside(day: date) -> ViewResponse:
+    """Record when and how the office sent the summons itself."""
+    meeting, today = meeting_for(day, PLAN_MEETINGS), clock.today()
+    if meeting.state not in domain.AGENDA_OPEN:
+        return redirect_to("meetings.workspace", day=day)
+    if journey.awaits_record(meeting.state, meeting.hours.last_day, today):
+        return redirect_to("minutes.record_held", day=day)
+    newest = sending.last_summons(db.session(), meeting.id)
+    form = OutsideSummonsForm(data={"after_version": newest.version if newest else 0})
+    if form.validate_on_submit() and form.run_service(
+        record_outside_summons,
+        actor=require_actor(),
+        meeting=meeting,
+        outside=build_sending(form.sent_on.data, form.method.data),
+        after_version=form.after_version.data or 0,
+    ):
+        message = "Kallelsen är registrerad. Klubba har inte skickat något."
+        return flash_and_redirect(message, "meetings.workspace", day=day)
+    return form.render("meetings/agenda/summons_outside.html", meeting=meeting)

@@ -1,0 +1,145 @@
+"""Recording a summons that was sent outside Klubba (rule SUM). Nothing here queues e-mail."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation_queries
+from app.association.register import services as register
+from app.association.register.domain import RecordDirection
+from app.documents.files import services as files
+from app.documents.kinds import KALLELSE
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
+from app.meetings.agenda import documents, domain, queries
+from app.meetings.agenda.domain import MeetingEvent, MeetingFacts, SummonsKind
+from app.meetings.agenda.domain.outside import OutsideSending
+from app.meetings.agenda.models import Meeting, Summons, SummonsRecipient
+from app.meetings.agenda.queries import agenda, sending
+from app.meetings.agenda.services.agenda import begin_agenda, step
+from app.meetings.agenda.services.summoning import keep_numbers, summons_sent
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+
+
+def record_outside_summons(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    outside: OutsideSending,
+    after_version: int,
+) -> Summons:
+    """Record the summons to a coming meeting, and freeze the agenda for its readers.
+
+    ``after_version`` makes a second click harmless, as in ``send_summons``.
+
+    Raises:
+        DomainError: on ``sent_on``; ``summons.nothing_changed``; what the state machine refuses.
+    """
+    queries.lock_meeting(session, meeting.id)
+    newest = sending.last_summons(session, meeting.id)
+    if newest is not None and newest.version > after_version:
+        return newest
+    _check_day(meeting, outside, newest)
+    previous = queries.last_document(session, meeting.id)
+    context = documents.summons_context(session, meeting, previous)
+    if previous and not context["andringar"]:
+        raise DomainError("summons.nothing_changed")
+    context["datum"] = outside.sent_on.isoformat()
+    if previous:
+        context["reviderad"] = f"Reviderad {outside.sent_on.isoformat()}"
+    begin_agenda(session, actor=actor, meeting=meeting)
+    everybody = sending.convened(session, meeting).everybody
+    step(
+        session,
+        actor=actor,
+        meeting=meeting,
+        event=MeetingEvent.SUMMON,
+        facts=MeetingFacts(items=len(context["arenden"]), recipients=len(everybody)),
+        sentence=f"registrerade att kallelsen skickades {outside.text}",
+    )
+    file = files.render_and_store(
+        session,
+        KALLELSE,
+        context,
+        actor=actor,
+        filename=documents.summons_filename(meeting, newest.version + 1 if newest else 1),
+        title=f"Kallelse {meeting.day.text}",
+        after=previous.file_version if previous else None,
+    )
+    keep_numbers(session, context)
+    summons = _store(session, actor, meeting, outside, newest, file)
+    summons_sent(session, actor, meeting)
+    return summons
+
+
+def record_past_summons(
+    session: Session, *, actor: Actor | None, meeting: Meeting, outside: OutsideSending
+) -> None:
+    """Record the summons to a meeting that is over. Klubba cannot know its text, so has no file."""
+    newest = sending.last_summons(session, meeting.id)
+    _check_day(meeting, outside, newest)
+    _store(session, actor, meeting, outside, newest, None)
+    sentence = f"registrerade att kallelsen skickades {outside.text}"
+    audit_log.Recorder("meeting")(session, actor, meeting, "summoned_outside", sentence)
+
+
+def _check_day(meeting: Meeting, outside: OutsideSending, newest: Summons | None) -> None:
+    previous_on = (newest.outside_on or clock.local_date(newest.sent_at)) if newest else None
+    outside.check(held_on=meeting.held_on, today=clock.today(), previous_on=previous_on)
+
+
+def _store(
+    session: Session,
+    actor: Actor | None,
+    meeting: Meeting,
+    outside: OutsideSending,
+    newest: Summons | None,
+    file: FileVersion | None,
+) -> Summons:
+    days = organisation_queries.charter(session).summons_days
+    summons = Summons(
+        meeting_id=meeting.id,
+        version=newest.version + 1 if newest else 1,
+        kind=SummonsKind.REVISED if newest else SummonsKind.FIRST,
+        sent_at=clock.now(),
+        sent_by=actor.name if actor else audit_log.SYSTEM_NAME,
+        file_version_id=file.id if file else None,
+        late=domain.summons_is_late(meeting.held_on, outside.sent_on, days),
+        outside_on=outside.sent_on,
+        outside_method=outside.method,
+        recipients=[
+            SummonsRecipient(person_id=person.person_id, name=person.name, email="")
+            for person in sending.convened(session, meeting).everybody
+        ],
+    )
+    session.add(summons)
+    if newest:
+        meeting.calendar_sequence += 1
+    session.flush()
+    content = (
+        f"{domain.SUMMONS_WORDS[summons.kind]}, sammanträde {meeting.day.text}, "
+        f"skickad {outside.text}"
+    )
+    file_ids: list[int] = []
+    if file:
+        content += ". Filerna visar dagordningen i Klubba vid registreringen"
+        annexes = agenda.annexes(session, meeting.id)
+        file_ids = [file.id, *(annex.file_version_id for annex in annexes)]
+    register.register_record(
+        session,
+        actor=actor,
+        case_id=meeting.case_id,
+        direction=RecordDirection.OUT,
+        dated=outside.sent_on,
+        counterpart="De kallade",
+        content=content,
+        file_version_ids=tuple(dict.fromkeys(file_ids)),
+    )
+    return summons

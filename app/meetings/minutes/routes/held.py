@@ -1,0 +1,42 @@
+"""The page that takes a meeting that has been held straight to its minutes."""
+
+from datetime import date
+
+from app.kernel.core.errors import format_error
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT
+from app.meetings.agenda.domain.outside import build_sending
+from app.meetings.agenda.policies import PLAN_MEETINGS
+from app.meetings.agenda.routes import meeting_for
+from app.meetings.minutes import routes
+from app.meetings.minutes.forms.held import HeldForm
+from app.meetings.minutes.services import held
+
+
+@routes.pages.route("/<day:day>/hallet", methods=GET_POST)
+@requires(PLAN_MEETINGS)
+def record_held(day: date) -> ViewResponse:
+    """Record that the meeting has been held; a second click changes nothing."""
+    meeting = meeting_for(day, PLAN_MEETINGS)
+    if meeting.state not in AGENDA_OPEN:
+        return redirect_to("meetings.workspace", day=day)
+    form = HeldForm(data={"opened_at": meeting.starts_at, "closed_at": meeting.ends_at})
+    if form.validate_on_submit() and form.run_service(
+        held.record_held_meeting,
+        actor=require_actor(),
+        meeting=meeting,
+        opened_at=form.opened_at.data,
+        closed_at=form.closed_at.data,
+        summons=build_sending(form.sent_on.data, form.method.data),
+    ):
+        message = "Sammanträdet är registrerat, och inget har skickats. Pricka av vilka som deltog."
+        return flash_and_redirect(message, "minutes.attendance", day=day)
+    obstacle = held.find_obstacle(db.session(), meeting)
+    return form.render(
+        "meetings/minutes/held.html",
+        meeting=meeting,
+        lacks_summons=meeting.state in UNSENT,
+        obstacle=obstacle and format_error(obstacle),
+    )
