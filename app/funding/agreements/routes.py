@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 from flask import render_template, request
 from sqlalchemy.orm import Session
 
+from app.association.accounts.services.send_check import check_before_send
 from app.documents import kinds
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
@@ -32,7 +33,7 @@ from app.kernel.http.authz import require_actor
 from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse
 from app.kernel.mail import outbox
-from app.kernel.mail.statuses import MailState
+from app.kernel.mail.statuses import UNDELIVERED_STATES, MailState
 from app.kernel.text.sensitive import SensitiveFinding, scan_data
 
 if TYPE_CHECKING:
@@ -60,6 +61,10 @@ def letter(found: Application, _: Access) -> ViewResponse:
         outcome = " och skickat." if settings.settings().smtp_host else "."
         message = routes.if_sent(found, f"Beslutsmeddelandet är registrerat{outcome}")
         return routes.see_page("applications.letter", found.id, message)
+    recipients = [person for person in notifications.recipients(session, found) if person.email]
+    inside = _inside(found, context)
+    states = _mail_states(session, found, sent) if sent else set()
+    waits_in_vain = MailState.COMING in states and not settings.settings().smtp_host
     return render_template(
         "funding/agreements/letter.html",
         version=version,
@@ -67,29 +72,35 @@ def letter(found: Application, _: Access) -> ViewResponse:
         d=context,
         row=row,
         sent=sent,
-        kept_as_file=sent is not None and _kept_as_file(session, found, sent),
-        has_mail_server=bool(settings.settings().smtp_host),
-        recipients=[one for one in notifications.recipients(session, found) if one.email],
+        kept_as_file=waits_in_vain or MailState.KEPT in states,
+        undelivered=not states.isdisjoint(UNDELIVERED_STATES),
+        # The letter is attached, so it needs a login only when it is held back.
+        send_check=check_before_send(
+            session,
+            names_by_address={person.email: person.name for person in recipients}
+            if inside
+            else None,
+        ),
+        recipients=recipients,
         granting=found.outcome in domain.GRANTED,
         agreement=queries.agreement(session, found.id),
-        inside=_inside(found, context),
+        inside=inside,
         let_out_form=LetOutForm(formdata=None),
     )
 
 
-def _kept_as_file(session: Session, application: Application, sent: DecisionLetter) -> bool:
-    """Say whether the letter's e-mails were saved as files, or will be, and so reached nobody."""
+def _mail_states(
+    session: Session, application: Application, sent: DecisionLetter
+) -> set[MailState]:
     messages = outbox.messages_about(
         session, subject_type=notifications.SUBJECT, subject_id=application.id
     )
     made_at = sent.file_version.created_at
-    states = {
+    return {
         outbox.get_status(message).state
         for message in messages
         if made_at <= message.created_at <= (sent.sent_at or made_at)
     }
-    waits_in_vain = MailState.COMING in states and not settings.settings().smtp_host
-    return waits_in_vain or MailState.KEPT in states
 
 
 def _finds(application: Application, context: documents.Context) -> list[SensitiveFinding]:

@@ -22,6 +22,7 @@ from app.funding.rulings.models import ApplicationDecision, DecisionLetter
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.core.settings import settings
 from app.kernel.text.swedish import pluralize
 
 _REFUSED = {DecisionKind.REJECT, DecisionKind.GRANT_IN_PART}
@@ -98,8 +99,9 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
     session.add(made)
     content = f"Beslutsmeddelande, {context['beslutet']}"
     put_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
+    verb = "skickade" if settings().smtp_host else "registrerade"
     sentence = (
-        f"skickade beslutsmeddelandet till {pluralize(count, 'en person', 'personer')}"
+        f"{verb} beslutsmeddelandet till {pluralize(count, 'en person', 'personer')}"
         if count
         else "registrerade beslutsmeddelandet, som skickas på papper"
     )

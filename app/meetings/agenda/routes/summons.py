@@ -1,11 +1,11 @@
 """The summons: looked through and sent by the office, read by those who got it, followed."""
 
-from collections.abc import Sequence
 from datetime import date, timedelta
 from typing import Any
 
 from flask import render_template, request, url_for
 
+from app.association.accounts.services.send_check import check_before_send
 from app.association.organisation import queries as organisation_queries
 from app.documents.files.domain import DOCX
 from app.documents.screening import queries as screening
@@ -14,19 +14,19 @@ from app.kernel.core.errors import format_error
 from app.kernel.core.settings import absolute_url, settings
 from app.kernel.database import db, editing
 from app.kernel.http import ui
-from app.kernel.http.authz import require_actor, requires, url_if_allowed
+from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, download, download_stored, flash_and_redirect
 from app.kernel.mail import statuses
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import documents as papers
 from app.meetings.agenda import domain, queries, services
-from app.meetings.agenda.domain import PanelLack, changes, journey, replying
+from app.meetings.agenda.domain import changes, journey, replying
 from app.meetings.agenda.forms import SendForm
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.by_link import can_log_in, readers
-from app.meetings.agenda.queries.meetings import Convenee, RecipientRow
+from app.meetings.agenda.queries.meetings import RecipientRow
 from app.meetings.agenda.queries.sent import sent_papers
 from app.meetings.agenda.routes import meeting_for, pages, parts
 from app.meetings.agenda.services import by_link, summoning
@@ -172,14 +172,16 @@ def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         removed=who.removed,
         missing=[
             *parts.put_right(meeting, journey.before_sending(parts.facts_of(whole, days))),
-            *_outside_reach(meeting, no_login, linked),
             *(
                 lack
                 for panel in services.workspace_panels(session, meeting, require_actor())
                 for lack in panel.lacks
             ),
         ],
-        has_mail_server=bool(settings().smtp_host),
+        # Those without an address are already in the list of what is missing.
+        send_check=check_before_send(
+            session, (person.person_id for person in who.told if person.email), with_own_link=linked
+        ),
         inside=inside,
         in_annexes=in_annexes,
         no_login=[one.name for one in no_login],
@@ -190,21 +192,6 @@ def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         reminder=reminder(meeting),
         sendings=[*map(parts.sending_shown, whole.summonses)],
     )
-
-
-def _outside_reach(
-    meeting: Meeting, no_login: Sequence[Convenee], linked: set[int]
-) -> list[PanelLack]:
-    """Say how many will get the letter and cannot log in, and offer to invite them."""
-    if not no_login:
-        return []
-    who = no_login[0].name if len(no_login) == 1 else f"{len(no_login)} av dem som kallas"
-    so = " och läsa handlingarna"
-    if all(one.person_id in linked for one in no_login):
-        so = ", men läser handlingarna genom länken i kallelsen"
-    back = url_for("meetings.summons", day=meeting.day)
-    href = url_if_allowed("accounts.invite_all", next=back) or url_for("accounts.people")
-    return [PanelLack(f"{who} kan inte logga in{so}. Bjud in", href, "warning")]
 
 
 @pages.post(_SUMMONS)

@@ -140,8 +140,9 @@ def minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
             found += immediate_tasks(row, actor, charter)
         elif row.person_id == actor.person_id:
             found.append(Task(f"Justera {what}", *due, mine=True, act=_ACT))
-        elif office and today >= dates.remind_on:
-            found.append(Task(f"{row.name} har inte justerat {what}", *due, others=True))
+        elif office:
+            verb = "har inte justerat" if today >= dates.remind_on else "ska justera"
+            found.append(Task(f"{row.name} {verb} {what}", *due, others=True))
     return found
 
 

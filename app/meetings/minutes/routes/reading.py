@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
 from flask import render_template, url_for
 
+from app.association.accounts.services.send_check import check_before_send
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
 from app.documents.files import domain
@@ -255,6 +256,7 @@ def _page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
             {"name": one.name, "note": terms.SIGNER_WORDS[one.role]} for one in signers(facts)
         ],
         dates=dates_of(facts),
+        send_check=check_before_send(session, (signer.person_id for signer in signers(facts))),
     )
 
 

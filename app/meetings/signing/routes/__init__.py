@@ -9,6 +9,7 @@ from flask import Blueprint, abort, flash, render_template, request
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
+from app.association.accounts.services.send_check import check_before_send
 from app.documents.files import queries as files
 from app.documents.sealing import queries as sealing
 from app.kernel.core import clock
@@ -146,6 +147,9 @@ def page(version: MinutesVersion, refused: Form | None = None) -> ViewResponse:
         rows=(rows := _rows(version)),
         own=next((row["spans"] for row in rows if row["person_id"] == actor.person_id), ""),
         waiting=waiting,
+        send_check=check_before_send(session, (signer.person_id for signer in waiting))
+        if asks
+        else None,
         dates=minutes.attestation(session, meeting.id),
         today=clock.today(),
         **_outside(version, office=office),

@@ -184,11 +184,14 @@ def test_the_review_counts_those_who_cannot_log_in(db_session, world, director, 
     assert "kan inte logga in" not in office.get(SUMMONS).words
     for user in world.board_users[:3]:
         user.password_hash = None  # invited, and never came
-    assert "3 av dem som kallas kan inte logga in och läsa" in office.get(SUMMONS).words
-    turn(db_session, director, on=True)
     page = office.get(SUMMONS)
-    assert "men läser handlingarna genom länken" in page.words
+    warning = re.search("kan inte logga in(.*)kommer inte in", page.words)[1]
+    assert {name.strip() for name in warning.split(",")} == {
+        user.person.name for user in world.board_users[:3]
+    }
     assert world.chair.person.family_name in office.get(href_of(page, "Bjud in")).words
+    turn(db_session, director, on=True)
+    assert "kan inte logga in" not in office.get(SUMMONS).words
 
 
 def send(office):

@@ -28,11 +28,15 @@ def test_rule_k7_the_office_is_reminded_from_day_ten(db_session, world, as_user,
     office = cycle.office(world)
     app = as_user(world.director).application
 
-    def asked(day):
+    def asked(day, *, others=False):
         with app.test_request_context():
-            return [task.text for task in minutes_tasks(db_session, office, day)]
+            tasks = minutes_tasks(db_session, office, day)
+        return [task.text for task in tasks if task.others is others]
 
     assert asked(date(2016, 11, 27)) == ["Justera protokollet från den 18 november 2016"]
+    waiting = asked(date(2016, 11, 27), others=True)
+    assert len(waiting) == 2
+    assert "Bo Almqvist ska justera protokollet från den 18 november 2016" in waiting
     assert "Bo Almqvist har inte justerat protokollet från den 18 november 2016" in asked(
-        date(2016, 11, 28)
+        date(2016, 11, 28), others=True
     )

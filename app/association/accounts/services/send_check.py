@@ -1,0 +1,58 @@
+"""The check before any e-mail that asks for something: will it arrive, and can they get in?
+
+Show the result with the component ``send_warnings``.
+"""
+
+from collections.abc import Container, Iterable, Mapping
+from dataclasses import dataclass
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries
+from app.association.accounts.queries import LoginState
+from app.kernel.core.settings import has_public_address, settings
+
+
+@dataclass(frozen=True, slots=True)
+class SendCheck:
+    """What stands between an e-mail and its recipients, who are given by name."""
+
+    has_mail_server: bool
+    has_public_address: bool
+    without_address: tuple[str, ...]
+    locked_out: tuple[str, ...]  # get the e-mail, but have neither a login nor a link of their own
+
+
+def check_before_send(
+    session: Session,
+    person_ids: Iterable[int] = (),
+    *,
+    with_own_link: Container[int] = (),
+    names_by_address: Mapping[str, str] | None = None,
+) -> SendCheck:
+    """Check a send to these people; those ``with_own_link`` need no login.
+
+    ``names_by_address`` are further recipients who need a login but are known only by address.
+    """
+    recipient_ids = set(person_ids)
+    people = queries.people(session) if recipient_ids or names_by_address else ()
+    active = {person.email.casefold() for person in people if person.login is LoginState.ACTIVE}
+    strangers = tuple(
+        name
+        for address, name in (names_by_address or {}).items()
+        if address.casefold() not in active
+    )
+    recipients = [person for person in people if person.id in recipient_ids]
+    return SendCheck(
+        has_mail_server=bool(settings().smtp_host),
+        has_public_address=has_public_address(),
+        without_address=tuple(person.name for person in recipients if not person.email),
+        locked_out=tuple(
+            person.name
+            for person in recipients
+            if person.email
+            and person.login is not LoginState.ACTIVE
+            and person.id not in with_own_link
+        )
+        + strangers,
+    )
