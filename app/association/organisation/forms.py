@@ -481,7 +481,7 @@ class SettingsForm(InlineConflictForm):
     papers_by_link = BooleanField(
         _called("papers_by_link"),
         description=(
-            "Varje ledamot och ersättare får en egen länk, som gäller till 30 dagar efter "
+            "Alla kallade utom kansliet får en egen länk, som gäller till 30 dagar efter "
             "sammanträdet. Det som är sekretessmarkerat visas aldrig där. Slår du av detta slutar "
             "länkarna att fungera."
         ),

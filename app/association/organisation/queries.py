@@ -25,7 +25,7 @@ from app.association.organisation.models import (
     Setting,
 )
 from app.kernel.core import clock
-from app.kernel.core.actor import OFFICE_ROLES, Role
+from app.kernel.core.actor import BOARD_ROLES, OFFICE_ROLES, ComingSeat, Role
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Base, Statement, prepared
@@ -257,18 +257,29 @@ def seats_of_person(
 
     A group that prepares has members only: its chair is no chair of the board.
     """
-    return frozenset(
-        (Role.MEMBER if row.kind is BodyKind.PREPARATORY else row.role, row.body_id)
-        for row in db.fetch_rows(session, _seats_of(person_id=person_id, day=day))
-    )
+    return held_and_coming_seats(session, person_id, day)[0]
+
+
+def held_and_coming_seats(
+    session: Session, person_id: int, day: date
+) -> tuple[frozenset[tuple[Role, int | None]], frozenset[ComingSeat]]:
+    """Return ``seats_of_person`` and the person's board seats that begin later; one statement."""
+    held, coming = set(), set()
+    for row in db.fetch_rows(session, _seats_of(person_id=person_id, day=day)):
+        role = Role.MEMBER if row.kind is BodyKind.PREPARATORY else row.role
+        if row.valid_from <= day:
+            held.add((role, row.body_id))
+        elif role in BOARD_ROLES:
+            coming.add(ComingSeat(row.body_id, row.valid_from, row.valid_to))
+    return frozenset(held), frozenset(coming)
 
 
 @prepared
 def _seats_of(*, person_id: int, day: date) -> Statement:
     return (
-        select(Seat.role, Seat.body_id, Body.kind)
+        select(Seat.role, Seat.body_id, Body.kind, Seat.valid_from, Seat.valid_to)
         .outerjoin(Body, Body.id == Seat.body_id)
-        .where(Seat.person_id == person_id, _valid(day))
+        .where(Seat.person_id == person_id, _lasts(Seat.valid_to, day))
     )
 
 

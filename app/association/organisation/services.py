@@ -582,6 +582,8 @@ def set_up(
     user = create_first_login(session, facts=director, password=password)
     actor = Actor(user.id, user.person_id, director.name)
     _note(session, actor, association, "set_up", f"lade upp {facts.name}")
+    # Stored rather than the default, so that an upgrade opens no association's papers to links.
+    session.merge(models.Setting(name="papers_by_link", value=True, changed_at=clock.now()))
     for name, party_type in members:
         add_member(session, actor=actor, name=name, party_type=party_type)
     add_body(session, actor=actor, name=board_name, kind=domain.BodyKind.BOARD)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from datetime import date
 from enum import StrEnum
 
 
@@ -26,6 +27,18 @@ BOARD_ROLES = frozenset({Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTIT
 
 
 @dataclass(frozen=True, slots=True)
+class ComingSeat:
+    """A seat in a deciding body that has not begun. It gives no role until it does."""
+
+    body_id: int | None
+    valid_from: date
+    valid_to: date | None
+
+    def covers(self, body_id: int, day: date) -> bool:
+        return self.body_id == body_id and self.valid_from <= day <= (self.valid_to or day)
+
+
+@dataclass(frozen=True, slots=True)
 class Actor:
     """A signed-in user and the roles they hold today.
 
@@ -36,6 +49,7 @@ class Actor:
     person_id: int
     name: str
     seats: frozenset[tuple[Role, int | None]] = frozenset()
+    coming_seats: frozenset[ComingSeat] = frozenset()
 
     @property
     def roles(self) -> frozenset[Role]:

@@ -1,5 +1,7 @@
 """Who may do what with meetings: each permission is an OR of ANDs."""
 
+from typing import Any
+
 from app.kernel.core.actor import (
     Actor,
     Role,
@@ -39,6 +41,23 @@ def is_shared(_actor: Actor | None, obj: object | None) -> bool:
     return agenda_is_shared(obj.state, obj.calendar_sequence)
 
 
+def is_summoned_ahead(actor: Actor | None, obj: object | None) -> bool:
+    """Hold for a member whose term has not begun, once a meeting within it is summoned.
+
+    Also asked of rows in lists.
+    """
+    if actor is None or not actor.coming_seats:
+        return False
+    if obj is None:
+        return True
+    meeting: Any = obj  # a Meeting or a row of one
+    if getattr(meeting, "body_id", None) is None or getattr(meeting, "held_on", None) is None:
+        return False
+    return agenda_is_shared(meeting.state, meeting.calendar_sequence) and any(
+        seat.covers(meeting.body_id, meeting.held_on) for seat in actor.coming_seats
+    )
+
+
 def writes_item(actor: Actor | None, obj: object | None) -> bool:
     """Hold for somebody whom the office has named as a co-author of the item."""
     if actor is None or not isinstance(obj, ItemAccess):
@@ -47,7 +66,9 @@ def writes_item(actor: Actor | None, obj: object | None) -> bool:
 
 
 # That there is a meeting, when and where.
-READ_MEETINGS = permission("meetings.read", is_office, (is_board, in_its_body), is_auditor)
+READ_MEETINGS = permission(
+    "meetings.read", is_office, (is_board, in_its_body), is_auditor, is_summoned_ahead
+)
 # Follow the link in a summons; without a seat one is told why the papers are not there.
 FOLLOW_SUMMONS = permission("meetings.follow_summons", is_signed_in)
 # What is on the agenda: a draft is the office's and the chair's until the summons is sent.
@@ -57,6 +78,7 @@ READ_AGENDA = permission(
     chairs_its_body,
     (is_board, in_its_body, is_shared),
     (is_auditor, is_shared),
+    is_summoned_ahead,
 )
 # Open an annex: those who may read the agenda, and those who sign minutes that it belongs to.
 READ_ANNEX = permission("meetings.read_annex", is_signed_in)

@@ -102,11 +102,11 @@ def load_signed_in(token: str) -> SessionUser | None:
         found = queries.open_session(session, token, now=now)
         if found is None:
             return None
-        seats = organisation.seats_of_person(session, found.person_id, clock.today())
+        seats, coming = organisation.held_and_coming_seats(session, found.person_id, clock.today())
     if now - found.last_seen_at >= SEEN_EVERY:
         _mark_seen(found.id)
     flask.g.limited_login = found.limited
-    return SessionUser(token, Actor(found.user_id, found.person_id, found.name, seats))
+    return SessionUser(token, Actor(found.user_id, found.person_id, found.name, seats, coming))
 
 
 def ask_for_second_factor() -> ViewResponse | None:

@@ -19,12 +19,18 @@ from app.meetings.agenda.domain.by_link import LASTS, Withheld, annexes_in
 from app.meetings.agenda.domain.journey import finds_in_summons
 from app.meetings.agenda.models import Annex, Meeting, Summons
 from app.meetings.agenda.queries.agenda import agenda
+from app.meetings.agenda.queries.sending import invitees
 
 
 def readers(session: Session, meeting: Meeting) -> set[int]:
-    """Return the persons whose links hold today: they sit in the body, and no login is closed."""
+    """Return the persons whose links hold today without a login."""
+    return entitled(session, meeting) if organisation.charter(session).papers_by_link else set()
+
+
+def entitled(session: Session, meeting: Meeting) -> set[int]:
+    """Return who has a link: those who sit in the body or are guests, unless a login is closed."""
     today = clock.today()
-    if not organisation.charter(session).papers_by_link or today > meeting.hours.last_day + LASTS:
+    if today > meeting.hours.last_day + LASTS:
         return set()
     then, now = (
         {
@@ -34,11 +40,18 @@ def readers(session: Session, meeting: Meeting) -> set[int]:
         for day in (meeting.held_on, max(today, meeting.held_on))
     )
     closed = select(User.person_id).where(User.closed_at.is_not(None))
-    return (then & now) - set(session.scalars(closed))
+    return ((then & now) | _guests(session, meeting)) - set(session.scalars(closed))
+
+
+def _guests(session: Session, meeting: Meeting) -> set[int]:
+    """Return the invited outside the office, which logs in."""
+    return {row.person_id for row in invitees(session, meeting) if row.office_role is None}
 
 
 def last_day(session: Session, meeting: Meeting, person_id: int) -> date:
     """Return the last day of a reader's link: the person's seats may end before its time does."""
+    if person_id in _guests(session, meeting):
+        return meeting.hours.last_day + LASTS
     seats = organisation.every_seat_of(session, person_id)
     last = max(clock.today(), meeting.held_on)
     for seat in sorted(seats, key=attrgetter("valid_from")):

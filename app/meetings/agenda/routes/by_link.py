@@ -6,7 +6,7 @@ from flask import Blueprint, Response, render_template, url_for
 
 from app.documents.files.domain import JPEG, PDF, PNG
 from app.kernel.database import db
-from app.kernel.http.authz import PUBLIC, requires
+from app.kernel.http.authz import PUBLIC, current_actor, requires
 from app.kernel.http.web import ViewResponse, download_stored, show_inline
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import MeetingState
@@ -48,7 +48,7 @@ def _behind(meeting_id: int, token: str) -> tuple[Meeting, Summons, int]:
     session = db.session()
     sent = queries.last_document(session, meeting_id)
     meeting = queries.meeting(session, meeting_id) if sent else None
-    person_id = by_link.reader(session, meeting, token) if meeting else None
+    person_id = by_link.reader(session, meeting, token, current_actor()) if meeting else None
     if sent is None or meeting is None or person_id is None:
         raise _LapsedError
     return meeting, sent, person_id

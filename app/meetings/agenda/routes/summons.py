@@ -7,6 +7,7 @@ from flask import render_template, request, url_for
 
 from app.association.accounts.services.send_check import check_before_send
 from app.association.organisation import queries as organisation_queries
+from app.association.organisation.domain import MANAGE_ASSOCIATION
 from app.documents.files.domain import DOCX
 from app.documents.screening import queries as screening
 from app.kernel.core import clock
@@ -106,6 +107,17 @@ def remind_unopened(day: date) -> ViewResponse:
     return flash_and_redirect(words, "meetings.summons", day=day)
 
 
+@pages.post(f"{_SUMMONS}/egna-lankar")
+@requires(MANAGE_ASSOCIATION)
+def turn_on_links(day: date) -> ViewResponse:
+    """Turn on the setting that gives everybody who is summoned a link to the papers."""
+    meeting_for(day, PLAN_MEETINGS)
+    with db.transaction() as session:
+        by_link.turn_on_links(session, actor=require_actor())
+    message = "Länken i kallelsen öppnar nu handlingarna utan inloggning."
+    return flash_and_redirect(message, "meetings.summons", day=day)
+
+
 @pages.get(_SUMMONS)
 @requires(READ_AGENDA)
 def summons(day: date) -> ViewResponse:
@@ -186,6 +198,8 @@ def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         in_annexes=in_annexes,
         no_login=[one.name for one in no_login],
         linked=bool(linked),
+        offers_links=not organisation_queries.charter(session).papers_by_link
+        and require_actor().may(MANAGE_ASSOCIATION),
         no_packet=no_packet and format_error(no_packet),
         rows=rows,
         read_by=f"{opened} av {len(rows)} har öppnat kallelsen i Klubba.",

@@ -46,7 +46,7 @@ def _called(session: Session, meeting: Meeting, actor: Actor) -> ViewResponse:
         "meetings/agenda/called.html",
         meeting=meeting,
         own=[*own, *replying.way_to_answer(meeting, actor.person_id)],
-        papers=by_link.links(session, meeting).get(actor.person_id),
+        papers=by_link.own_link(session, meeting, actor),
         term=organisation_queries.term_words(session, actor.person_id, clock.today()),
     )
 

@@ -5,10 +5,13 @@ from __future__ import annotations
 import hmac
 from base64 import urlsafe_b64encode
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation import queries as organisation_queries
+from app.association.organisation.services import change_settings
 from app.documents.files.domain import format_size
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -44,15 +47,31 @@ def _token(meeting: Meeting, person_id: int) -> str:
 
 def links(session: Session, meeting: Meeting) -> dict[int, str]:
     """Return the whole addresses by person id: the same in every letter about the meeting."""
-    return {
-        one: absolute_url(PATH.format(meeting_id=meeting.id, token=_token(meeting, one)))
-        for one in by_link.readers(session, meeting)
-    }
+    return {person_id: _link(meeting, person_id) for person_id in by_link.readers(session, meeting)}
 
 
-def reader(session: Session, meeting: Meeting, token: str) -> int | None:
-    """Return the person whose link it is, as long as it holds."""
-    for one in by_link.readers(session, meeting):
+def _link(meeting: Meeting, person_id: int) -> str:
+    return absolute_url(PATH.format(meeting_id=meeting.id, token=_token(meeting, person_id)))
+
+
+def own_link(session: Session, meeting: Meeting, actor: Actor) -> str | None:
+    """Return the link of somebody who is logged in; for them it holds whatever the setting."""
+    has_papers = queries.last_document(session, meeting.id) is not None
+    is_entitled = has_papers and actor.person_id in by_link.entitled(session, meeting)
+    return _link(meeting, actor.person_id) if is_entitled else None
+
+
+def turn_on_links(session: Session, *, actor: Actor | None) -> None:
+    charter = replace(organisation_queries.charter(session), papers_by_link=True)
+    change_settings(session, actor=actor, charter=charter)
+
+
+def reader(session: Session, meeting: Meeting, token: str, actor: Actor | None) -> int | None:
+    """Return the person whose link it is, as long as it holds; ``actor`` is who is logged in."""
+    person_ids = by_link.readers(session, meeting)
+    if actor is not None:
+        person_ids |= {actor.person_id} & by_link.entitled(session, meeting)
+    for one in person_ids:
         if hmac.compare_digest(_token(meeting, one).encode(), token.encode()):
             return one
     return None

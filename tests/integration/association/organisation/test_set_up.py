@@ -97,6 +97,7 @@ def test_one_thing_per_page_and_everything_is_made_at_the_end(
     assert [m.name for m in queries.members(db_session)][-1] == "Norrsele kommun"
     assert queries.board(db_session).name == "Förbundsstyrelsen"
     assert queries.notice_boards(db_session)[0].digital
+    assert queries.charter(db_session).papers_by_link
     [director] = queries.office_at(db_session, date(2017, 2, 15))
     assert (director.name, director.role) == ("Maj Lindell", Role.DIRECTOR)
     numbers = client.get("/forbundet/nummer").words

@@ -21,10 +21,11 @@ from app.documents.files import services as files
 from app.documents.screening.services.scanning import scan_next_file
 from app.kernel.core import clock as time
 from app.kernel.mail import outbox as mail_outbox
-from app.meetings.agenda.domain import ItemDetails
+from app.meetings.agenda.domain import ItemDetails, ReplyAnswer
 from app.meetings.agenda.domain.by_link import LARGEST_PACKET
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.services import agenda, annexes, by_link, summoning
+from app.meetings.agenda.queries.replies import reply_of
+from app.meetings.agenda.services import agenda, annexes, by_link, planning, summoning
 from app.meetings.packets import services as packets
 from app.meetings.packets.models import Packet
 from app.meetings.packets.services import making
@@ -166,18 +167,48 @@ def test_whoever_is_called_before_the_seat_begins_answers_and_reads_when_logged_
     db_session, world, director, meeting, add, as_user
 ):
     add("budgeten")
-    turn(db_session, director, on=True)
     seat = db_session.scalar(select(Seat).filter_by(person_id=world.vice_chair.person_id))
     seat.valid_from = date(2017, 2, 20)
+    earlier = make.create_meeting(db_session, world, held_on=date(2017, 2, 17))
+    make.send_summons(db_session, world, earlier)
+    make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
     make.send_summons(db_session, world, meeting)
     elected = as_user(world.vice_chair)
 
     begins = "Ditt uppdrag som vice ordförande i styrelsen börjar den 20 februari 2017."
     assert begins in elected.get("/oversikt").words
-    page = elected.get("/sammantraden/2017-02-24")
-    assert begins in page.words
-    assert "Kommer du till" in elected.get(href_of(page, "Svara om du kommer")).words
-    assert "Bilaga 1, budgeten" in elected.get(href_of(page, "din egen länk")).words
+    for path in ("", "/kallelse", "/las-handlingar", "/bilaga/1"):
+        assert elected.get(f"/sammantraden/2017-02-24{path}").status_code == 200
+        for day in ("2017-02-17", "2017-03-24"):  # before the term, and not summoned
+            assert elected.get(f"/sammantraden/{day}{path}").status_code == 403
+    listed = {link.get("href") for link in elected.get("/sammantraden").tree.iter("a")}
+    assert {href for href in listed if href.startswith("/sammantraden/2")} == {
+        "/sammantraden/2017-02-24"
+    }
+    elected.post("/sammantraden/2017-02-24/svar", data={"answer": "attends"})
+    reply = reply_of(db_session, meeting_id=meeting.id, person_id=seat.person_id)
+    assert reply.answer is ReplyAnswer.ATTENDS
+
+
+def test_a_guest_has_a_link_which_needs_a_login_while_the_setting_is_off(
+    db_session, world, director, meeting, add, client, as_user
+):
+    add("budgeten")
+    add("Anbudet", annex=PROVISION)
+    guest = world.group_users[0]
+    invited = [(guest.person_id, make.OTHER)]
+    planning.set_invitees(db_session, actor=director, meeting=meeting, invited=invited)
+    make.send_summons(db_session, world, meeting)
+    browser = as_user(guest)
+    link = urlsplit(href_of(browser.get("/sammantraden/2017-02-24"), "din egen länk")).path
+
+    def statuses(reader):
+        return [reader.get(f"{link}/bilaga/{number}").status_code for number in (1, 2)]
+
+    assert (statuses(browser), statuses(client)) == ([200, 404], [410, 410])
+    turn(db_session, director, on=True)
+    assert statuses(client) == [200, 404]
+    assert "till och med den 26 mars 2017" in client.get(link).words
 
 
 def test_the_review_counts_those_who_cannot_log_in(db_session, world, director, meeting, office):
@@ -190,7 +221,9 @@ def test_the_review_counts_those_who_cannot_log_in(db_session, world, director, 
         user.person.name for user in world.board_users[:3]
     }
     assert world.chair.person.family_name in office.get(href_of(page, "Bjud in")).words
-    turn(db_session, director, on=True)
+    assert f"{SUMMONS}/egna-lankar" in {form.get("action") for form in page.tree.iter("form")}
+    office.post(f"{SUMMONS}/egna-lankar")
+    assert organisation.charter(db_session).papers_by_link
     assert "kan inte logga in" not in office.get(SUMMONS).words
 
 

@@ -27,7 +27,7 @@ def test_the_link_in_a_summons_is_no_closed_door_when_the_seat_has_ended(
     page = former.get(DAY)
 
     assert page.status_code == 200
-    assert "Du har fått kallelsen med e-post." in page.words
+    assert "Du har kallats till sammanträdet." in page.words
     assert "i styrelsen gällde till och med den 14 februari 2017." in page.words
     assert "Ditt nästa uppdrag som ledamot i styrelsen börjar den 1 april 2017." in page.words
     assert "Svara om du kommer" not in page.words
