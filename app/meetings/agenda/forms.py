@@ -17,7 +17,7 @@ from app.documents.files.domain import ACCEPT, ALLOWED_TYPES_TEXT
 from app.kernel.http import forms
 from app.meetings.agenda.domain import ANSWER_WORDS, InviteePart, ItemDetails, ItemKind, ReplyAnswer
 from app.meetings.agenda.domain.agenda import KIND_WORDS
-from app.meetings.agenda.domain.outside import METHOD_WORDS, OutsideMethod
+from app.meetings.agenda.domain.outside import METHOD_CHOICES, OutsideMethod
 from app.meetings.agenda.models import AgendaItem, Meeting
 
 if TYPE_CHECKING:
@@ -301,21 +301,17 @@ class SendForm(forms.ConfirmForm):
     release_reason = forms.ApprovalReasonField()
 
 
-def outside_method_field() -> RadioField:
-    return RadioField(
-        "Så skickades kallelsen",
-        choices={str(method): words.capitalize() for method, words in METHOD_WORDS.items()},
-        coerce=OutsideMethod,
-        default=OutsideMethod.EMAIL,
-    )
-
-
 class OutsideSummonsForm(forms.Form):
     """When and how a summons was sent outside Klubba."""
 
     after_version = forms.VersionField()
     sent_on = forms.DateField("Datum för utskicket", "Ange det datum då kallelsen skickades.")
-    method = outside_method_field()
+    method = RadioField(
+        "Så skickades kallelsen",
+        choices=METHOD_CHOICES,
+        coerce=OutsideMethod,
+        default=OutsideMethod.EMAIL,
+    )
 
 
 class CancelForm(forms.Form):

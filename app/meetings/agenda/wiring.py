@@ -15,6 +15,7 @@ from app.meetings.agenda.queries.meetings import MovedMeeting, own_cases
 from app.meetings.agenda.routes import (  # add pages
     agenda,
     by_link,
+    offers,
     outside,
     planning,
     summons,

@@ -3,14 +3,16 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from sqlalchemy import and_, func, or_, select
+from sqlalchemy import and_, func, or_, select, union
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 
+from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
+from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.minutes.domain.terms import AttestationMethod
-from app.meetings.minutes.models import Attestation, MinutesVersion
+from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph
 from app.meetings.signing.domain import OPEN
 from app.meetings.signing.models import AttestedDocument, SigningRequest
 
@@ -34,6 +36,47 @@ def attested_document(session: Session, version_id: int) -> FileVersion | None:
         .where(AttestedDocument.minutes_version_id == version_id)
         .options(joinedload(FileVersion.document))
     )
+
+
+def last_attested_before(session: Session, meeting: Meeting) -> tuple[Meeting, int, int] | None:
+    """Return the body's last earlier meeting with attested minutes.
+
+    With it come the ids of their files: with the signatures filled in, and as frozen.
+    """
+    is_earlier = or_(
+        Meeting.held_on < meeting.held_on,
+        and_(Meeting.held_on == meeting.held_on, Meeting.starts_at < meeting.starts_at),
+    )
+    row = session.execute(
+        select(
+            Meeting,
+            AttestedDocument.file_version_id.label("attested_id"),
+            MinutesVersion.file_version_id.label("frozen_id"),
+        )
+        .join(MinutesVersion, MinutesVersion.meeting_id == Meeting.id)
+        .join(AttestedDocument, AttestedDocument.minutes_version_id == MinutesVersion.id)
+        .where(
+            Meeting.body_id == meeting.body_id, is_earlier, MinutesVersion.paragraph_id.is_(None)
+        )
+        .order_by(Meeting.held_on.desc(), Meeting.starts_at.desc())
+        .limit(1)
+    ).first()
+    return (row.Meeting, row.attested_id, row.frozen_id) if row else None
+
+
+def list_provisions(session: Session, meeting: Meeting, file_version_id: int) -> list[str]:
+    """Return the provisions on secrecy of a meeting's items, cases and registered minutes."""
+    case_ids = select(Paragraph.case_id).where(Paragraph.meeting_id == meeting.id)
+    provisions = union(
+        select(AgendaItem.secrecy).where(AgendaItem.meeting_id == meeting.id),
+        select(Case.confidentiality_provision).where(
+            or_(Case.id == meeting.case_id, Case.id.in_(case_ids))
+        ),
+        select(Record.confidentiality_provision)
+        .join(RecordFile, RecordFile.record_id == Record.id)
+        .where(RecordFile.file_version_id == file_version_id),
+    )
+    return sorted(filter(None, session.scalars(provisions)))
 
 
 def version_behind(session: Session, file_version_id: int) -> MinutesVersion | None:

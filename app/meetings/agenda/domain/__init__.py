@@ -172,6 +172,7 @@ SENTENCES = {
         "Ärendet står på en annan dagordning, är avgjort eller bereds på nytt. Lägg det på "
         "dagordningen från ärendets egen sida."
     ),
+    "agenda.offer_gone": "Dokumentet föreslås inte längre som bilaga. Ladda om sidan.",
     "agenda.no_heading": "Fyll i ärendets rubrik.",
     "agenda.author_without_login": (
         "Någon av dem saknar inloggning. Bjud in personen först, under Personer."
@@ -367,6 +368,20 @@ class Hours:
 def day_in_words(day: date) -> str:
     """Return "fredag den 24 februari 2017"."""
     return format_day(day, "EEEE 'den' d MMMM y")
+
+
+@dataclass(frozen=True, slots=True)
+class AnnexOffer:
+    """A stored document that can become an annex to an item, in exactly this version."""
+
+    item_id: int
+    title: str
+    file_version_id: int
+    secrecy: str = ""  # the provision that may apply, else empty
+
+    @property
+    def key(self) -> str:
+        return f"{self.item_id}:{self.file_version_id}"
 
 
 @dataclass(frozen=True, slots=True)

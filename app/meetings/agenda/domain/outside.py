@@ -18,6 +18,7 @@ METHOD_WORDS = {
     OutsideMethod.POST: "med post",
     OutsideMethod.OTHER: "på annat sätt",
 }
+METHOD_CHOICES = {str(method): words.capitalize() for method, words in METHOD_WORDS.items()}
 
 SENTENCES = {
     "summons.outside_too_late": "Ange ett datum som har varit, senast {last_day}.",

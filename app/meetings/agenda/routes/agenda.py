@@ -82,6 +82,7 @@ def agenda(day: date) -> ViewResponse:
         marks=since.marks if since else {},
         gone=since.gone if since else (),
         waiting=planning.waiting_part(session, meeting) if may_write else [],
+        offers=services.list_offers(session, meeting, items) if may_write else [],
         may_wish=meeting.state in domain.AGENDA_OPEN and require_actor().may(WISH_MATTER, meeting),
         kinds=KIND_WORDS,
         item_notes=_notes(meeting, items),
@@ -253,7 +254,8 @@ def item_annexes(day: date, item_id: int) -> ViewResponse:
         one = len(form.file.data) == 1
         words = "Bilagan är tillagd." if one else "Bilagorna är tillagda."
         return web.flash_and_redirect(words, "meetings.item_annexes", day=day, item_id=item_id)
-    return form.render("meetings/agenda/annexes.html", meeting=meeting, item=item)
+    offers = services.list_offers(db.session(), meeting, [item])
+    return form.render("meetings/agenda/annexes.html", meeting=meeting, item=item, offers=offers)
 
 
 def _takes_files(form: forms.AnnexForm, meeting: Meeting, item_id: int) -> bool:

@@ -8,7 +8,7 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.meetings.agenda import domain
 from app.meetings.agenda.domain import journey
-from app.meetings.agenda.domain.outside import build_sending
+from app.meetings.agenda.domain.outside import OutsideSending
 from app.meetings.agenda.forms import OutsideSummonsForm
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries import sending
@@ -31,7 +31,7 @@ def summons_outside(day: date) -> ViewResponse:
         record_outside_summons,
         actor=require_actor(),
         meeting=meeting,
-        outside=build_sending(form.sent_on.data, form.method.data),
+        outside=OutsideSending(form.service_kwargs["sent_on"], form.method.data),
         after_version=form.after_version.data or 0,
     ):
         message = "Kallelsen är registrerad. Klubba har inte skickat något."

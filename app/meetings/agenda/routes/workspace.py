@@ -115,9 +115,12 @@ def _steps(whole: MeetingWhole, days: int | None) -> list[dict[str, str]]:
     taken = {event: clock.local_date(at) for event, at in whole.story.taken.items()}
     if whole.summonses and whole.summonses[0].outside_on:
         taken[domain.MeetingEvent.SUMMON] = whole.summonses[0].outside_on
+    is_afterwards = whole.meeting.case.opened_on > whole.meeting.held_on
+    if is_afterwards:  # when it was entered says nothing about its planning
+        taken.pop(domain.MeetingEvent.BEGIN_AGENDA, None)
     made = journey.steps(
         whole.meeting.state,
-        planned_on=whole.meeting.case.opened_on,
+        planned_on=None if is_afterwards else whole.meeting.case.opened_on,
         held_on=whole.meeting.day,
         summons_days=days,
         taken=taken,

@@ -15,6 +15,7 @@ from app.meetings.agenda.services.agenda import (
     update_case,
     wait_again,
 )
+from app.meetings.agenda.services.offers import annex_offers, list_offers
 from app.meetings.agenda.services.outside import record_past_summons
 from app.meetings.agenda.services.planning import create_meeting
 from app.meetings.agenda.services.summoning import draft_summons, summons_data, summons_sent

@@ -1,7 +1,9 @@
 """The form for a meeting that has already been held."""
 
+from wtforms import RadioField
+
 from app.kernel.http import forms
-from app.meetings.agenda.forms import outside_method_field
+from app.meetings.agenda.domain.outside import METHOD_CHOICES, OutsideMethod
 
 
 class HeldForm(forms.Form):
@@ -12,4 +14,9 @@ class HeldForm(forms.Form):
     sent_on = forms.DateField(
         "Datum för utskicket", description="Lämnas det tomt registreras ingen kallelse."
     )
-    method = outside_method_field()
+    method = RadioField(
+        "Så skickades kallelsen",
+        choices=METHOD_CHOICES,
+        coerce=OutsideMethod,
+        default=OutsideMethod.EMAIL,
+    )

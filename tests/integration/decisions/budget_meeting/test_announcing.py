@@ -8,7 +8,9 @@ import pytest
 
 from app.decisions.budget_meeting import queries, services
 from app.kernel.core.errors import DomainError
+from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending
 from app.meetings.agenda.services import annexes, planning, summoning
+from app.meetings.agenda.services.outside import record_outside_summons
 from tests.factories import cycle
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_member_boards
@@ -123,3 +125,17 @@ def test_a_meeting_without_the_budget_is_not_public(db_session, world, outbox, c
     assert client.get(PROPOSAL).status_code == 404
     with pytest.raises(DomainError, match="not_announced"):
         services.send_to_registrar(db_session, actor=None, meeting=meeting, board_id=board.id)
+
+
+def test_a_summons_sent_outside_klubba_opens_the_proposal_and_mails_nobody(
+    desk, meeting, boards, outbox, new_client
+):
+    own = {"actor": desk.actor, "meeting": meeting}
+    outside = OutsideSending(date(2017, 2, 10), OutsideMethod.EMAIL)
+    record_outside_summons(desk.session, outside=outside, after_version=0, **own)
+
+    assert new_client().get(PROPOSAL).status_code == 200
+    assert len(queries.announcements_by_board(desk.session, meeting.id)) == len(boards)
+    summoning.cancel_meeting(desk.session, reason="Snöstorm", **own)
+    assert new_client().get(PROPOSAL).status_code == 404
+    assert not outbox()

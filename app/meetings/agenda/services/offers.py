@@ -1,0 +1,44 @@
+"""Klubba's own documents, offered as annexes by the packages that hold them."""
+
+from collections.abc import Sequence
+
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Hook
+from app.meetings.agenda import queries
+from app.meetings.agenda.domain import AnnexOffer
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries import ItemRow, agenda
+from app.meetings.agenda.services.annexes import add_stored
+
+annex_offers: Hook[[Session, Meeting, Sequence[ItemRow]], list[AnnexOffer]] = Hook()
+"""Answers with the documents that suit the meeting's items, attached already or not."""
+
+
+def list_offers(session: Session, meeting: Meeting, items: Sequence[ItemRow]) -> list[AnnexOffer]:
+    """Return what is offered and is not yet an annex to its item."""
+    attached = {(item.id, annex.file_version_id) for item in items for annex in item.annexes}
+    return [
+        offer
+        for offers in annex_offers(session, meeting, items)
+        for offer in offers
+        if (offer.item_id, offer.file_version_id) not in attached
+    ]
+
+
+def accept_offer(session: Session, *, actor: Actor | None, meeting: Meeting, key: str) -> None:
+    """Attach the offered version; a second click changes nothing.
+
+    Raises:
+        DomainError: ``agenda.offer_gone``, ``meeting.agenda_closed``.
+    """
+    queries.lock_meeting(session, meeting.id)
+    items = agenda.agenda(session, meeting.id, agenda.annexes(session, meeting.id))
+    offers = {offer.key: offer for own in annex_offers(session, meeting, items) for offer in own}
+    if key not in offers:
+        raise DomainError("agenda.offer_gone")
+    offer = offers[key]
+    papers = [(offer.title, offer.file_version_id, offer.secrecy)]
+    add_stored(session, actor=actor, meeting=meeting, item_id=offer.item_id, papers=papers)

@@ -1,0 +1,28 @@
+"""Offers the last attested minutes as an annex to "Föregående protokoll"."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.meetings.agenda.domain import AnnexOffer, StandingPart
+from app.meetings.agenda.queries import ItemRow
+from app.meetings.signing import queries
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+
+def offer_previous_minutes(
+    session: Session, meeting: Meeting, items: Sequence[ItemRow]
+) -> list[AnnexOffer]:
+    """The minutes are not masked, so the annex inherits the marks of secrecy on their items."""
+    item = next((item for item in items if item.standing is StandingPart.PREVIOUS_MINUTES), None)
+    attested = queries.last_attested_before(session, meeting) if item else None
+    if item is None or attested is None:
+        return []
+    earlier, attested_file_id, frozen_file_id = attested
+    secrecy = ", ".join(queries.list_provisions(session, earlier, frozen_file_id))
+    return [AnnexOffer(item.id, f"Protokoll {earlier.day.text}", attested_file_id, secrecy)]

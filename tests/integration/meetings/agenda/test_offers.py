@@ -1,0 +1,48 @@
+"""The last attested minutes become an annex with one press."""
+
+from datetime import date
+
+import pytest
+
+from app.meetings.agenda import services
+from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.queries import agenda
+from app.meetings.signing.queries import attested_document
+from tests.factories import cycle
+from tests.factories import meetings as make
+
+AGENDA = "/sammantraden/2017-02-24/dagordning"
+
+
+def offers_of(session, meeting):
+    items = agenda.agenda(session, meeting.id, agenda.annexes(session, meeting.id))
+    return services.list_offers(session, meeting, items)
+
+
+@pytest.mark.parametrize("secrecy", ["", "28 kap. 12 § OSL"])
+def test_the_attested_minutes_are_attached_once_with_their_secrecy(
+    db_session, world, as_user, secrecy
+):
+    earlier, version = cycle.attested(db_session, world)
+    earlier.items[-1].secrecy = secrecy
+    meeting = make.create_meeting(db_session, world)
+    office = as_user(world.director)
+    form = office.get(AGENDA).form(f"{AGENDA}/bifoga")
+    other_file = form["offer"].replace(":", ":9")
+
+    for key in (other_file, "", form["offer"], form["offer"]):
+        assert office.post(f"{AGENDA}/bifoga", data=form | {"offer": key}).status_code == 303
+
+    (annex,) = agenda.annexes(db_session, meeting.id)
+    assert annex.file_version_id == attested_document(db_session, version.id).id
+    assert (annex.title, annex.secrecy) == ("Protokoll 2016-11-18", secrecy)
+    item = agenda.item(db_session, meeting_id=meeting.id, item_id=annex.item_id)
+    assert item.standing is StandingPart.PREVIOUS_MINUTES
+    assert offers_of(db_session, meeting) == []
+    before = make.create_meeting(db_session, world, held_on=date(2016, 10, 3))
+    assert offers_of(db_session, before) == []
+
+
+def test_minutes_that_wait_for_signatures_are_not_offered(db_session, world):
+    cycle.frozen(db_session, world)
+    assert offers_of(db_session, make.create_meeting(db_session, world)) == []
