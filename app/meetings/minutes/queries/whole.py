@@ -14,8 +14,10 @@ from app.association.register.domain.rulings import MatterRuling
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
 from app.kernel.database import counters, db
+from app.kernel.database.audit_log import StateChange
+from app.meetings.agenda.domain import MeetingEvent
 from app.meetings.agenda.domain.agenda import item_labels
-from app.meetings.agenda.models import AgendaItem, Annex, Meeting, ProposalClause, Summons
+from app.meetings.agenda.models import AgendaItem, Annex, Meeting, ProposalClause
 from app.meetings.minutes import models
 from app.meetings.minutes.domain import facts
 from app.meetings.minutes.domain.drafts import Draft
@@ -259,11 +261,15 @@ def _select_paragraphs(*, meeting_id: int) -> db.Statement:
         select(
             models.Paragraph,
             AgendaItem.added_late,
-            # Without a summons in Klubba, nothing can be said to have been added to it.
-            select(Summons.id)
-            .where(Summons.meeting_id == meeting_id, Summons.file_version_id.is_not(None))
+            # Klubba has not seen the summons to such a meeting, so cannot tell what was added.
+            select(StateChange.id)
+            .where(
+                StateChange.subject_type == Meeting.__tablename__,
+                StateChange.subject_id == meeting_id,
+                StateChange.event == MeetingEvent.RECORD_HELD.value,
+            )
             .exists()
-            .label("has_summons"),
+            .label("recorded_afterwards"),
             AgendaItem.presenter,
             AgendaItem.ruling.label("proposed_ruling"),
             Case.number.label("case_number"),
@@ -299,7 +305,8 @@ def _paragraphs(
             label=label(pattern, number, meeting.held_on.year),
             agenda_position=about.agenda_position,
             agenda_number=on_agenda.get(row.agenda_item_id, ""),
-            added=bool(about.has_summons and (row.agenda_item_id is None or about.added_late)),
+            added=not about.recorded_afterwards
+            and (row.agenda_item_id is None or bool(about.added_late)),
             case_number=about.case_number or "",
             clauses=tuple(decisions.get(row.id, ())),
             proposal=tuple(proposals.get(row.agenda_item_id, ())),
