@@ -36,6 +36,7 @@ class MeetingEvent(StrEnum):
     BEGIN_AGENDA = "begin_agenda"
     SUMMON = "summon"
     OPEN = "open"
+    RECORD_HELD = "record_held"
     CLOSE = "close"
     FREEZE = "freeze"
     UNLOCK = "unlock"
@@ -124,6 +125,7 @@ MEETING_MACHINE: StateMachine[MeetingState, MeetingEvent, MeetingFacts] = StateM
         Transition(_S.DRAFTING, _E.SUMMON, _S.SUMMONED, _SUMMON),
         Transition(_S.SUMMONED, _E.SUMMON, _S.SUMMONED, _SUMMON),
         Transition(_S.SUMMONED, _E.OPEN, _S.IN_SESSION),
+        Transition(_S.DRAFTING, _E.RECORD_HELD, _S.IN_SESSION),
         Transition(_S.IN_SESSION, _E.CLOSE, _S.MINUTES_DRAFTING),
         Transition(_S.MINUTES_DRAFTING, _E.FREEZE, _S.FROZEN),
         Transition(_S.FROZEN, _E.UNLOCK, _S.MINUTES_DRAFTING),
@@ -170,6 +172,7 @@ SENTENCES = {
         "Ärendet står på en annan dagordning, är avgjort eller bereds på nytt. Lägg det på "
         "dagordningen från ärendets egen sida."
     ),
+    "agenda.offer_gone": "Dokumentet föreslås inte längre som bilaga. Ladda om sidan.",
     "agenda.no_heading": "Fyll i ärendets rubrik.",
     "agenda.author_without_login": (
         "Någon av dem saknar inloggning. Bjud in personen först, under Personer."
@@ -365,6 +368,20 @@ class Hours:
 def day_in_words(day: date) -> str:
     """Return "fredag den 24 februari 2017"."""
     return format_day(day, "EEEE 'den' d MMMM y")
+
+
+@dataclass(frozen=True, slots=True)
+class AnnexOffer:
+    """A stored document that can become an annex to an item, in exactly this version."""
+
+    item_id: int
+    title: str
+    file_version_id: int
+    secrecy: str = ""  # the provision that may apply, else empty
+
+    @property
+    def key(self) -> str:
+        return f"{self.item_id}:{self.file_version_id}"
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,12 +1,13 @@
 """The summons: looked through and sent by the office, read by those who got it, followed."""
 
-from collections.abc import Sequence
 from datetime import date, timedelta
 from typing import Any
 
 from flask import render_template, request, url_for
 
+from app.association.accounts.services.send_check import check_before_send
 from app.association.organisation import queries as organisation_queries
+from app.association.organisation.domain import MANAGE_ASSOCIATION
 from app.documents.files.domain import DOCX
 from app.documents.screening import queries as screening
 from app.kernel.core import clock
@@ -14,19 +15,19 @@ from app.kernel.core.errors import format_error
 from app.kernel.core.settings import absolute_url, settings
 from app.kernel.database import db, editing
 from app.kernel.http import ui
-from app.kernel.http.authz import require_actor, requires, url_if_allowed
+from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, download, download_stored, flash_and_redirect
 from app.kernel.mail import statuses
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import documents as papers
 from app.meetings.agenda import domain, queries, services
-from app.meetings.agenda.domain import PanelLack, changes, journey, replying
+from app.meetings.agenda.domain import changes, journey, replying
 from app.meetings.agenda.forms import SendForm
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.by_link import can_log_in, readers
-from app.meetings.agenda.queries.meetings import Convenee, RecipientRow
+from app.meetings.agenda.queries.meetings import RecipientRow
 from app.meetings.agenda.queries.sent import sent_papers
 from app.meetings.agenda.routes import meeting_for, pages, parts
 from app.meetings.agenda.services import by_link, summoning
@@ -106,6 +107,17 @@ def remind_unopened(day: date) -> ViewResponse:
     return flash_and_redirect(words, "meetings.summons", day=day)
 
 
+@pages.post(f"{_SUMMONS}/egna-lankar")
+@requires(MANAGE_ASSOCIATION)
+def turn_on_links(day: date) -> ViewResponse:
+    """Turn on the setting that gives everybody who is summoned a link to the papers."""
+    meeting_for(day, PLAN_MEETINGS)
+    with db.transaction() as session:
+        by_link.turn_on_links(session, actor=require_actor())
+    message = "Länken i kallelsen öppnar nu handlingarna utan inloggning."
+    return flash_and_redirect(message, "meetings.summons", day=day)
+
+
 @pages.get(_SUMMONS)
 @requires(READ_AGENDA)
 def summons(day: date) -> ViewResponse:
@@ -115,7 +127,12 @@ def summons(day: date) -> ViewResponse:
         return _preview(meeting, SendForm())
     sent = queries.last_document(db.session(), meeting.id)
     if sent is None:
-        return render_template("meetings/agenda/unsent.html", meeting=meeting)
+        return render_template(
+            "meetings/agenda/unsent.html",
+            meeting=meeting,
+            held=meeting.state not in {*domain.AGENDA_OPEN, domain.MeetingState.CANCELLED},
+            sendings=[*map(parts.sending_shown, sending.summonses(db.session(), meeting.id))],
+        )
     return _read(meeting, sent)
 
 
@@ -141,7 +158,7 @@ def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     if not form.is_submitted():
         form.after_version.data = newest.version if newest else 0
     who = summoning.whom_it_concerns(whole.convened.everybody, newest, context)
-    rows = _recipients(meeting, newest) if newest else []
+    rows = _recipients(meeting, newest) if newest and not newest.outside else []
     opened = sum(row["opened"][0] == "done" for row in rows)
     inside = screening.list_unapproved_findings(session, journey.finds_in_summons(context))
     in_annexes = screening.list_unapproved_findings(
@@ -158,6 +175,7 @@ def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         context=before.data if before and not changed else context,
         before=before,
         changed=changed,
+        awaits_record=journey.awaits_record(meeting.state, meeting.hours.last_day, clock.today()),
         late=domain.summons_is_late(meeting.day, clock.today(), days),
         last_day=domain.last_summons_day(meeting.day, days),
         days=days,
@@ -166,39 +184,28 @@ def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         removed=who.removed,
         missing=[
             *parts.put_right(meeting, journey.before_sending(parts.facts_of(whole, days))),
-            *_outside_reach(meeting, no_login, linked),
             *(
                 lack
                 for panel in services.workspace_panels(session, meeting, require_actor())
                 for lack in panel.lacks
             ),
         ],
-        has_mail_server=bool(settings().smtp_host),
+        # Those without an address are already in the list of what is missing.
+        send_check=check_before_send(
+            session, (person.person_id for person in who.told if person.email), with_own_link=linked
+        ),
         inside=inside,
         in_annexes=in_annexes,
         no_login=[one.name for one in no_login],
         linked=bool(linked),
+        offers_links=not organisation_queries.charter(session).papers_by_link
+        and require_actor().may(MANAGE_ASSOCIATION),
         no_packet=no_packet and format_error(no_packet),
         rows=rows,
         read_by=f"{opened} av {len(rows)} har öppnat kallelsen i Klubba.",
         reminder=reminder(meeting),
         sendings=[*map(parts.sending_shown, whole.summonses)],
     )
-
-
-def _outside_reach(
-    meeting: Meeting, no_login: Sequence[Convenee], linked: set[int]
-) -> list[PanelLack]:
-    """Say how many will get the letter and cannot log in, and offer to invite them."""
-    if not no_login:
-        return []
-    who = no_login[0].name if len(no_login) == 1 else f"{len(no_login)} av dem som kallas"
-    so = " och läsa handlingarna"
-    if all(one.person_id in linked for one in no_login):
-        so = ", men läser handlingarna genom länken i kallelsen"
-    back = url_for("meetings.summons", day=meeting.day)
-    href = url_if_allowed("accounts.invite_all", next=back) or url_for("accounts.people")
-    return [PanelLack(f"{who} kan inte logga in{so}. Bjud in", href, "warning")]
 
 
 @pages.post(_SUMMONS)

@@ -1,0 +1,22 @@
+"""The form for a meeting that has already been held."""
+
+from wtforms import RadioField
+
+from app.kernel.http import forms
+from app.meetings.agenda.domain.outside import METHOD_CHOICES, OutsideMethod
+
+
+class HeldForm(forms.Form):
+    """When it was opened and closed, and how it was summoned."""
+
+    opened_at = forms.TimeField("Öppnades", "Fyll i när sammanträdet öppnades.")
+    closed_at = forms.TimeField("Avslutades", "Fyll i när sammanträdet avslutades.")
+    sent_on = forms.DateField(
+        "Datum för utskicket", description="Lämnas det tomt registreras ingen kallelse."
+    )
+    method = RadioField(
+        "Så skickades kallelsen",
+        choices=METHOD_CHOICES,
+        coerce=OutsideMethod,
+        default=OutsideMethod.EMAIL,
+    )
