@@ -472,6 +472,12 @@ class Preparation(Base):
         """Say whether the round goes on."""
         return self.closed_at is None
 
+    def awaits_group(self, today: date) -> bool:
+        """Say whether the office can only wait: opinions are outstanding and there is time left."""
+        is_outstanding = any(row.state is domain.OpinionState.OPEN for row in self.opinions)
+        has_time = self.by_when is None or self.by_when > today
+        return self.position is None and is_outstanding and has_time
+
 
 class Opinion(Base):
     """What one member organisation says, by the voice of any of its people (rule PREP)."""

@@ -289,7 +289,7 @@ class ReadyRow:
 
 
 def ready(session: Session) -> list[ReadyRow]:
-    """Return the applications that are ready for the board and stand on no agenda, oldest first."""
+    """Return the applications whose preparation is done and that are on no agenda, oldest first."""
     ended = (
         select(func.count())
         .where(
@@ -308,10 +308,16 @@ def ready(session: Session) -> list[ReadyRow]:
         proposal.stage == Stage.PROPOSAL,
         proposal.round == ended + 1,
     )
+    has_position = Application.id.in_(
+        select(Preparation.application_id).where(
+            Preparation.closed_at.is_(None), Preparation.position.is_not(None)
+        )
+    )
     rows = session.execute(
         select(Application.case_id, Application.name, TOPIC.label("topic"), proposed.label("made"))
         .where(
-            Application.state == domain.ApplicationState.READY_FOR_BOARD,
+            (Application.state == ApplicationState.READY_FOR_BOARD)
+            | ((Application.state == ApplicationState.IN_PREPARATION) & has_position),
             Application.case_id.is_not(None),
         )
         .order_by(Application.id)

@@ -238,13 +238,11 @@ def recuse(house):
 def take_position(helena):
     helena.come_back("helena")
     workspace(helena)
-    helena.link("Läs yttrandena", "Beredning av")
     helena.link("Skriv gruppens ställningstagande", "Gruppens ställningstagande")
     pick(helena, "Tillstyrker till en del")
     helena.fill("Belopp som gruppen tillstyrker", "320 000")
     helena.fill("Skäl", "Lokalkostnaden bör rymmas hos sökanden.")
     helena.press("Spara ställningstagandet", "Beredning av")
-    helena.press("Avsluta beredningen", "")
 
 
 def propose_and_place(helena):

@@ -111,7 +111,8 @@ class NextStepFacts:
     ``answer_unread``: a completion has come that the office has not read; ``opinion_waits``: the
     person's own organisation has not answered; ``board_ahead``: the meeting that treats it is still
     to come; ``decision_stated``: the decision waits for its § only; ``letter_sent``: the applicant
-    has been told; ``agreement``: the state of the living agreement, if there is one.
+    has been told; ``agreement``: the state of the living agreement, if there is one;
+    ``awaits_group``: opinions are outstanding and their last day has not come.
     """
 
     state: domain.ApplicationState
@@ -119,6 +120,9 @@ class NextStepFacts:
     answer_unread: bool = False
     on_paper: bool = False
     opinion_waits: bool = False
+    round_open: bool = False
+    awaits_group: bool = False
+    position_taken: bool = False
     proposal_made: bool = False
     board_ahead: bool = False
     decision_stated: bool = False
@@ -163,6 +167,19 @@ _PLACE = NextStep(
     "applications.put_on_agenda",
     "Förslaget är skrivet. Välj det sammanträde som ska ta upp ärendet.",
 )
+_PREPARE = NextStep(
+    "Lämna till beredning", "applications.prepare", "Välj den grupp som bereder ansökan."
+)
+_TAKE_POSITION = NextStep(
+    "Skriv gruppens ställningstagande",
+    "applications.position",
+    "När gruppen har tagit ställning skriver du förslaget till styrelsen.",
+)
+_READ_OPINIONS = NextStep(
+    "Läs yttrandena",
+    "applications.preparation",
+    "Medlemmarna är ombedda att yttra sig. Sedan tar gruppen ställning.",
+)
 _OFFICE: Mapping[domain.ApplicationState, tuple[NextStep, ...]] = {
     _S.SUBMITTED: (
         NextStep(
@@ -173,22 +190,7 @@ _OFFICE: Mapping[domain.ApplicationState, tuple[NextStep, ...]] = {
         ),
         _ASK,
     ),
-    _S.REGISTERED: (
-        NextStep(
-            "Lämna till beredning",
-            "applications.prepare",
-            "Välj den grupp som bereder ansökan. Varje medlem lämnar sitt eget yttrande.",
-        ),
-        _ASK,
-    ),
-    _S.IN_PREPARATION: (
-        NextStep(
-            "Läs yttrandena",
-            "applications.preparation",
-            "När gruppens ställningstagande är antecknat går ärendet till styrelsen.",
-        ),
-        _ASK,
-    ),
+    _S.REGISTERED: (_PREPARE, _ASK),
 }
 _BEFORE_THE_MEETING = NextStep(
     "Se dagordningen",
@@ -247,7 +249,9 @@ def next_steps(standing: NextStepFacts, seen_from: Viewpoint) -> tuple[NextStep,
 def _usual(standing: NextStepFacts) -> tuple[NextStep, ...]:
     if standing.state is _S.DRAFT:
         return (_WRITE,) if standing.on_paper else ()
-    if standing.state is _S.READY_FOR_BOARD:
+    if standing.state is _S.IN_PREPARATION and not standing.position_taken:
+        return (*_before_position(standing), _ASK)
+    if standing.state in {_S.IN_PREPARATION, _S.READY_FOR_BOARD}:
         return (_PLACE if standing.proposal_made else _PROPOSE, _ASK)
     if standing.state is _S.ON_AGENDA:
         stated = _STATED if standing.decision_stated else _STATE
@@ -255,6 +259,12 @@ def _usual(standing: NextStepFacts) -> tuple[NextStep, ...]:
     if standing.state is _S.DECIDED:
         return _after_decision(standing)
     return _OFFICE.get(standing.state, ())
+
+
+def _before_position(facts: NextStepFacts) -> tuple[NextStep, ...]:
+    if not facts.round_open:
+        return (_PREPARE,)
+    return (_READ_OPINIONS, _TAKE_POSITION) if facts.awaits_group else (_TAKE_POSITION,)
 
 
 def _after_decision(standing: NextStepFacts) -> tuple[NextStep, ...]:

@@ -9,7 +9,7 @@ from flask import url_for
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import CaseDeadline, should_be_registered_by
-from app.funding.applications.domain import ApplicationState, OpinionState, changes
+from app.funding.applications.domain import ApplicationState, changes
 from app.funding.applications.domain.opinions import Unity
 from app.funding.applications.models import Preparation
 from app.funding.applications.policies import HANDLE_APPLICATION, group_seat
@@ -197,9 +197,9 @@ def preparation_tasks(session: Session, actor: Actor, today: date) -> list[Task]
         found = [_opinion(row) for row in asked if row.waits]
     if is_office(actor, None):
         found += [
-            _position(one)
+            _position(session, one)
             for one in preparation_queries.open_rounds(session)
-            if _is_time(one, today)
+            if not one.awaits_group(today)
         ]
     return found
 
@@ -214,18 +214,14 @@ def _opinion(row: preparation_queries.AskedRow) -> Task:
     )
 
 
-def _is_time(one: Preparation, today: date) -> bool:
-    """Say whether the office has something to do: all have answered, or the day has come."""
-    waiting = any(opinion.state is OpinionState.OPEN for opinion in one.opinions)
-    return not waiting or (one.by_when is not None and one.by_when <= today)
-
-
-def _position(one: Preparation) -> Task:
+def _position(session: Session, one: Preparation) -> Task:
     name = one.application.name
-    if one.position is not None:
-        text, page = f"Avsluta beredningen av {name}", "applications.preparation"
-    else:
+    if one.position is None:
         text, page = f"Skriv gruppens ställningstagande om {name}", "applications.position"
+    elif ruling_queries.proposal(session, one.application_id) is None:
+        text, page = f"Skriv förslag till beslut om {name}", "applications.proposal"
+    else:
+        text, page = f"Lägg {name} på dagordningen", "applications.put_on_agenda"
     divided = one.tally.unity is Unity.DIVIDED
     return Task(
         text=text,

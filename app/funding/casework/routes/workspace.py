@@ -90,6 +90,9 @@ def _next(
     waiting, unread = _open(asked), _unread(asked)
     viewpoint = _viewpoint(require_actor(), access)
     today = clock.today()
+    is_prepared = application.state is ApplicationState.IN_PREPARATION
+    latest = preparation_queries.standing(session, application.id) if is_prepared else None
+    open_round = latest if latest and latest.open else None
     standing = NextStepFacts(
         state=application.state,
         completion_open=access.completion_open,
@@ -100,6 +103,9 @@ def _next(
             row.waits and row.application_id == application.id
             for row in preparation_queries.asked_of(session, require_actor().person_id, today)
         ),
+        round_open=open_round is not None,
+        awaits_group=open_round is not None and open_round.awaits_group(today),
+        position_taken=open_round is not None and open_round.position is not None,
         proposal_made=progress.proposal_made,
         board_ahead=progress.board_on is not None and progress.board_on > today,
         decision_stated=progress.decision_stated,

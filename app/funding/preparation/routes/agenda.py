@@ -8,6 +8,7 @@ from app.funding.applications.domain import Access, ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.routes import ONE, POST, filled, see_page, view
+from app.funding.preparation import queries
 from app.funding.preparation.forms import AgendaForm
 from app.funding.preparation.services import agenda, briefs
 from app.funding.rulings import queries as ruling_queries
@@ -49,6 +50,10 @@ def put_on_agenda(found: Application, access: Access) -> ViewResponse:
     row = ruling_queries.proposal(session, found.id)
     ruling = ruling_queries.ruling_of(row) if row else None
     years = frame_queries.room(session, application=found, ruling=ruling)
+    latest = queries.standing(session, found.id)
+    in_preparation = found.state is ApplicationState.IN_PREPARATION
+    open_round = latest if in_preparation and latest and latest.open else None
+    has_position = open_round is not None and open_round.position is not None
     return form.render(
         "funding/preparation/put_on_agenda.html",
         application=found,
@@ -56,7 +61,8 @@ def put_on_agenda(found: Application, access: Access) -> ViewResponse:
         clauses=worded(session, found, row),
         standing=standing,
         on_agenda=on_agenda,
-        ready=on_agenda or found.state is ApplicationState.READY_FOR_BOARD,
+        open_round=open_round,
+        ready=on_agenda or has_position or found.state is ApplicationState.READY_FOR_BOARD,
         completion_open=access.completion_open,
         frame=years,
     )

@@ -34,6 +34,7 @@ from app.funding.preparation.services import opinions
 from app.funding.preparation.services import rounds as services
 from app.funding.preparation.services.briefs import brief, make_brief
 from app.funding.preparation.services.opinions import may_see, notes_place
+from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import is_auditor, is_office
 from app.kernel.core.errors import NotFound
@@ -69,6 +70,7 @@ def _preparation_page(application: Application, access: Access, form: Form) -> V
         rounds=shown,
         meetings=[one for one in found if one.meeting_id and actor.may(READ_GROUPS, one.body_id)],
         office=actor.may(HANDLE_APPLICATION, access),
+        has_proposal=ruling_queries.proposal(session, application.id) is not None,
         own=found and queries.own_opinions(session, found[0], actor.person_id),
         brief_shown=all(visible for _, visible in shown),
     )

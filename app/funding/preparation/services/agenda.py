@@ -16,7 +16,7 @@ from app.funding.applications.domain import ApplicationEvent, ApplicationState, 
 from app.funding.applications.domain.tailoring import Start
 from app.funding.applications.models import Application
 from app.funding.preparation import queries
-from app.funding.preparation.services import briefs
+from app.funding.preparation.services import briefs, rounds
 from app.funding.rulings import domain as ruling_domain
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.queries import comparison
@@ -43,6 +43,7 @@ def put_on_agenda(
 ) -> ApplicationDecision:
     """Put the case with its proposal on a meeting's agenda, or write its item there anew.
 
+    A preparation in which the group has taken its position is closed on the way.
     Another body than the board only prepares, unless the decision is ``delegated`` to it.
 
     Raises:
@@ -52,6 +53,8 @@ def put_on_agenda(
     """
     application = application_queries.application(session, application_id)
     row = ruling_queries.proposal(session, application.id)
+    if application.state is ApplicationState.IN_PREPARATION:
+        rounds.close(session, actor=actor, application_id=application.id)
     placed = application.state is ApplicationState.ON_AGENDA
     if not placed:
         waits = application_queries.access(session, application).completion_open

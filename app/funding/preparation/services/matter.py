@@ -20,7 +20,8 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationEvent, ApplicationState
 from app.funding.applications.models import Application
 from app.funding.payments.services import adjusting
-from app.funding.preparation.services import agenda
+from app.funding.preparation import queries as preparation_queries
+from app.funding.preparation.services import agenda, rounds
 from app.funding.rulings import queries
 from app.funding.rulings.domain import OUTCOMES, Ruling, terms
 from app.funding.rulings.queries.invariants import list_money_violations
@@ -61,7 +62,16 @@ class ApplicationMatter(Matter):
     def stage(self) -> MatterStage:
         if self.application.moved_in or self.application.declined_on:
             return MatterStage.ENDED
+        if self._has_group_position():
+            return MatterStage.WAITING
         return _STAGES.get(self.application.state, MatterStage.PREPARING)
+
+    def _has_group_position(self) -> bool:
+        """Tell whether all that is left of the preparation is to close it."""
+        if self.application.state is not ApplicationState.IN_PREPARATION:
+            return False
+        latest = preparation_queries.standing(self.session, self.application.id)
+        return latest is not None and latest.open and latest.position is not None
 
     @property
     def verdict_labels(self) -> Mapping[Verdict, str]:
@@ -142,6 +152,10 @@ class ApplicationMatter(Matter):
         """What is waited for was looked at before the item was made."""
         if proposal := queries.proposal(self.session, self.application.id):
             proposal.meeting_on = held_on
+        if self._has_group_position():
+            rounds.close(
+                self.session, actor=actor, application_id=self.application.id, completion_open=False
+            )
         if self.application.state is ApplicationState.READY_FOR_BOARD:
             services.advance(
                 self.session,

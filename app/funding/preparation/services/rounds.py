@@ -209,8 +209,10 @@ def set_position(
     return found
 
 
-def close(session: Session, *, actor: Actor, application_id: int) -> Application:
-    """End the preparation: the application is ready for the board.
+def close(
+    session: Session, *, actor: Actor | None, application_id: int, **facts: bool
+) -> Application:
+    """End the preparation: the application is ready for the board. ``facts`` go to ``advance``.
 
     Raises:
         DomainError: ``preparation.none_open``; ``transition.blocked`` without the group's
@@ -221,8 +223,8 @@ def close(session: Session, *, actor: Actor, application_id: int) -> Application
         application_domain.ApplicationEvent.MAKE_READY,
         f"avslutade beredningen i {found.body.name}",
     )
-    waits = found.position is None
-    advance(session, actor, found.application, event, sentence, opinions_open=waits)
+    facts["opinions_open"] = found.position is None
+    advance(session, actor, found.application, event, sentence, reason="", **facts)
     found.closed_at = clock.now()
     return found.application
 

@@ -35,7 +35,7 @@ def page_of(application, rest=""):
 def test_the_office_gives_an_application_to_a_group(client, sign_in, db_session, world, outbox):
     made = create_application(db_session, state=ApplicationState.REGISTERED)
     sign_in(client, world.director)
-    assert "Ge ansökan till en grupp" in client.get(page_of(made)).words
+    assert "Lämna till beredning" in client.get(page_of(made)).words
 
     page = client.get(page_of(made, "/ny"))
     assert "Arbetsförmedlingen, Försäkringskassan" in page.words
@@ -214,7 +214,7 @@ def test_the_office_is_told_when_all_have_answered_and_when_the_day_has_come(
         version=found.version_id,
         stance=Stance.GRANT,
     )
-    assert "Avsluta beredningen av Vägen vidare" in client.get("/oversikt").words
+    assert "Skriv förslag till beslut om Vägen vidare" in client.get("/oversikt").words
 
 
 def test_the_preparation_of_many_rounds_asks_no_more(

@@ -121,7 +121,7 @@ def labels(viewpoint=Viewpoint.OFFICE, **values) -> list[str]:
         (S.DRAFT, []),
         (S.SUBMITTED, ["Registrera ansökan", "Begär komplettering"]),
         (S.REGISTERED, ["Lämna till beredning", "Begär komplettering"]),
-        (S.IN_PREPARATION, ["Läs yttrandena", "Begär komplettering"]),
+        (S.IN_PREPARATION, ["Lämna till beredning", "Begär komplettering"]),
         (S.READY_FOR_BOARD, ["Skriv förslag till beslut", "Begär komplettering"]),
         (S.ON_AGENDA, ["Ange vad styrelsen beslutade"]),
         (S.DECIDED, ["Skriv beslutsmeddelandet"]),
@@ -182,3 +182,17 @@ def test_the_group_writes_its_opinion_while_it_prepares(state, waits):
     said = ["Skriv er organisations yttrande"] if asked else []
     assert labels(Viewpoint.GROUP, state=state, opinion_waits=waits) == said
     assert labels(Viewpoint.READER, state=state, opinion_waits=waits) == []
+
+
+@pytest.mark.parametrize(
+    ("facts", "label"),
+    [
+        ({"awaits_group": True}, "Läs yttrandena"),
+        ({}, "Skriv gruppens ställningstagande"),
+        ({"proposal_made": True}, "Skriv gruppens ställningstagande"),
+        ({"position_taken": True}, "Skriv förslag till beslut"),
+        ({"position_taken": True, "proposal_made": True}, "Lägg på dagordningen"),
+    ],
+)
+def test_the_next_step_follows_the_open_round(facts, label):
+    assert labels(state=ApplicationState.IN_PREPARATION, round_open=True, **facts)[0] == label
