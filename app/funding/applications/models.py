@@ -417,6 +417,7 @@ class Preparation(Base):
     body_id: Mapped[int] = mapped_column(ForeignKey("body.id"))
     meeting_id: Mapped[int | None] = mapped_column(ForeignKey("group_meeting.id"), index=True)
     due_on: Mapped[date | None]  # the last day for opinions
+    meeting_only: Mapped[bool] = mapped_column(default=False)  # nobody is asked for an opinion
     assigned_at: Mapped[datetime]
     notes: Mapped[str] = mapped_column(default="")  # what was said in the group's meeting
     position: Mapped[domain.Stance | None]
@@ -453,6 +454,24 @@ class Preparation(Base):
         return opinions.tally(self._voices)
 
     @property
+    def expects_opinions(self) -> bool:
+        """Say whether a member that has not answered counts as missing."""
+        return not self.meeting_only and (self.position is None or self.tally.answered > 0)
+
+    @property
+    def listed_opinions(self) -> list[Opinion]:
+        """The opinions that pages and documents list."""
+        if self.expects_opinions:
+            return self.opinions
+        return [row for row in self.opinions if row.state is not domain.OpinionState.OPEN]
+
+    @property
+    def summary(self) -> str:
+        if self.expects_opinions:
+            return self.tally.summary
+        return "lämnade utan begäran" if self.tally.answered else "inga skriftliga yttranden"
+
+    @property
     def proposed(self) -> tuple[domain.Stance | None, int | None]:
         """Return the position that the opinions point to."""
         return opinions.proposed_position(self._voices)
@@ -473,7 +492,9 @@ class Preparation(Base):
         return self.closed_at is None
 
     def awaits_group(self, today: date) -> bool:
-        """Say whether the office can only wait: opinions are outstanding and there is time left."""
+        """Say whether the office can only wait: for outstanding opinions, or for the meeting."""
+        if self.meeting_only:
+            return self.position is None and (self.meets_on or today) > today
         is_outstanding = any(row.state is domain.OpinionState.OPEN for row in self.opinions)
         has_time = self.by_when is None or self.by_when > today
         return self.position is None and is_outstanding and has_time
@@ -486,6 +507,7 @@ class Opinion(Base):
     __table_args__ = (
         enum_check("state", domain.OpinionState),
         enum_check("stance", domain.Stance),
+        enum_check("received_via", opinions.Channel),
         UniqueConstraint("preparation_id", "member_organisation_id"),
         CheckConstraint("(state = 'open') = (sent_at IS NULL)", name="sent_when"),
         CheckConstraint("state <> 'sent' OR stance IS NOT NULL", name="sent_has_stance"),
@@ -510,6 +532,9 @@ class Opinion(Base):
     given_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     given_by: Mapped[str] = mapped_column(default="")
     sent_at: Mapped[datetime | None]
+    by_office: Mapped[bool] = mapped_column(default=False)  # then the next two are set
+    received_via: Mapped[opinions.Channel | None]
+    received_on: Mapped[date | None]
     version_id: Mapped[int] = mapped_column()
 
     member_organisation: Mapped[MemberOrganisation] = relationship()
@@ -521,8 +546,15 @@ class Opinion(Base):
         """Return the name of the member."""
         return self.member_organisation.name
 
+    @property
+    def receipt(self) -> str:
+        """How and when it reached the office; empty when the member sent it in Klubba."""
+        if self.received_via is None or self.received_on is None:
+            return ""
+        return opinions.format_receipt(self.received_via, self.received_on, self.given_by)
 
-# Rule PREP: what has been sent is locked; the database itself says no.
+
+# Rule PREP: what has been sent is locked by the database. The office can undo its own entry.
 freeze_once_set(
     Opinion,
     "sent_at",
@@ -535,4 +567,5 @@ freeze_once_set(
     "ground",
     "given_by_id",
     "given_by",
+    unless="by_office",
 )

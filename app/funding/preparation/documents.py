@@ -65,9 +65,16 @@ def _matter(number: int, found: Preparation) -> Context:
         "rubrik": matter.name,
         "dnr": matter.case_number,
         "sokande": f"{matter.organisation} söker {applied}.",
-        "anteckningar": parse_prose(found.notes, pasted=True),
+        "anteckningar": [
+            *parse_prose(found.notes, pasted=True),
+            *(
+                {"stycke": f"Yttrande från {row.organisation}: {opinion_word(row)}. {row.receipt}"}
+                for row in found.opinions
+                if row.by_office and row.state is OpinionState.SENT
+            ),
+        ],
         "jav": [
-            f"{one.organisation} har anmält jäv."
+            f"{one.organisation} har anmält jäv. {one.receipt}".strip()
             for one in found.opinions
             if one.state is OpinionState.RECUSED
         ],
@@ -174,12 +181,19 @@ def _preparation(found: Preparation | None) -> Context:
         }
     return {
         "grupp": found.group,
-        "sammanrakning": found.tally.summary,
-        "yttranden": [_opinion(one) for one in found.opinions],
-        "stallningstagande": found.sentence,
+        "sammanrakning": found.summary,
+        "yttranden": [_opinion(one) for one in found.listed_opinions],
+        "stallningstagande": _format_position(found),
         "stallningstagande_skal": parse_prose(found.position_text, pasted=True),
         "utan_beredning": "",
     }
+
+
+def _format_position(round_: Preparation) -> str:
+    if round_.position is None or round_.tally.answered:
+        return round_.sentence
+    day = f" vid sitt möte den {format_day(round_.meets_on)}" if round_.meets_on else ""
+    return f"{round_.sentence} Gruppen tog ställning{day} utan skriftliga yttranden."
 
 
 def _opinion(one: Opinion) -> dict[str, str]:
@@ -187,7 +201,7 @@ def _opinion(one: Opinion) -> dict[str, str]:
         "medlem": one.organisation,
         "yttrande": opinion_word(one),
         "belopp": money.format_kronor(one.ore) if one.ore is not None else "",
-        "skal": _reasons(one),
+        "skal": "\n".join(filter(None, (_reasons(one), one.receipt))),
     }
 
 

@@ -18,14 +18,28 @@ class OpinionEvent(StrEnum):
 
     SEND = "send"
     RECUSE = "recuse"
+    UNDO = "undo"
 
 
-OPINION_MACHINE: StateMachine[OpinionState, OpinionEvent, None] = StateMachine(
+@dataclass(frozen=True, slots=True)
+class OpinionFacts:
+    by_office: bool
+
+
+def _entered_by_office(facts: OpinionFacts | None) -> str | None:
+    return None if facts and facts.by_office else "opinion.not_by_office"
+
+
+OPINION_MACHINE: StateMachine[OpinionState, OpinionEvent, OpinionFacts | None] = StateMachine(
     "opinion",
     OpinionState.OPEN,
     [
         Transition(OpinionState.OPEN, OpinionEvent.SEND, OpinionState.SENT),
         Transition(OpinionState.OPEN, OpinionEvent.RECUSE, OpinionState.RECUSED),
+        Transition(OpinionState.SENT, OpinionEvent.UNDO, OpinionState.OPEN, (_entered_by_office,)),
+        Transition(
+            OpinionState.RECUSED, OpinionEvent.UNDO, OpinionState.OPEN, (_entered_by_office,)
+        ),
     ],
 )
 
@@ -72,13 +86,18 @@ SENTENCES = {
         "Du har ingen plats för den medlemmen i gruppen, så du kan inte lämna dess yttrande."
     ),
     "opinion.locked": "Yttrandet är skickat och låst. Det går inte att ändra.",
+    "opinion.received_in_future": "Datumet har inte varit ännu. Ange när yttrandet kom in.",
+    "opinion.not_by_office": "Bara ett yttrande som kansliet har registrerat går att ångra.",
+    "preparation.due_without_opinions": (
+        "Gruppen ombeds inte att yttra sig skriftligt. Ta bort sista dagen för yttranden."
+    ),
     "opinion.changed": "Yttrandet har ändrats sedan du läste det. Öppna det och läs det igen.",
     "opinion.stance_missing": "Välj vad er organisation säger om ansökan.",
     "opinion.amount_missing": "Fyll i det belopp som ni tillstyrker.",
     "opinion.amount_not_part": (
         "Ansökan gäller {applied}. Ett belopp till en del är större än noll och mindre än det."
     ),
-    "opinion.text_missing": "Skriv skälen, så att sökanden och styrelsen förstår ställningen.",
+    "opinion.text_missing": "Skriv skälen, så att sökanden och styrelsen förstår er bedömning.",
     "opinion.ground_missing": "Välj vad jävet beror på.",
     "opinion.ground_alone": "Välj att ni anmäler jäv och avstår, eller Inget jäv här.",
     "opinion.amount_alone": "Välj att ni tillstyrker till en del, eller ta bort beloppet.",
@@ -119,7 +138,9 @@ def check_stance(stance: Stance | None, ore: int | None, text: str, applied_ore:
     return ore if stance is Stance.GRANT_IN_PART else None
 
 
-def check_due(due_on: date | None, meets_on: date | None, *, today: date) -> None:
+def check_due(
+    due_on: date | None, meets_on: date | None, *, today: date, meeting_only: bool = False
+) -> None:
     """Refuse a last day for opinions that has been, or that comes after the group's meeting.
 
     Raises:
@@ -127,6 +148,8 @@ def check_due(due_on: date | None, meets_on: date | None, *, today: date) -> Non
     """
     if due_on is None:
         return
+    if meeting_only:
+        raise DomainError("preparation.due_without_opinions", field="due_on")
     if due_on < today:
         raise DomainError("preparation.due_passed", field="due_on")
     if meets_on is not None and due_on > meets_on:

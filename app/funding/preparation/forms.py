@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Self
 
 from wtforms import BooleanField, RadioField, SelectField
 from wtforms.validators import InputRequired, Optional
 
 from app.association.register.domain import MeetingAhead
 from app.funding.applications.domain import STANCE_WORDS, Stance
+from app.funding.applications.domain.opinions import CHANNEL_WORDS, Channel
 from app.funding.applications.forms import NumbersForm
 from app.funding.preparation import domain
 from app.funding.preparation.domain import Ground
+from app.funding.preparation.services.recording import Receipt
+from app.kernel.core.errors import DomainError
 from app.kernel.http import forms, ui
 from app.kernel.http.forms import (
     DateField,
@@ -43,6 +46,10 @@ class AssignForm(Form):
     """Which group prepares, when it meets, and by when the members answer."""
 
     body_id = RadioField("Grupp", [InputRequired("Välj vilken grupp som ska bereda ansökan.")])
+    meeting_only = BooleanField(
+        "Gruppen tar ställning på sitt möte, utan skriftliga yttranden",
+        description="Ingen e-post skickas. Mötet får redan ha varit.",
+    )
     meets_on = DateField("Gruppens möte", description="Lämna tomt om dagen inte är bestämd.")
     due_on = DateField("Yttranden senast", description="Sista dag för medlemmarna att yttra sig.")
 
@@ -73,14 +80,11 @@ class ReasonForm(NumbersForm):
     )
 
 
-class OpinionForm(NumbersForm, EditForm):
-    """What one member organisation says."""
+class StanceForm(Form):
+    """What one member organisation says, whoever enters it."""
 
-    where = "yttrandet"
-
-    autosaved = True
     stance = RadioField(
-        "Er ställning",
+        "Ert ställningstagande",
         [Optional()],
         choices={**_WORDS, domain.RECUSED_WORD: "Vi anmäler jäv och avstår"},
     )
@@ -98,8 +102,13 @@ class OpinionForm(NumbersForm, EditForm):
         description="Skriv kort vad som väger för och emot. Nämn aldrig enskilda deltagare.",
     )
 
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        for field in (self.stance, self.text, self.ground):
+            field.flags.optional = False  # a draft may lack it, what is sent may not
+
     @classmethod
-    def for_opinion(cls, opinion: Opinion) -> OpinionForm:
+    def for_opinion(cls, opinion: Opinion) -> Self:
         """Return the form filled from what has been written so far."""
         stance = domain.RECUSED_WORD if opinion.ground else _word(opinion.stance)
         stored = {
@@ -108,10 +117,7 @@ class OpinionForm(NumbersForm, EditForm):
             "ground": opinion.ground,
             "text": opinion.text,
         }
-        form = cls(data=stored, version=opinion.version_id)
-        for later in (form.stance, form.text, form.ground):
-            later.flags.optional = False  # a draft may lack it, what is sent may not
-        return form
+        return cls(data=stored, version=opinion.version_id)
 
     @property
     def recused(self) -> bool:
@@ -140,6 +146,47 @@ class OpinionForm(NumbersForm, EditForm):
             "stance": _BY_WORD.get(self.stance.data or ""),
             "ground": Ground(self.ground.data) if self.recused and self.ground.data else None,
         }
+
+
+class OpinionForm(StanceForm, NumbersForm, EditForm):
+    """The draft of somebody who is logged in."""
+
+    where = "yttrandet"
+    autosaved = True
+
+
+class RecordOpinionForm(StanceForm, NumbersForm):
+    """An opinion that reached the office outside Klubba."""
+
+    where = "yttrandet"
+
+    received_via = RadioField(
+        "Hur yttrandet lämnades",
+        [InputRequired("Välj hur yttrandet lämnades.")],
+        choices={str(channel): words.capitalize() for channel, words in CHANNEL_WORDS.items()},
+    )
+    received_on = DateField("Datum", "Fyll i när yttrandet lämnades.")
+    given_by = TextField("Lämnat av", limit=100)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.stance.label.text = "Medlemmens ställningstagande"
+        self.stance.choices = {**_WORDS, domain.RECUSED_WORD: "Anmäler jäv och avstår"}
+        self.ore.label.text = "Belopp som medlemmen tillstyrker"
+        self.ore.description = "Bara vid tillstyrkan till en del."
+
+    def add_domain_error(self, error: DomainError) -> None:
+        if error.code == "opinion.stance_missing":
+            self.stance.errors = [*self.stance.errors, "Välj vad medlemmen har svarat."]
+        else:
+            super().add_domain_error(error)
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        values = super().service_kwargs
+        channel = Channel(values.pop("received_via"))
+        receipt = Receipt(channel, values.pop("received_on"), values.pop("given_by"))
+        return values | {"receipt": receipt}
 
 
 class PositionForm(NumbersForm, EditForm):

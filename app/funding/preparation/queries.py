@@ -192,7 +192,7 @@ def asked_of(session: Session, person_id: int, day: date) -> list[AskedRow]:
         .join(MemberOrganisation, MemberOrganisation.id == Opinion.member_organisation_id)
         .join(Body, Body.id == Preparation.body_id)
         .outerjoin(GroupMeeting, GroupMeeting.id == Preparation.meeting_id)
-        .where(mine)
+        .where(mine, ~Preparation.meeting_only | (Opinion.state != OpinionState.OPEN))
         .order_by(Preparation.id.desc(), Opinion.position, Opinion.id)
     )
     return db.fetch_all(session, AskedRow, statement)

@@ -3,10 +3,12 @@
 from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass
+from datetime import date
 from enum import StrEnum
 
 from app.funding.applications.domain import OpinionState, Stance
 from app.kernel.core.money import format_kronor
+from app.kernel.text.swedish import format_day
 
 
 class Unity(StrEnum):
@@ -20,8 +22,31 @@ class Unity(StrEnum):
 UNITY_WORDS = {
     Unity.AGREED: "eniga",
     Unity.DIVIDED: "delade meningar",
-    Unity.INCOMPLETE: "ofullständigt",
 }
+
+
+class Channel(StrEnum):
+    """How an opinion that the office has entered reached it."""
+
+    EMAIL = "email"
+    TELEPHONE = "telephone"
+    LETTER = "letter"
+    MEETING = "meeting"
+
+
+CHANNEL_WORDS = {
+    Channel.EMAIL: "per e-post",
+    Channel.TELEPHONE: "per telefon",
+    Channel.LETTER: "per brev",
+    Channel.MEETING: "vid ett möte",
+}
+
+
+def format_receipt(channel: Channel, day: date, given_by: str) -> str:
+    sender = f" av {given_by}" if given_by else ""
+    return (
+        f"Lämnat {CHANNEL_WORDS[channel]} den {format_day(day)}{sender}. Registrerat av kansliet."
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,7 +77,8 @@ class Tally:
     def summary(self) -> str:
         """Return the whole in words: "5 av 7 har svarat, delade meningar", the recused apart."""
         recused = f", {self.recused} med jäv" if self.recused else ""
-        return f"{self.answered} av {self.asked} har svarat, {UNITY_WORDS[self.unity]}{recused}"
+        unity = f", {UNITY_WORDS[self.unity]}" if self.unity in UNITY_WORDS else ""
+        return f"{self.answered} av {self.asked} har svarat{unity}{recused}"
 
 
 def tally(voices: Iterable[Voice]) -> Tally:

@@ -227,7 +227,7 @@ def _position(session: Session, one: Preparation) -> Task:
         text=text,
         href=url_for(page, application_id=one.application_id),
         due=one.meets_on or one.due_on,
-        rule=f"{one.group}: {one.tally.summary}" if divided else f"{one.group}",
+        rule=f"{one.group}: {one.summary}" if divided else f"{one.group}",
     )
 
 

@@ -104,7 +104,9 @@ def _next(
             for row in preparation_queries.asked_of(session, require_actor().person_id, today)
         ),
         round_open=open_round is not None,
-        awaits_group=open_round is not None and open_round.awaits_group(today),
+        awaits_group=open_round is not None
+        and open_round.expects_opinions
+        and open_round.awaits_group(today),
         position_taken=open_round is not None and open_round.position is not None,
         proposal_made=progress.proposal_made,
         board_ahead=progress.board_on is not None and progress.board_on > today,

@@ -106,7 +106,7 @@ def _opinions(session: Session) -> Iterator[Awaited]:
             for one in found.opinions
             if one.state is OpinionState.OPEN
         }
-        if due_on and silent:
+        if due_on and silent and not found.meeting_only and found.position is None:
             yield Awaited(
                 subject=found,
                 title=_name(found.application),

@@ -104,9 +104,13 @@ def prepare(application_id: int) -> ViewResponse:
             body_id=int(form.body_id.data),
             meets_on=form.meets_on.data,
             due_on=form.due_on.data,
+            meeting_only=bool(form.meeting_only.data),
             link=routes.page_address("applications.opinion", application_id=application_id),
         )
     ):
+        if made.meeting_only:
+            message = f"Ansökan bereds av {made.group}. Ingen e-post har skickats."
+            return routes.see_page("applications.preparation", application_id, message)
         asked = len(made.opinions)
         words = pluralize(asked, "en medlem", "medlemmar")
         told = f"Ansökan bereds nu, och {words} är ombedda att yttra sig."

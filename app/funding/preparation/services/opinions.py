@@ -90,7 +90,7 @@ def save_opinion(
     kept = Ground(ground) if ground else ""
     values = {"stance": stance, "ore": amount, "text": text, "ground": kept}
     texts = [
-        ("stance", "Ställning", _word(stance, kept), _word(found.stance, found.ground)),
+        ("stance", "Ställningstagande", _word(stance, kept), _word(found.stance, found.ground)),
         ("ore", "Belopp", shown(amount), shown(found.ore)),
         ("text", "Skäl", text, found.text),
     ]
@@ -159,10 +159,12 @@ def may_see(session: Session, *, actor: Actor, access: Access, round_: Preparati
     the person is; the office and the auditor give no opinion.
     """
     mine = _members(session, actor, round_.body_id)
+    # Nobody is kept waiting for opinions that will never be written.
+    counted = round_.opinions if round_.open and not round_.meeting_only else round_.listed_opinions
     return sees_opinions(
         unbound=is_office(actor, None) or is_auditor(actor, None),
-        own=[one.state for one in round_.opinions if one.member_organisation_id in mine],
-        others_open=any(one.state is OpinionState.OPEN for one in round_.opinions)
+        own=[one.state for one in counted if one.member_organisation_id in mine],
+        others_open=any(one.state is OpinionState.OPEN for one in counted)
         and not actor.may(policies.READ_AS_BOARD, access),
         decided=access.state in domain.SETTLED,
     )

@@ -63,6 +63,8 @@ def ask(
 
 def call_off(session: Session, *, application: Application, preparation: Preparation) -> None:
     """Tell the same people that the application has been taken back."""
+    if preparation.meeting_only:
+        return
     notifications.mail(
         session,
         application,
@@ -87,13 +89,15 @@ def assign(
     body_id: int,
     meets_on: date | None = None,
     due_on: date | None = None,
+    meeting_only: bool = False,
     link: str = "",
 ) -> Preparation:
     """Give an application to a group: one opinion per member with a seat there today (PREP).
 
     ``meets_on`` is the day of the group's meeting, ``due_on`` the last day for opinions. A round
     that goes on in another group is laid aside; what has been sent there stays. With a ``link``
-    to the page of the opinion the group's people get a mail.
+    to the page of the opinion the group's people get a mail. With ``meeting_only`` the group
+    takes its position at a meeting, which may have been held, and nobody is asked.
 
     Raises:
         DomainError: on ``body_id`` or ``due_on``; ``transition.not_allowed`` or
@@ -102,9 +106,9 @@ def assign(
     application = queries.application(session, application_id)
     body = opinions.group(session, body_id)
     members = rows.seated_members(session, body_id=body.id, day=clock.today())
-    if not members:
+    if not members and not meeting_only:
         raise DomainError("preparation.nobody_seated", field="body_id", body=body.name)
-    domain.check_due(due_on, meets_on, today=clock.today())
+    domain.check_due(due_on, meets_on, today=clock.today(), meeting_only=meeting_only)
     _begin(session, actor, application, body)
     last = rows.last_preparation(session, application.id)
     made = Preparation(
@@ -113,6 +117,7 @@ def assign(
         body_id=body.id,
         meeting=opinions.meeting_of_day(session, actor=actor, body=body, day=meets_on),
         due_on=due_on,
+        meeting_only=meeting_only,
         assigned_at=clock.now(),
         opinions=[
             Opinion(member_organisation_id=member.id, position=place)
@@ -121,7 +126,7 @@ def assign(
     )
     session.add(made)
     session.flush()
-    if link:
+    if link and not meeting_only:
         ask(session, application=application, body=body, by_when=due_on or meets_on, link=link)
     return made
 
@@ -153,7 +158,7 @@ def reschedule(
         DomainError: on ``due_on``; ``preparation.none_open``.
     """
     found = opinions.going_on(rows.open_preparation(session, application_id))
-    domain.check_due(due_on, meets_on, today=clock.today())
+    domain.check_due(due_on, meets_on, today=clock.today(), meeting_only=found.meeting_only)
     opinions.move_matter(session, actor, found, meets_on)
     found.due_on = due_on
     when = f"senast den {due_on.isoformat()}" if due_on else "utan sista dag"

@@ -151,7 +151,7 @@ def test_two_colleagues_at_once_see_both_texts_and_lose_none(db_session, world, 
 
     assert conflict.value.other_person == "Britt Westin"
     assert conflict.value.fields == (
-        ("stance", "Ställning", "Tillstyrker till en del", "Tillstyrker"),
+        ("stance", "Ställningstagande", "Tillstyrker till en del", "Tillstyrker"),
         ("ore", "Belopp", "100", ""),
         ("text", "Skäl", "Det andra", "Det första"),
     )
@@ -242,9 +242,7 @@ def test_rule_k12_a_recused_organisation_gives_no_opinion_but_its_ground(
 
     found = opinion_of(db_session, application, 0)
     assert (found.state, found.stance, found.ground) == (OpinionState.RECUSED, None, "party")
-    assert standing(db_session, application).tally.summary == (
-        "0 av 4 har svarat, ofullständigt, 1 med jäv"
-    )
+    assert standing(db_session, application).tally.summary == ("0 av 4 har svarat, 1 med jäv")
 
 
 def test_rule_prep_the_log_says_that_an_opinion_came_and_not_what_it_says(

@@ -62,6 +62,9 @@ def test_rule_prep_an_opinion_is_given_once_and_only_from_within_its_group(state
     assert not somebody(role, OTHER).may(GIVE_OPINION, access)
     if (state, event) in WAY:
         assert OPINION_MACHINE.next_state(state, event, None) is WAY[state, event]
+    elif event is OpinionEvent.UNDO and state is not OpinionState.OPEN:
+        with pytest.raises(DomainError, match=r"transition\.blocked"):
+            OPINION_MACHINE.next_state(state, event, None)
     else:
         with pytest.raises(DomainError, match=r"transition\.not_allowed"):
             OPINION_MACHINE.next_state(state, event, None)
@@ -92,10 +95,10 @@ def test_five_of_seven_that_differ_are_divided():
 @pytest.mark.parametrize(
     ("voices", "unity", "words"),
     [
-        ([], Unity.INCOMPLETE, "0 av 0 har svarat, ofullständigt"),
-        ([OPEN, OPEN], Unity.INCOMPLETE, "0 av 2 har svarat, ofullständigt"),
-        ([RECUSED], Unity.INCOMPLETE, "0 av 0 har svarat, ofullständigt, 1 med jäv"),
-        ([sent(Stance.GRANT), OPEN], Unity.INCOMPLETE, "1 av 2 har svarat, ofullständigt"),
+        ([], Unity.INCOMPLETE, "0 av 0 har svarat"),
+        ([OPEN, OPEN], Unity.INCOMPLETE, "0 av 2 har svarat"),
+        ([RECUSED], Unity.INCOMPLETE, "0 av 0 har svarat, 1 med jäv"),
+        ([sent(Stance.GRANT), OPEN], Unity.INCOMPLETE, "1 av 2 har svarat"),
         ([sent(Stance.GRANT)] * 2, Unity.AGREED, "2 av 2 har svarat, eniga"),
         ([sent(Stance.GRANT), RECUSED], Unity.AGREED, "1 av 1 har svarat, eniga, 1 med jäv"),
         ([part(100), part(100)], Unity.AGREED, "2 av 2 har svarat, eniga"),
@@ -216,6 +219,6 @@ def test_rule_k12_who_is_recused_sees_them_when_the_matter_is_decided():
 
 
 def test_every_kind_has_its_word():
-    assert set(UNITY_WORDS) == set(Unity)
+    assert set(UNITY_WORDS) == {Unity.AGREED, Unity.DIVIDED}
     assert set(OPINION_WORDS) == set(OpinionState)
     assert set(GROUND_WORDS) == set(Ground)

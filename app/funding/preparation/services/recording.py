@@ -1,0 +1,98 @@
+"""Opinions that reached the office outside Klubba. Nothing is sent about them."""
+
+from dataclasses import dataclass
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.funding.applications.domain import OpinionState, Stance
+from app.funding.applications.domain.opinions import CHANNEL_WORDS, Channel
+from app.funding.applications.models import Opinion
+from app.funding.applications.notifications import letter_place
+from app.funding.applications.services import IN_OPINION, note, refuse_personal_numbers
+from app.funding.preparation import queries
+from app.funding.preparation.domain import (
+    OPINION_MACHINE,
+    Ground,
+    OpinionEvent,
+    OpinionFacts,
+    check_stance,
+)
+from app.funding.preparation.services.opinions import going_on
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
+
+_transition = audit_log.Transitioner(OPINION_MACHINE)
+
+
+@dataclass(frozen=True, slots=True)
+class Receipt:
+    """How, when and from whom an opinion came."""
+
+    channel: Channel
+    day: date
+    given_by: str = ""
+
+
+def record_opinion(
+    session: Session,
+    *,
+    actor: Actor,
+    opinion_id: int,
+    receipt: Receipt,
+    stance: Stance | None = None,
+    ore: int | None = None,
+    text: str = "",
+    ground: Ground | None = None,
+) -> Opinion:
+    """Enter a member's opinion, or with ``ground`` its recusal. It replaces an unsent draft.
+
+    Raises:
+        DomainError: ``opinion.locked``, ``preparation.none_open``, or on the field that is wrong.
+    """
+    opinion = queries.opinion(session, opinion_id)
+    application = going_on(queries.preparation(session, opinion.preparation_id)).application
+    if opinion.state is not OpinionState.OPEN:
+        raise DomainError("opinion.locked")
+    if receipt.day > clock.today():
+        raise DomainError("opinion.received_in_future", field="received_on")
+    text, given_by = text.strip(), receipt.given_by.strip()
+    place = letter_place(application)
+    refuse_personal_numbers(session, place, IN_OPINION, text=text, given_by=given_by)
+    opinion.ore = None if ground else check_stance(stance, ore, text, application.applied_ore)
+    opinion.stance, opinion.ground, opinion.text = None if ground else stance, ground or "", text
+    opinion.by_office, opinion.given_by, opinion.sent_at = True, given_by, clock.now()
+    opinion.received_via, opinion.received_on = receipt.channel, receipt.day
+    event = OpinionEvent.RECUSE if ground else OpinionEvent.SEND
+    member = opinion.organisation
+    subject = f"jäv för {member}" if ground else f"yttrandet från {member}"
+    sentence = (
+        f"registrerade {subject}, som lämnades {CHANNEL_WORDS[receipt.channel]} {receipt.day}"
+    )
+    _transition(session, actor, opinion, event, sentence)
+    note(session, actor, application, "opinion_recorded", sentence, member=member)
+    return opinion
+
+
+def undo_record(session: Session, *, actor: Actor, opinion_id: int) -> Opinion:
+    """Remove what the office entered by mistake; the opinion's own log keeps what it said.
+
+    Raises:
+        DomainError: ``transition.blocked`` for a member's own, ``preparation.none_open``.
+    """
+    opinion = queries.opinion(session, opinion_id)
+    application = going_on(queries.preparation(session, opinion.preparation_id)).application
+    facts = OpinionFacts(opinion.by_office)
+    OPINION_MACHINE.next_state(opinion.state, OpinionEvent.UNDO, facts)
+    before = {
+        name: getattr(opinion, name) for name in ("stance", "ore", "text", "ground", "receipt")
+    }
+    sentence = f"ångrade registreringen av yttrandet från {opinion.organisation}"
+    opinion.stance, opinion.ore, opinion.text, opinion.ground = None, None, "", ""
+    opinion.by_office, opinion.given_by, opinion.sent_at = False, "", None
+    opinion.received_via, opinion.received_on = None, None
+    _transition(session, actor, opinion, OpinionEvent.UNDO, sentence, facts, before=before)
+    note(session, actor, application, "opinion_undone", sentence)
+    return opinion

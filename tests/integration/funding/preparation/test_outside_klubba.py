@@ -1,0 +1,106 @@
+"""Opinions that the office enters, and groups that only meet."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+from sqlalchemy import select
+
+from app.funding.applications.domain import OpinionState, Stance
+from app.funding.applications.domain.opinions import Channel
+from app.funding.casework.services import reminders
+from app.funding.preparation import documents, queries
+from app.funding.preparation.domain import Ground
+from app.funding.preparation.services import briefs, recording, rounds
+from app.kernel.core.errors import DomainError
+from app.kernel.mail.outbox import OutboxMessage
+from tests.factories.people import create_world
+from tests.integration.funding.preparation.preparing_acts import (
+    answer,
+    in_preparation,
+    office,
+    opinion_of,
+    standing,
+)
+
+pytestmark = pytest.mark.usefixtures("clock")
+TODAY = date(2017, 2, 15)
+RECEIPT = "Lämnat per telefon den 14 februari 2017 av Gun Berg. Registrerat av kansliet."
+
+
+@pytest.fixture
+def world(db_session):
+    world = create_world(db_session, logins=False)
+    world.group_users[0].person.email = "gun@af.example"
+    return world
+
+
+def test_an_opinion_by_telephone_is_marked_in_brief_and_report(
+    client, sign_in, db_session, world, application
+):
+    opinion_id = opinion_of(db_session, application, 0).id
+    url = f"/ansokningar/{application.id}/beredning/yttrande/{opinion_id}/registrera"
+    values = {"stance": "Avstyrker", "text": "För dyr.", "given_by": "Gun Berg"}
+    values |= {"received_via": "telephone", "received_on": "2017-02-14"}
+    sign_in(client, world.director)
+
+    for wrong in ({"received_on": "2017-02-16"}, {"received_via": "fax"}, {"text": ""}):
+        assert client.post(url, data=values | wrong).status_code == 422
+    assert client.post(url, data=values).status_code == 303
+    assert client.post(url, data=values).status_code == 422
+
+    round_ = standing(db_session, application)
+    row = briefs.brief(db_session, application)["yttranden"][0]
+    assert (row["yttrande"], row["skal"]) == ("Avstyrker", f"För dyr.\n{RECEIPT}")
+    assert documents.report_context(db_session, round_.meeting)["arenden"][0]["anteckningar"] == [
+        {"stycke": f"Yttrande från Arbetsförmedlingen: Avstyrker. {RECEIPT}"}
+    ]
+    assert not db_session.scalars(select(OutboxMessage)).all()
+    sign_in(client, world.group_users[1])
+    assert client.get(url).status_code == 403
+
+
+def test_the_office_undoes_only_its_own_entry(db_session, world, application):
+    answer(db_session, world, application, 0)
+    sent, entered = (opinion_of(db_session, application, index).id for index in (0, 1))
+    receipt, actor = recording.Receipt(Channel.EMAIL, TODAY), office(world)
+    recording.record_opinion(
+        db_session, actor=actor, opinion_id=entered, receipt=receipt, ground=Ground.PARTY
+    )
+    assert opinion_of(db_session, application, 1).state is OpinionState.RECUSED
+
+    recording.undo_record(db_session, actor=actor, opinion_id=entered)
+    assert opinion_of(db_session, application, 1).state is OpinionState.OPEN
+    with pytest.raises(DomainError, match=r"transition\.blocked"):
+        recording.undo_record(db_session, actor=actor, opinion_id=sent)
+
+
+@pytest.mark.parametrize("meeting_only", [True, False])
+def test_a_position_without_written_opinions_stands_alone(db_session, world, meeting_only):
+    day = date(2017, 2, 10)
+    application = in_preparation(db_session, world, meets_on=day, meeting_only=meeting_only)
+    rounds.set_position(
+        db_session,
+        actor=office(world),
+        application_id=application.id,
+        version=standing(db_session, application).version_id,
+        stance=Stance.GRANT,
+    )
+
+    brief = briefs.brief(db_session, application)
+    assert brief["yttranden"] == []
+    assert brief["stallningstagande"].endswith("den 10 februari 2017 utan skriftliga yttranden.")
+    assert reminders.awaited(db_session, TODAY) == []
+
+
+def test_a_group_that_only_meets_is_asked_for_nothing(client, sign_in, db_session, world):
+    application = in_preparation(db_session, world, meets_on=TODAY, meeting_only=True, link="/x")
+    round_ = standing(db_session, application)
+    rounds.call_off(db_session, application=application, preparation=round_)
+
+    assert not db_session.scalars(select(OutboxMessage)).all()
+    assert reminders.awaited(db_session, TODAY) == []
+    assert queries.asked_of(db_session, world.group_users[0].person_id, TODAY) == []
+    sign_in(client, world.group_users[0])
+    assert client.get(f"/ansokningar/grupper/{round_.meeting_id}/rapport").status_code == 200
