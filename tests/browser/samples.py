@@ -366,6 +366,7 @@ BY_ENDPOINT: dict[str, Maker] = {
     # A link that has lapsed; test_replying looks at one that leads to the papers.
     "by_link.papers": lambda _session: [{"meeting_id": 1, "token": _TOKEN}],
     "by_link.annex": lambda _session: [{"meeting_id": 1, "token": _TOKEN, "number": 1}],
+    "opinion_link.attachment": lambda _session: [{"token": _TOKEN, "file_id": 1}],
     "minutes.call": _called,
     "minutes.motion": _acts(Motion),
     "minutes.proposition": _acts(Proposition),

@@ -91,6 +91,7 @@ SENTENCES = {
     "preparation.due_without_opinions": (
         "Gruppen ombeds inte att yttra sig skriftligt. Ta bort sista dagen för yttranden."
     ),
+    "preparation.nobody_to_ask": "Ingen som ska yttra sig har en e-postadress.",
     "opinion.changed": "Yttrandet har ändrats sedan du läste det. Öppna det och läs det igen.",
     "opinion.stance_missing": "Välj vad er organisation säger om ansökan.",
     "opinion.amount_missing": "Fyll i det belopp som ni tillstyrker.",
@@ -106,6 +107,10 @@ SENTENCES = {
         "handling och får inte innehålla uppgifter om enskilda deltagare. Ta bort numret, eller "
         "spara och skriv vad det är i stället."
     ),
+    "opinion.number_by_link": (
+        "Texten innehåller {number}, som ser ut som ett personnummer. Yttrandet blir en allmän "
+        "handling. Ta bort numret."
+    ),
     "group.day_taken": "{body} har redan ett möte den {day}. Öppna det i stället.",
     "group.matter_elsewhere": "Ärendet hör till en annan grupp.",
     "group.nobody_present": "Fyll i vilka som var med innan rapporten görs.",
@@ -117,6 +122,14 @@ SENTENCES = {
 TO_GROUP = "Att yttra sig om: "
 TO_GROUP_NO_MORE = "Inget yttrande behövs: "
 """How the headings begin of mails to those who prepare; the applicant's page leaves them out."""
+
+
+@dataclass(frozen=True, slots=True)
+class LinkHolder:
+    """Somebody who acts through a personal link. It carries no roles and no permissions."""
+
+    person_id: int
+    name: str
 
 
 def check_stance(stance: Stance | None, ore: int | None, text: str, applied_ore: int) -> int | None:

@@ -155,6 +155,16 @@ class OpinionForm(StanceForm, NumbersForm, EditForm):
     autosaved = True
 
 
+class LinkOpinionForm(StanceForm, forms.ConfirmForm):
+    """An opinion that is written and sent in one step, through a personal link."""
+
+    def add_domain_error(self, error: DomainError) -> None:
+        """Only somebody who is logged in can vouch for a number that looks like a personnummer."""
+        if error.code == "opinion.personal_number":
+            error = DomainError("opinion.number_by_link", field=error.field, **error.details)
+        super().add_domain_error(error)
+
+
 class RecordOpinionForm(StanceForm, NumbersForm):
     """An opinion that reached the office outside Klubba."""
 

@@ -8,9 +8,9 @@ from datetime import date, datetime
 from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select
 from sqlalchemy.orm import Session, aliased, contains_eager, joinedload, selectinload
 
-from app.association.accounts.models import Person
+from app.association.accounts.models import Person, User
 from app.association.organisation.models import Body, MemberOrganisation, Seat
-from app.association.register.models import Record, RecordFile
+from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import Document, FileVersion
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationState, OpinionState, changes
@@ -22,6 +22,7 @@ from app.funding.applications.models import (
     Preparation,
 )
 from app.funding.applications.queries import TOPIC
+from app.funding.preparation.models import OpinionLink
 from app.funding.rulings.domain import Stage
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.core import clock
@@ -98,6 +99,49 @@ def preparation(session: Session, preparation_id: int) -> Preparation:
 def opinion(session: Session, opinion_id: int) -> Opinion:
     """Return one opinion; raises NotFound."""
     return db.or_404(session.get(Opinion, opinion_id))
+
+
+def find_link(session: Session, token_hash: str) -> OpinionLink | None:
+    """Return the link with this hash, if its round is open."""
+    return session.scalar(
+        select(OpinionLink)
+        .join(Preparation, Preparation.id == OpinionLink.preparation_id)
+        .join(Application, Application.id == Preparation.application_id)
+        .where(OpinionLink.token_hash == token_hash, _GOES_ON)
+    )
+
+
+def has_closed_login(session: Session, person_id: int) -> bool:
+    closed = select(User.id).where(User.person_id == person_id, User.closed_at.is_not(None))
+    return session.scalar(closed) is not None
+
+
+_HAS_MARK = (Case.confidentiality_provision != "") | (Record.confidentiality_provision != "")
+
+
+def is_confidential(session: Session, application: Application) -> bool:
+    """Say whether its case, a record in it, or an application that it extends is marked (O3)."""
+    marked = (
+        select(Case.id)
+        .outerjoin(Record, Record.case_id == Case.id)
+        .where(Case.id == application.case_id, _HAS_MARK)
+    )
+    if session.scalar(marked.limit(1)) is not None:
+        return True
+    return application.extends is not None and is_confidential(session, application.extends)
+
+
+def list_confidential_files(session: Session, checksums: Collection[str]) -> set[str]:
+    """Return those of the SHA-256 checksums that are marked anywhere in the register."""
+    return set(
+        session.scalars(
+            select(FileVersion.sha256)
+            .join(RecordFile, RecordFile.file_version_id == FileVersion.id)
+            .join(Record, Record.id == RecordFile.record_id)
+            .join(Case, Case.id == Record.case_id)
+            .where(FileVersion.sha256.in_(checksums), _HAS_MARK)
+        )
+    )
 
 
 def _of_day(day: date) -> ColumnElement[bool]:

@@ -5,7 +5,7 @@ from flask import Flask
 from app.association.register import services as register
 from app.funding.applications.domain import STANCE_WORDS
 from app.funding.preparation import domain
-from app.funding.preparation.routes import agenda, opinions, recording, rounds
+from app.funding.preparation.routes import agenda, by_link, opinions, recording, rounds
 from app.funding.preparation.services import agenda as agenda_services
 from app.funding.preparation.services import rounds as round_services
 from app.funding.preparation.services.matter import find_application_matter
@@ -15,6 +15,7 @@ from app.kernel.core import errors
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.jinja_env.globals.update(stance_words=STANCE_WORDS, ground_words=domain.GROUND_WORDS)
+    app.register_blueprint(by_link.pages)
     register.matter_of_case.subscribe(find_application_matter)
     register.matters_waiting.subscribe(agenda_services.waiting)
     register.recusal_hints.subscribe(round_services.board_hints)

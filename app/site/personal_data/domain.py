@@ -277,6 +277,11 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         ),
     ),
     "Brev och handlingar": (
+        Held(
+            "opinion_link",
+            "person_id",
+            {"email": "Länk för yttrande till", "created_at": "Skickad"},
+        ),
         Held("outbox_message", "recipient", {"heading": "Brev", "sent_at": "Skickat"}),
         Held("dispatch", "address", {"recipient": "Utdrag till", "made_at": "Skickat"}),
         Held("year_sending", "address", {"name": "Till", "sent_on": "Skickat"}, ("year_document",)),

@@ -25,8 +25,8 @@ today's date, and only when a reminder is sent. The worker does the rest on work
 days, never at night and never twice, and the office follows it at ``/paminnelser``.
 """
 
-from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
 from datetime import date, datetime
 
 from sqlalchemy import delete
@@ -54,6 +54,8 @@ class ReminderLetter:
     heading: str
     text: str
     why: str
+    # A last paragraph by lower-case address. It may hold a secret link, so it is only mailed.
+    personal: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)
@@ -169,11 +171,12 @@ def queue_letter(
     people = {email.lower(): name for name, email in letter.people if email}
     sender = sender_name(session)
     for email, name in people.items():
+        text = "\n\n".join(filter(None, (letter.text, letter.personal.get(email))))
         queue_mail(
             session,
             recipient=email,
             heading=letter.heading,
-            body=_FRAME.format(name=name, text=letter.text, association=sender, why=letter.why),
+            body=_FRAME.format(name=name, text=text, association=sender, why=letter.why),
             subject_type=filed.__tablename__,
             subject_id=filed.id,
             attachments=attachments,

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from datetime import date, timedelta
 from functools import partial
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
 from app.association.reminders.services import Awaited, ReminderLetter
 from app.funding.applications import notifications, queries, services
 from app.funding.applications.domain import OpinionState, WriterPart
@@ -19,6 +19,7 @@ from app.funding.applying.domain import completions
 from app.funding.applying.services.completions import letter_of
 from app.funding.casework.queries import reminders
 from app.funding.preparation import queries as preparation_queries
+from app.funding.preparation.services import links
 from app.kernel.core import clock
 from app.kernel.text.swedish import format_day
 
@@ -115,33 +116,30 @@ def _opinions(session: Session) -> Iterator[Awaited]:
                 since=clock.local_date(found.assigned_at),
                 due_on=due_on,
                 place=page_of(found.application, "/beredning"),
-                letter=partial(_opinion_letter, session, found, due_on, frozenset(silent)),
+                letter=partial(_opinion_letter, session, found, due_on),
             )
 
 
 def _opinion_letter(
-    session: Session,
-    found: Preparation,
-    due_on: date,
-    silent: frozenset[int],
-    today: date,
+    session: Session, round_: Preparation, due_on: date, today: date
 ) -> ReminderLetter:
-    application = found.application
+    application = round_.application
     verb = "skulle ha lämnats" if today > due_on else "ska lämnas"
     text = (
         f"Yttrandet från er som medlem {verb} senast den {format_day(due_on)}. Ni som företräder "
-        "samma medlem lämnar ett yttrande tillsammans.\n\n"
-        f"Läs ansökan och skriv yttrandet här: {link_to(application, '/beredning/yttrande')}"
+        "samma medlem lämnar ett yttrande tillsammans."
     )
-    seats = organisation.seats_at(session, body_id=found.body_id, day=clock.today())
-    return _letter(
+    seats = links.list_unanswered_seats(session, round_)
+    letter = _letter(
         session,
         application,
         text,
         heading=f"yttrande över ansökan {application.name}",
-        people=[(one.name, one.email) for one in seats if one.member_organisation_id in silent],
+        people=[(seat.name, seat.email) for seat in seats],
         why="är med och bereder",
     )
+    personal = {seat.email.lower(): links.issue_link(session, round_, seat) for seat in seats}
+    return replace(letter, personal=personal)
 
 
 def _drafts(session: Session, today: date) -> Iterator[Awaited]:

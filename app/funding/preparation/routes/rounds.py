@@ -105,7 +105,7 @@ def prepare(application_id: int) -> ViewResponse:
             meets_on=form.meets_on.data,
             due_on=form.due_on.data,
             meeting_only=bool(form.meeting_only.data),
-            link=routes.page_address("applications.opinion", application_id=application_id),
+            notify=True,
         )
     ):
         if made.meeting_only:
@@ -181,6 +181,17 @@ def preparation_close(application: Application, access: Access) -> ViewResponse:
     if form.run_service(services.close, actor=require_actor(), application_id=application.id):
         told = "Beredningen är klar. Ansökan väntar på att läggas på en dagordning."
         return routes.see_page("applications.workspace", application.id, told)
+    return _preparation_page(application, access, form)
+
+
+@routes.view(f"{_PAGE}/begar-igen", HANDLE_APPLICATION, routes.POST)
+def preparation_request_again(application: Application, access: Access) -> ViewResponse:
+    form = Form()
+    if count := form.run_for_result(
+        services.request_again, actor=require_actor(), application_id=application.id
+    ):
+        message = f"Begäran om yttrande skickas till {pluralize(count, 'en person', 'personer')}."
+        return routes.see_page("applications.preparation", application.id, message)
     return _preparation_page(application, access, form)
 
 

@@ -23,6 +23,7 @@ from app.funding.preparation.domain import (
     OPINION_MACHINE,
     RECUSED_WORD,
     Ground,
+    LinkHolder,
     OpinionEvent,
     check_stance,
     sees_opinions,
@@ -64,7 +65,7 @@ def group(session: Session, body_id: int) -> Body:
 def save_opinion(
     session: Session,
     *,
-    actor: Actor,
+    actor: Actor | LinkHolder,
     opinion_id: int,
     version: int,
     stance: Stance | None = None,
@@ -95,14 +96,16 @@ def save_opinion(
         ("text", "Skäl", text, found.text),
     ]
     if editing.save(session, found, values, version=version, texts=texts):
-        sentence = f"skrev på yttrandet från {found.organisation}"
+        user, sentence = _attribute(actor, f"skrev på yttrandet från {found.organisation}")
         audit_log.record(
-            session, actor=actor, action="opinion.save", subject=found, sentence=sentence
+            session, actor=user, action="opinion.save", subject=found, sentence=sentence
         )
     return found
 
 
-def send_opinion(session: Session, *, actor: Actor, opinion_id: int, version: int) -> Opinion:
+def send_opinion(
+    session: Session, *, actor: Actor | LinkHolder, opinion_id: int, version: int
+) -> Opinion:
     """Send what has been saved: it is locked, and the others' opinions show (rule PREP).
 
     Raises:
@@ -129,7 +132,7 @@ def check_whole(found: Opinion, application: Application) -> int | None:
 def recuse(
     session: Session,
     *,
-    actor: Actor,
+    actor: Actor | LinkHolder,
     opinion_id: int,
     version: int,
     ground: Ground | None,
@@ -170,12 +173,14 @@ def may_see(session: Session, *, actor: Actor, access: Access, round_: Preparati
     )
 
 
-def _members(session: Session, actor: Actor, body_id: int) -> frozenset[int]:
+def _members(session: Session, actor: Actor | LinkHolder, body_id: int) -> frozenset[int]:
     """Return the organisations that a person speaks for in a group today."""
     return queries.spoken_for(session, actor.person_id, clock.today()).get(body_id, frozenset())
 
 
-def _writable(session: Session, actor: Actor, opinion_id: int) -> tuple[Opinion, Application]:
+def _writable(
+    session: Session, actor: Actor | LinkHolder, opinion_id: int
+) -> tuple[Opinion, Application]:
     found = queries.opinion(session, opinion_id)
     preparation = queries.preparation(session, found.preparation_id)
     if found.member_organisation_id not in _members(session, actor, preparation.body_id):
@@ -183,6 +188,13 @@ def _writable(session: Session, actor: Actor, opinion_id: int) -> tuple[Opinion,
     if found.state is not OpinionState.OPEN:
         raise DomainError("opinion.locked")
     return found, going_on(preparation).application
+
+
+def _attribute(actor: Actor | LinkHolder, sentence: str) -> tuple[Actor | None, str]:
+    """Return who the log names, and its sentence. The holder of a link is not a logged-in user."""
+    if isinstance(actor, LinkHolder):
+        return None, f"noterade att {actor.name} {sentence} via sin personliga länk"
+    return actor, sentence
 
 
 def _word(stance: Stance | None, ground: str) -> str:
@@ -203,7 +215,11 @@ def _ensure_as_read(found: Opinion, version: int) -> None:
 
 
 def _give(
-    session: Session, actor: Actor, found: Opinion, application: Application, event: OpinionEvent
+    session: Session,
+    actor: Actor | LinkHolder,
+    found: Opinion,
+    application: Application,
+    event: OpinionEvent,
 ) -> None:
     """Lock the opinion; the application's log says that it came, never what it says."""
     found.given_by_id, found.given_by = actor.person_id, actor.name
@@ -211,10 +227,11 @@ def _give(
     member = found.organisation
     sent = event is OpinionEvent.SEND
     sentence = f"lämnade yttrandet från {member}" if sent else f"anmälde jäv för {member}"
-    audit_log.Transitioner(OPINION_MACHINE)(session, actor, found, event, sentence)
-    note(session, actor, application, f"opinion_{event}", sentence, member=member)
+    user, sentence = _attribute(actor, sentence)
+    audit_log.Transitioner(OPINION_MACHINE)(session, user, found, event, sentence)
+    note(session, user, application, f"opinion_{event}", sentence, member=member)
     what = "Yttrande" if sent else "Anmälan om jäv"
-    news(session, actor, application, f"{what} från {member}: {application.name}", "/beredning")
+    news(session, user, application, f"{what} från {member}: {application.name}", "/beredning")
 
 
 _note = audit_log.Recorder("group_meeting")

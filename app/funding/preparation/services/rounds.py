@@ -19,7 +19,7 @@ from app.funding.applications.services import IN_OPINION, advance, note, refuse_
 from app.funding.preparation import domain
 from app.funding.preparation import queries as rows
 from app.funding.preparation.domain import Sitting
-from app.funding.preparation.services import opinions
+from app.funding.preparation.services import links, opinions
 from app.funding.rulings.domain import asked
 from app.funding.rulings.queries import matter_of
 from app.kernel.core import clock
@@ -32,13 +32,9 @@ if TYPE_CHECKING:
     from app.association.organisation.models import Body
 
 
-def ask(
-    session: Session, *, application: Application, body: Body, by_when: date | None, link: str
-) -> int:
-    """Tell everybody who speaks for a member in the group; return how many mails there are.
-
-    ``link`` is the whole address of the page where the opinion is written.
-    """
+def request_opinions(session: Session, round_: Preparation) -> int:
+    """Mail those who have not answered, each with a link of their own; return how many."""
+    application, by_when = round_.application, round_.by_when
     what, ends = asked(matter_of(application), application.applied_ore), ""
     earlier = application.extends
     if (
@@ -48,17 +44,36 @@ def ask(
     ):
         ends = f" Insatsen är beviljad till och med den {format_day(earlier.ends_on)}."
     due = f" senast den {format_day(by_when)}" if by_when else ""
-    return notifications.mail(
-        session,
-        application,
-        f"{domain.TO_GROUP}{application.name}",
+    text = (
         f"{what}{ends}\n\n"
-        f"{body.name} bereder ansökan, och varje medlem i gruppen yttrar sig{due}. Ni som "
-        "företräder samma medlem lämnar ett yttrande tillsammans.\n\n"
-        f"Läs ansökan och skriv yttrandet här:\n{link}",
-        to=_people(session, body.id),
-        why="är med och bereder",
+        f"{round_.group} bereder ansökan, och varje medlem i gruppen yttrar sig{due}. Ni som "
+        "företräder samma medlem lämnar ett yttrande tillsammans."
     )
+    return sum(
+        notifications.mail(
+            session,
+            application,
+            f"{domain.TO_GROUP}{application.name}",
+            text,
+            last=links.issue_link(session, round_, seat),
+            to=[Recipient(seat.name, seat.email)],
+            why="är med och bereder",
+        )
+        for seat in links.list_unanswered_seats(session, round_)
+    )
+
+
+def request_again(session: Session, *, actor: Actor, application_id: int) -> int:
+    """Send the request again, for instance after an address was corrected; return to how many.
+
+    Raises:
+        DomainError: ``preparation.none_open``, ``preparation.nobody_to_ask``.
+    """
+    round_ = opinions.going_on(rows.open_preparation(session, application_id))
+    if round_.meeting_only or not (count := request_opinions(session, round_)):
+        raise DomainError("preparation.nobody_to_ask")
+    note(session, actor, round_.application, "request_again", "skickade begäran om yttrande igen")
+    return count
 
 
 def call_off(session: Session, *, application: Application, preparation: Preparation) -> None:
@@ -90,13 +105,13 @@ def assign(
     meets_on: date | None = None,
     due_on: date | None = None,
     meeting_only: bool = False,
-    link: str = "",
+    notify: bool = False,
 ) -> Preparation:
     """Give an application to a group: one opinion per member with a seat there today (PREP).
 
     ``meets_on`` is the day of the group's meeting, ``due_on`` the last day for opinions. A round
-    that goes on in another group is laid aside; what has been sent there stays. With a ``link``
-    to the page of the opinion the group's people get a mail. With ``meeting_only`` the group
+    that goes on in another group is laid aside; what has been sent there stays. With ``notify``
+    the group's people get a mail. With ``meeting_only`` the group
     takes its position at a meeting, which may have been held, and nobody is asked.
 
     Raises:
@@ -126,8 +141,8 @@ def assign(
     )
     session.add(made)
     session.flush()
-    if link and not meeting_only:
-        ask(session, application=application, body=body, by_when=due_on or meets_on, link=link)
+    if notify and not meeting_only:
+        request_opinions(session, made)
     return made
 
 
@@ -140,6 +155,7 @@ def _begin(session: Session, actor: Actor, application: Application, body: Body)
     earlier = rows.open_preparation(session, application.id)
     if earlier is not None:
         earlier.closed_at = clock.now()
+        links.revoke_links(session, earlier)
         opinions.leave_meeting(earlier)
     note(session, actor, application, "reassign", f"{sentence} i stället")
 
@@ -231,6 +247,7 @@ def close(
     facts["opinions_open"] = found.position is None
     advance(session, actor, found.application, event, sentence, reason="", **facts)
     found.closed_at = clock.now()
+    links.revoke_links(session, found)
     return found.application
 
 

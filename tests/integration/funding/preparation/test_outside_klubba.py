@@ -95,7 +95,7 @@ def test_a_position_without_written_opinions_stands_alone(db_session, world, mee
 
 
 def test_a_group_that_only_meets_is_asked_for_nothing(client, sign_in, db_session, world):
-    application = in_preparation(db_session, world, meets_on=TODAY, meeting_only=True, link="/x")
+    application = in_preparation(db_session, world, meets_on=TODAY, meeting_only=True, notify=True)
     round_ = standing(db_session, application)
     rounds.call_off(db_session, application=application, preparation=round_)
 

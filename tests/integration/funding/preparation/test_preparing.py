@@ -348,7 +348,7 @@ def test_an_extension_in_time_only_tells_the_group_the_old_day_and_the_new(db_se
         actor=office(world),
         application_id=made.id,
         body_id=world.group.id,
-        link="/yttrande",
+        notify=True,
     )
     db_session.flush()
 

@@ -1,0 +1,21 @@
+"""Personal links to a round of preparation."""
+
+from datetime import datetime
+
+from sqlalchemy import ForeignKey
+from sqlalchemy.orm import Mapped, mapped_column
+
+from app.kernel.database.db import Base
+
+
+class OpinionLink(Base):
+    """The link in one e-mail to one person. A reminder adds a link; the earlier ones still work."""
+
+    __tablename__ = "opinion_link"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    preparation_id: Mapped[int] = mapped_column(ForeignKey("preparation.id"), index=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    email: Mapped[str]  # correcting a wrong address ends the links that went to it
+    token_hash: Mapped[str] = mapped_column(unique=True)
+    created_at: Mapped[datetime]

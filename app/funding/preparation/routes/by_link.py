@@ -1,0 +1,106 @@
+"""The application and the form for an opinion behind a member's personal link."""
+
+from flask import Blueprint, Response, render_template, request, url_for
+
+from app.funding.applications import queries as application_queries
+from app.funding.applications.domain import OpinionState, differences
+from app.funding.applications.models import Opinion
+from app.funding.preparation import queries
+from app.funding.preparation.domain import sees_opinions
+from app.funding.preparation.forms import LinkOpinionForm
+from app.funding.preparation.services import links, rounds
+from app.funding.rulings import queries as ruling_queries
+from app.kernel.database import db
+from app.kernel.http.authz import PUBLIC, requires
+from app.kernel.http.web import GET_POST, ViewResponse, download_stored, redirect_to
+
+pages = Blueprint("opinion_link", __name__, url_prefix=f"{links.PATH}/<token>")
+
+_GONE = 410
+
+
+class _RefusedLinkError(Exception):
+    """The link opens nothing. With a ``login_url`` it is valid, but the application is marked."""
+
+    def __init__(self, login_url: str = "") -> None:
+        super().__init__()
+        self.login_url = login_url
+
+
+@pages.errorhandler(_RefusedLinkError)
+def _show_refusal(error: _RefusedLinkError) -> ViewResponse:
+    page = render_template(
+        "funding/preparation/link_refused.html",
+        login_url=error.login_url,
+        typed=request.form.get("text", ""),
+    )
+    return page, _GONE
+
+
+@pages.after_request
+def _keep_address_private(response: Response) -> Response:
+    # Not "no-referrer": the CSRF check needs the origin.
+    response.headers["Referrer-Policy"] = "strict-origin"
+    response.headers["X-Robots-Tag"] = "noindex, nofollow"
+    return response
+
+
+def _open_link(token: str) -> links.LinkAccess:
+    link = links.resolve_link(db.session(), token)
+    if link is None:
+        raise _RefusedLinkError
+    application = link.round.application
+    if queries.is_confidential(db.session(), application):
+        raise _RefusedLinkError(url_for("applications.opinion", application_id=application.id))
+    return link
+
+
+def _choose_opinion(link: links.LinkAccess) -> Opinion:
+    """Return the opinion of the member in the address, or else the first that waits."""
+    if (member_id := request.args.get("medlem", type=int)) is not None:
+        return db.or_404({row.member_organisation_id: row for row in link.opinions}.get(member_id))
+    return min(link.opinions, key=lambda row: row.state is not OpinionState.OPEN)
+
+
+@pages.route("", methods=GET_POST)
+@requires(PUBLIC)
+def opinion(token: str) -> ViewResponse:
+    """A GET changes nothing, since mail scanners follow links."""
+    session, link = db.session(), _open_link(token)
+    chosen, application = _choose_opinion(link), link.round.application
+    form = LinkOpinionForm.for_opinion(chosen)
+    if form.validate_on_submit() and form.run_service(
+        links.submit_opinion, holder=link.holder, opinion=chosen, **form.service_kwargs
+    ):
+        return redirect_to(".opinion", token=token, medlem=chosen.member_organisation_id)
+    answers = application_queries.counting_answers(session, application.id)
+    files, withheld = links.list_files(session, link.round)
+    return form.render(
+        "funding/preparation/opinion_by_link.html",
+        token=token,
+        link=link,
+        chosen=chosen,
+        application=application,
+        answers=answers,
+        sections=differences.shown(application.form, answers),
+        comparison=ruling_queries.comparison(session, application),
+        years=queries.applied_years(session, application.id),
+        files=files,
+        has_withheld=bool(withheld),
+        visible=sees_opinions(
+            unbound=False, own=[row.state for row in link.opinions], others_open=True
+        ),
+        hints=rounds.own_hints(
+            session,
+            access=application_queries.access(session, application),
+            person_id=link.holder.person_id,
+            member=chosen.organisation,
+        ),
+    )
+
+
+@pages.get("/bilaga/<int:file_id>")
+@requires(PUBLIC)
+def attachment(token: str, file_id: int) -> ViewResponse:
+    files, _ = links.list_files(db.session(), _open_link(token).round)
+    return download_stored(db.or_404({file.id: file.file_version for file in files}.get(file_id)))

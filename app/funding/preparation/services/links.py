@@ -1,0 +1,132 @@
+"""Personal links with which a group's members read an application and give an opinion."""
+
+from __future__ import annotations
+
+import secrets
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy import delete
+from sqlalchemy.orm import Session
+
+from app.association.accounts.domain import hash_token
+from app.association.organisation import queries as organisation
+from app.documents.screening import queries as screening
+from app.funding.applications import queries as application_queries
+from app.funding.applications.domain import OpinionState
+from app.funding.applications.models import ApplicationFile, Opinion, Preparation
+from app.funding.applications.notifications import link_to
+from app.funding.preparation import queries
+from app.funding.preparation.domain import Ground, LinkHolder
+from app.funding.preparation.models import OpinionLink
+from app.funding.preparation.services import opinions
+from app.kernel.core import clock
+from app.kernel.core.settings import absolute_url
+
+if TYPE_CHECKING:
+    from app.association.organisation.queries import SeatRow
+
+PATH = "/svara/yttrande"  # the proxy keeps no log of addresses under /svara/ (docs/nginx.conf)
+_TOKEN_BYTES = 32  # the length that the outbox recognises and encrypts
+
+
+def list_unanswered_seats(session: Session, round_: Preparation) -> list[SeatRow]:
+    """Return one seat per e-mail address of those whose organisation has not answered."""
+    waiting = {
+        row.member_organisation_id for row in round_.opinions if row.state is OpinionState.OPEN
+    }
+    seats = organisation.seats_at(session, body_id=round_.body_id, day=clock.today())
+    by_email = {
+        seat.email.lower(): seat
+        for seat in seats
+        if seat.email and seat.member_organisation_id in waiting
+    }
+    return list(by_email.values())
+
+
+def issue_link(session: Session, round_: Preparation, seat: SeatRow) -> str:
+    """Create a link for one e-mail, and return the paragraph that carries it."""
+    application = round_.application
+    if queries.is_confidential(session, application) or queries.has_closed_login(
+        session, seat.person_id
+    ):
+        url = link_to(application, "/beredning/yttrande")
+        return (
+            f"Logga in för att läsa ansökan och lämna yttrandet:\n{url}\n\n"
+            "Kontakta kansliet om du inte kan logga in."
+        )
+    token = secrets.token_urlsafe(_TOKEN_BYTES)
+    session.add(
+        OpinionLink(
+            preparation_id=round_.id,
+            person_id=seat.person_id,
+            email=seat.email.lower(),
+            token_hash=hash_token(token),
+            created_at=clock.now(),
+        )
+    )
+    url = absolute_url(f"{PATH}/{token}")
+    return (
+        f"Läs ansökan och lämna yttrandet här, utan att logga in:\n{url}\n\n"
+        "Länken är personlig. Skicka den inte vidare."
+    )
+
+
+def revoke_links(session: Session, round_: Preparation) -> None:
+    session.execute(delete(OpinionLink).filter_by(preparation_id=round_.id))
+
+
+@dataclass(frozen=True, slots=True)
+class LinkAccess:
+    """What a valid link opens: one round, and in it the opinions of the holder's organisations."""
+
+    holder: LinkHolder
+    round: Preparation
+    opinions: list[Opinion]
+
+
+def resolve_link(session: Session, token: str) -> LinkAccess | None:
+    """Return what a link opens today, or None."""
+    link = queries.find_link(session, hash_token(token))
+    if link is None or queries.has_closed_login(session, link.person_id):
+        return None
+    round_ = queries.preparation(session, link.preparation_id)
+    seats = organisation.seats_at(session, body_id=round_.body_id, day=clock.today())
+    seat = next((row for row in seats if row.person_id == link.person_id), None)
+    own = queries.own_opinions(session, round_, link.person_id)
+    if seat is None or seat.email.lower() != link.email or not own:
+        return None
+    return LinkAccess(LinkHolder(seat.person_id, seat.name), round_, own)
+
+
+def list_files(
+    session: Session, round_: Preparation
+) -> tuple[list[ApplicationFile], list[ApplicationFile]]:
+    """Return the attachments that a link opens, and those that need a login (rules O3, GDPR)."""
+    access = application_queries.access(session, round_.application)
+    files = application_queries.counting_files(session, access)
+    names = {file.file_version.sha256: file.title for file in files}
+    findings = screening.list_file_findings(session, names)
+    withheld = queries.list_confidential_files(session, names) | {
+        finding.place.split(":")[1]
+        for finding in screening.list_unapproved_findings(session, findings)
+    }
+    return (
+        [file for file in files if file.file_version.sha256 not in withheld],
+        [file for file in files if file.file_version.sha256 in withheld],
+    )
+
+
+def submit_opinion(
+    session: Session, *, holder: LinkHolder, opinion: Opinion, ground: Ground | None, **values: Any
+) -> None:
+    """Save and send in one step; takes the values and raises the errors of ``save_opinion``."""
+    common: dict[str, Any] = {"actor": holder, "opinion_id": opinion.id}
+    opinions.save_opinion(session, **common, version=opinion.version_id, ground=ground, **values)
+    session.flush()
+    if ground:
+        opinions.recuse(
+            session, **common, version=opinion.version_id, ground=ground, text=opinion.text
+        )
+    else:
+        opinions.send_opinion(session, **common, version=opinion.version_id)
