@@ -112,6 +112,11 @@ SENTENCES = {
         "handling. Ta bort numret."
     ),
     "group.day_taken": "{body} har redan ett möte den {day}. Öppna det i stället.",
+    "group.nothing_saved": "Inget är sparat ännu. Rätta det som anges här och spara igen.",
+    "group.round_closed": (
+        "Beredningen av {name} har avslutats sedan du öppnade sidan, så det ställningstagandet går "
+        "inte att ändra. Spara igen för att spara resten."
+    ),
     "group.matter_elsewhere": "Ärendet hör till en annan grupp.",
     "group.nobody_present": "Fyll i vilka som var med innan rapporten görs.",
     "group.in_future": "Mötet är den {day} och har inte varit ännu. Gör rapporten efter mötet.",

@@ -9,6 +9,8 @@ from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select
 from sqlalchemy.orm import Session, aliased, contains_eager, joinedload, selectinload
 
 from app.association.accounts.models import Person, User
+from app.association.organisation import queries as organisation
+from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body, MemberOrganisation, Seat
 from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import Document, FileVersion
@@ -146,6 +148,17 @@ def list_confidential_files(session: Session, checksums: Collection[str]) -> set
 
 def _of_day(day: date) -> ColumnElement[bool]:
     return and_(Seat.valid_from <= day, or_(Seat.valid_to.is_(None), Seat.valid_to >= day))
+
+
+def list_groups(session: Session) -> list[Body]:
+    bodies = organisation.bodies(session, clock.today())
+    return [body for body in bodies if body.kind is BodyKind.PREPARATORY]
+
+
+def list_unassigned(session: Session) -> Sequence[Application]:
+    """Return the registered applications that no group is preparing."""
+    registered = select(Application).filter_by(state=ApplicationState.REGISTERED)
+    return session.scalars(registered.order_by(Application.id)).all()
 
 
 def seated_members(session: Session, *, body_id: int, day: date) -> Sequence[MemberOrganisation]:

@@ -1,52 +1,33 @@
-"""The office's side of the preparation, and the preparatory groups' meetings."""
+"""The office's side of the preparation."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from typing import TYPE_CHECKING
-
-from flask import render_template, request
-
-from app.association.organisation import queries as organisation
-from app.association.organisation.domain import BodyKind
 from app.funding.applications import routes
 from app.funding.applications.domain import OFFICE_WORDS, Access, ApplicationState
-from app.funding.applications.models import Application, GroupMeeting, Preparation
+from app.funding.applications.models import Application, Preparation
 from app.funding.applications.policies import (
     HANDLE_APPLICATION,
-    KEEP_GROUPS,
     READ_GROUPS,
     READ_PREPARATION,
 )
-from app.funding.applications.queries import access
 from app.funding.preparation import queries
-from app.funding.preparation.documents import report_context
 from app.funding.preparation.forms import (
     AssignForm,
-    GroupMeetingForm,
-    MatterForm,
-    NewMeetingForm,
     PositionForm,
     ReasonForm,
     TimesForm,
 )
-from app.funding.preparation.services import opinions
 from app.funding.preparation.services import rounds as services
 from app.funding.preparation.services.briefs import brief, make_brief
-from app.funding.preparation.services.opinions import may_see, notes_place
+from app.funding.preparation.services.opinions import may_see
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock
-from app.kernel.core.actor import is_auditor, is_office
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.forms import Form, coerce_id
-from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.http.forms import Form
+from app.kernel.http.web import GET_POST, ViewResponse
 from app.kernel.text.swedish import pluralize
-
-if TYPE_CHECKING:
-    from app.association.organisation.models import Body
-
 
 _PAGE = f"{routes.ONE}/beredning"
 _ASSIGNABLE = frozenset({ApplicationState.REGISTERED, ApplicationState.IN_PREPARATION})
@@ -84,17 +65,12 @@ def _in_state(application_id: int, *states: ApplicationState) -> Application:
     return application
 
 
-def _groups() -> list[Body]:
-    found = organisation.bodies(db.session(), clock.today())
-    return [body for body in found if body.kind is BodyKind.PREPARATORY]
-
-
 @routes.pages.route(f"{_PAGE}/ny", methods=GET_POST)
 @requires(HANDLE_APPLICATION)
 def prepare(application_id: int) -> ViewResponse:
     """Choose which group prepares the application, and by when."""
     application = _in_state(application_id, *_ASSIGNABLE)
-    groups = _groups()
+    groups = queries.list_groups(db.session())
     form = AssignForm.for_bodies(groups)
     if form.validate_on_submit() and (
         made := form.run_for_result(
@@ -245,144 +221,3 @@ def preparation_document(application_id: int) -> ViewResponse:
     """Give the latest brief as it was made."""
     application, _ = _briefed(application_id)
     return routes.stored(queries.stored_brief(db.session(), application.case_id or 0))
-
-
-_LIST = "/grupper"
-_ONE = f"{_LIST}/<int:meeting_id>"
-
-
-def _read(meeting_id: int) -> GroupMeeting:
-    """Return a meeting for somebody who may read it; another group's does not exist."""
-    found = queries.group_meeting(db.session(), meeting_id)
-    if not require_actor().may(READ_GROUPS, found.body_id):
-        raise NotFound
-    return found
-
-
-def _hidden(rounds: Iterable[Preparation]) -> frozenset[int]:
-    """Return the rounds whose outcome waits for the person's own opinion (rule PREP)."""
-    session, actor = db.session(), require_actor()
-    if actor.may(KEEP_GROUPS):
-        return frozenset()
-    return frozenset(
-        one.id
-        for one in rounds
-        if not may_see(session, actor=actor, access=access(session, one.application), round_=one)
-    )
-
-
-def _reported(meeting_id: int) -> GroupMeeting:
-    """Return a meeting whose report the person may read: nothing in it waits for an opinion."""
-    found = _read(meeting_id)
-    if _hidden(queries.treated(db.session(), meeting_id)):
-        raise NotFound
-    return found
-
-
-@routes.pages.get(_LIST)
-@requires(READ_GROUPS)
-def group_meetings() -> ViewResponse:
-    """List the meetings of the groups that the person may read of."""
-    session, actor = db.session(), require_actor()
-    everything = is_office(actor, None) or is_auditor(actor, None)
-    own = [body_id for _, body_id in sorted(actor.seats, key=str) if body_id is not None]
-    return render_template(
-        "funding/preparation/group_meetings.html",
-        meetings=queries.group_meetings(session, None if everything else own),
-        matters=queries.matters_by_meeting(session),
-        today=clock.today(),
-        may_keep=actor.may(KEEP_GROUPS),
-    )
-
-
-@routes.pages.route(f"{_LIST}/ny", methods=GET_POST)
-@requires(KEEP_GROUPS)
-def group_meeting_new() -> ViewResponse:
-    """Note a meeting of a group."""
-    form = NewMeetingForm.for_bodies(_groups())
-    if form.validate_on_submit() and (
-        made := form.run_for_result(
-            opinions.create_meeting,
-            actor=require_actor(),
-            body_id=int(form.body_id.data),
-            held_on=form.held_on.data or clock.today(),
-            place=form.place.data or "",
-        )
-    ):
-        return flash_and_redirect(
-            "Mötet är upplagt.", "applications.group_meeting", meeting_id=made.id
-        )
-    return form.render("funding/preparation/group_meeting_new.html")
-
-
-@routes.pages.route(_ONE, methods=GET_POST)
-@requires(READ_GROUPS)
-def group_meeting(meeting_id: int) -> ViewResponse:
-    """Show a group's meeting, and save the office's notes from it."""
-    meeting = _read(meeting_id)
-    keeper = require_actor().may(KEEP_GROUPS)
-    if request.method == "POST" and not keeper:
-        raise NotFound
-    seats = organisation.seats_at(db.session(), body_id=meeting.body_id, day=meeting.held_on)
-    form = GroupMeetingForm.for_meeting(meeting, seats)
-    save = form.explaining(notes_place(meeting_id), opinions.save_meeting)
-    if form.run_on_submit(save, meeting_id=meeting_id):
-        told = "Anteckningarna är sparade."
-        return flash_and_redirect(told, "applications.group_meeting", meeting_id=meeting_id)
-    return _meeting_page(meeting, form, keeper=keeper)
-
-
-def _meeting_page(meeting: GroupMeeting, form: GroupMeetingForm, *, keeper: bool) -> ViewResponse:
-    session = db.session()
-    rounds = queries.treated(session, meeting.id)
-
-    addable = queries.addable(session, meeting) if keeper else []
-    return form.render(
-        "funding/preparation/group_meeting.html",
-        meeting=meeting,
-        keeper=keeper,
-        rounds=rounds,
-        hidden=_hidden(rounds),
-        matter_form=MatterForm.for_matters(addable) if addable else None,
-    )
-
-
-@routes.pages.post(f"{_ONE}/arende")
-@requires(KEEP_GROUPS)
-def group_matter(meeting_id: int) -> ViewResponse:
-    """Take a matter up in the meeting, or off it."""
-    do, _, number = request.form.get("do", "").partition(":")
-    chosen = number or request.form.get("preparation_id", "")
-    act = opinions.remove_matter if do == "remove" else opinions.add_matter
-    with db.transaction() as session:
-        act(session, actor=require_actor(), meeting_id=meeting_id, preparation_id=coerce_id(chosen))
-    return redirect_to("applications.group_meeting", meeting_id=meeting_id, _anchor="arenden")
-
-
-@routes.pages.route(f"{_ONE}/rapport", methods=GET_POST)
-@requires(READ_GROUPS)
-def group_report(meeting_id: int) -> ViewResponse:
-    """Show the group's report as things stand, and make it in Word for the office."""
-    meeting = _reported(meeting_id)
-    keeper = require_actor().may(KEEP_GROUPS)
-    form = Form()
-    if keeper and form.run_on_submit(opinions.make_report, meeting_id=meeting_id):
-        told = "Rapporten är gjord och registrerad."
-        return flash_and_redirect(told, "applications.group_report", meeting_id=meeting_id)
-    file = meeting.file_version
-    shown = report_context(db.session(), meeting)
-    return form.render(
-        "funding/preparation/group_report.html",
-        meeting=meeting,
-        d=shown,
-        file=file,
-        same=file is not None and file.data == shown,
-        keeper=keeper,
-    )
-
-
-@routes.pages.get(f"{_ONE}/rapport.docx")
-@requires(READ_GROUPS)
-def group_report_file(meeting_id: int) -> ViewResponse:
-    """Give the group's report as it was made."""
-    return routes.stored(_reported(meeting_id).file_version)

@@ -146,6 +146,28 @@ def assign(
     return made
 
 
+def assign_to_meeting(
+    session: Session, *, actor: Actor, meeting_id: int, application_id: int
+) -> Preparation:
+    """Take up a registered application at a group's meeting, without asking for opinions.
+
+    Raises:
+        DomainError: ``transition.not_allowed`` when a group already has it; as :func:`assign`.
+    """
+    meeting = rows.group_meeting(session, meeting_id)
+    state = queries.application(session, application_id).state
+    if state is not application_domain.ApplicationState.REGISTERED:
+        raise DomainError("transition.not_allowed")
+    return assign(
+        session,
+        actor=actor,
+        application_id=application_id,
+        body_id=meeting.body_id,
+        meets_on=meeting.held_on,
+        meeting_only=True,
+    )
+
+
 def _begin(session: Session, actor: Actor, application: Application, body: Body) -> None:
     """Take the application into preparation, or lay aside the round that goes on."""
     sentence = f"gav ansökan till {body.name} för beredning"

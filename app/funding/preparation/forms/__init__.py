@@ -1,11 +1,11 @@
-"""Forms of the preparation: assign, an opinion, the position, a meeting, the agenda."""
+"""Forms of the preparation: assign, an opinion, the position, the agenda."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any, Self
 
-from wtforms import BooleanField, RadioField, SelectField
+from wtforms import BooleanField, RadioField
 from wtforms.validators import InputRequired, Optional
 
 from app.association.register.domain import MeetingAhead
@@ -24,21 +24,19 @@ from app.kernel.http.forms import (
     InlineConflictForm,
     LongTextField,
     MoneyField,
-    MultiCheckboxField,
     TextField,
 )
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
-    from app.association.organisation.queries import SeatRow
-    from app.funding.applications.models import GroupMeeting, Opinion, Preparation
+    from app.funding.applications.models import Opinion, Preparation
 
 
-_BY_WORD = {word: stance for stance, word in STANCE_WORDS.items()}
-_WORDS = {word: word for word in _BY_WORD}
+STANCE_BY_WORD = {word: stance for stance, word in STANCE_WORDS.items()}
+STANCE_CHOICES = {word: word for word in STANCE_BY_WORD}
 
 
-def _word(stance: Stance | None) -> str | None:
+def format_stance(stance: Stance | None) -> str | None:
     return STANCE_WORDS[stance] if stance else None
 
 
@@ -86,7 +84,7 @@ class StanceForm(Form):
     stance = RadioField(
         "Ert ställningstagande",
         [Optional()],
-        choices={**_WORDS, domain.RECUSED_WORD: "Vi anmäler jäv och avstår"},
+        choices={**STANCE_CHOICES, domain.RECUSED_WORD: "Vi anmäler jäv och avstår"},
     )
     ore = MoneyField(
         "Belopp som ni tillstyrker", description="Bara när ni tillstyrker till en del."
@@ -110,7 +108,7 @@ class StanceForm(Form):
     @classmethod
     def for_opinion(cls, opinion: Opinion) -> Self:
         """Return the form filled from what has been written so far."""
-        stance = domain.RECUSED_WORD if opinion.ground else _word(opinion.stance)
+        stance = domain.RECUSED_WORD if opinion.ground else format_stance(opinion.stance)
         stored = {
             "stance": stance,
             "ore": opinion.ore,
@@ -132,7 +130,7 @@ class StanceForm(Form):
             wrong.append((self.ground, "opinion.ground_missing"))
         elif self.stance.data and self.ground.data and not self.recused:
             wrong.append((self.ground, "opinion.ground_alone"))
-        stance = _BY_WORD.get(self.stance.data or "")
+        stance = STANCE_BY_WORD.get(self.stance.data or "")
         if self.ore.data and stance not in {None, Stance.GRANT_IN_PART}:
             wrong.append((self.ore, "opinion.amount_alone"))
         for field, code in wrong:
@@ -143,7 +141,7 @@ class StanceForm(Form):
     def service_kwargs(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
         return super().service_kwargs | {
-            "stance": _BY_WORD.get(self.stance.data or ""),
+            "stance": STANCE_BY_WORD.get(self.stance.data or ""),
             "ground": Ground(self.ground.data) if self.recused and self.ground.data else None,
         }
 
@@ -181,7 +179,7 @@ class RecordOpinionForm(StanceForm, NumbersForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.stance.label.text = "Medlemmens ställningstagande"
-        self.stance.choices = {**_WORDS, domain.RECUSED_WORD: "Anmäler jäv och avstår"}
+        self.stance.choices = {**STANCE_CHOICES, domain.RECUSED_WORD: "Anmäler jäv och avstår"}
         self.ore.label.text = "Belopp som medlemmen tillstyrker"
         self.ore.description = "Bara vid tillstyrkan till en del."
 
@@ -204,7 +202,7 @@ class PositionForm(NumbersForm, EditForm):
 
     where = "ställningstagandet"
 
-    stance = RadioField("Gruppens ställningstagande", [Optional()], choices=_WORDS)
+    stance = RadioField("Gruppens ställningstagande", [Optional()], choices=STANCE_CHOICES)
     ore = MoneyField(
         "Belopp som gruppen tillstyrker", description="Bara vid tillstyrkan till en del."
     )
@@ -220,117 +218,22 @@ class PositionForm(NumbersForm, EditForm):
     @classmethod
     def for_round(cls, found: Preparation) -> PositionForm:
         """Return the form filled from the round, or from what the opinions point to."""
-        stored = {"stance": _word(found.position), "ore": found.position_ore, "notes": found.notes}
+        stored = {
+            "stance": format_stance(found.position),
+            "ore": found.position_ore,
+            "notes": found.notes,
+        }
         form = cls(data=stored | {"text": found.position_text}, version=found.version_id)
         if found.position is None and not form.is_submitted():
             stance, form.ore.data = found.proposed
-            form.stance.data = _word(stance)
+            form.stance.data = format_stance(stance)
         form.stance.flags.optional = False
         return form
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
-        return super().service_kwargs | {"stance": _BY_WORD.get(self.stance.data or "")}
-
-
-class NewMeetingForm(Form):
-    """A group's meeting that is not noted yet."""
-
-    body_id = SelectField("Grupp", [InputRequired("Välj grupp.")])
-    held_on = DateField("Dag", "Fyll i vilken dag gruppen möts.")
-    place = TextField("Plats")
-
-    @classmethod
-    def for_bodies(cls, bodies: Iterable[Body]) -> NewMeetingForm:
-        """Return the form with the groups to choose among."""
-        form = cls()
-        form.body_id.choices = {str(body.id): body.name for body in bodies}
-        return form
-
-
-class GroupMeetingForm(NumbersForm, EditForm):
-    """When and where a group met, who was there, what else came up."""
-
-    where = "anteckningarna"
-    has_unversioned_data = True  # the ticks are of the seats as they are now
-
-    held_on = DateField("Dag", "Fyll i vilken dag gruppen möts.")
-    place = TextField("Plats")
-    seated = MultiCheckboxField(
-        "Närvarande", description="De som inte är markerade står som frånvarande i rapporten."
-    )
-    others = LongTextField(
-        "Fler närvarande",
-        limit=2_000,
-        description="Ett namn på varje rad, till exempel Ann Ek, Norrsele kommun.",
-    )
-    other_points = LongTextField(
-        "Övriga punkter",
-        limit=20_000,
-        description="En rad som börjar med bindestreck blir en punkt.",
-    )
-
-    @classmethod
-    def for_meeting(cls, meeting: GroupMeeting, seats: Sequence[SeatRow]) -> GroupMeetingForm:
-        """Return the form filled from a meeting; nobody noted yet means that all were there."""
-        names = list(dict.fromkeys(_line(seat) for seat in seats))
-        noted = f"{meeting.present}\n{meeting.absent}".splitlines()
-        new = [name for name in names if name not in noted]
-        present = [
-            line if line in names else _called_now(line, new)
-            for line in meeting.present.splitlines()
-            if line.strip()
-        ]
-        untouched = not present and not meeting.absent
-        seated = names if untouched else [name for name in names if name in present]
-        others = "\n".join(line for line in present if line not in names)
-        form = cls(obj=meeting, data={"seated": seated, "others": others})
-        form.seated.choices = {name: name for name in names}
-        return form
-
-    @property
-    def service_kwargs(self) -> dict[str, Any]:
-        """Return what was typed, as the services want it."""
-        choices = [str(name) for name in self.seated.choices or ()]
-        chosen = [name for name in choices if name in (self.seated.data or ())]
-        others = [line.strip() for line in (self.others.data or "").splitlines() if line.strip()]
-        return {
-            "version": self.version.data or 0,
-            "held_on": self.held_on.data,
-            "place": self.place.data or "",
-            "present": "\n".join([*chosen, *others]),
-            "absent": "\n".join(name for name in choices if name not in chosen),
-            "other_points": self.other_points.data or "",
-        }
-
-
-def _line(seat: SeatRow) -> str:
-    """Return "Gun Berg, Norrsele kommun"."""
-    return ", ".join(filter(None, (seat.name, seat.member_organisation)))
-
-
-def _called_now(line: str, new: Sequence[str]) -> str:
-    """Return the line of a seat whose holder or member has got another name since it was noted."""
-    name, _, member = line.partition(", ")
-    for one in new:
-        now, _, there = one.partition(", ")
-        if now == name or (there == member and set(now.split()) & set(name.split())):
-            return one
-    return line
-
-
-class MatterForm(Form):
-    """A matter to take up in a group's meeting."""
-
-    preparation_id = SelectField("Ärende", [InputRequired("Välj ett ärende.")])
-
-    @classmethod
-    def for_matters(cls, matters: Iterable[Preparation]) -> MatterForm:
-        """Return the form with the matters to choose among."""
-        form = cls()
-        form.preparation_id.choices = {str(one.id): one.application.name for one in matters}
-        return form
+        return super().service_kwargs | {"stance": STANCE_BY_WORD.get(self.stance.data or "")}
 
 
 class AgendaForm(forms.Form):

@@ -1,0 +1,210 @@
+"""A preparatory group's meeting: its applications side by side, the positions, the report."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from functools import partial
+from typing import Any
+
+from flask import render_template, request
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.funding.applications import routes
+from app.funding.applications.models import GroupMeeting, Preparation
+from app.funding.applications.notifications import letter_place
+from app.funding.applications.policies import (
+    KEEP_GROUPS,
+    READ_GROUPS,
+)
+from app.funding.applications.queries import access, counting_answers
+from app.funding.preparation import queries
+from app.funding.preparation.documents import report_context
+from app.funding.preparation.forms.group_meetings import (
+    GroupMeetingForm,
+    MatterForm,
+    NewMeetingForm,
+)
+from app.funding.preparation.services import opinions
+from app.funding.preparation.services import rounds as services
+from app.funding.preparation.services.opinions import may_see, notes_place
+from app.kernel.core import clock
+from app.kernel.core.actor import is_auditor, is_office
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.forms import Form, coerce_id
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+
+_LIST = "/grupper"
+_ONE = f"{_LIST}/<int:meeting_id>"
+
+
+def _read(meeting_id: int) -> GroupMeeting:
+    """Return a meeting for somebody who may read it; another group's does not exist."""
+    found = queries.group_meeting(db.session(), meeting_id)
+    if not require_actor().may(READ_GROUPS, found.body_id):
+        raise NotFound
+    return found
+
+
+def _hidden(rounds: Iterable[Preparation]) -> frozenset[int]:
+    """Return the rounds whose outcome waits for the person's own opinion (rule PREP)."""
+    session, actor = db.session(), require_actor()
+    if actor.may(KEEP_GROUPS):
+        return frozenset()
+    return frozenset(
+        one.id
+        for one in rounds
+        if not may_see(session, actor=actor, access=access(session, one.application), round_=one)
+    )
+
+
+def _reported(meeting_id: int) -> GroupMeeting:
+    """Return a meeting whose report the person may read: nothing in it waits for an opinion."""
+    found = _read(meeting_id)
+    if _hidden(queries.treated(db.session(), meeting_id)):
+        raise NotFound
+    return found
+
+
+@routes.pages.get(_LIST)
+@requires(READ_GROUPS)
+def group_meetings() -> ViewResponse:
+    """List the meetings of the groups that the person may read of."""
+    session, actor = db.session(), require_actor()
+    everything = is_office(actor, None) or is_auditor(actor, None)
+    own = [body_id for _, body_id in sorted(actor.seats, key=str) if body_id is not None]
+    return render_template(
+        "funding/preparation/group_meetings.html",
+        meetings=queries.group_meetings(session, None if everything else own),
+        matters=queries.matters_by_meeting(session),
+        today=clock.today(),
+        may_keep=actor.may(KEEP_GROUPS),
+    )
+
+
+@routes.pages.route(f"{_LIST}/ny", methods=GET_POST)
+@requires(KEEP_GROUPS)
+def group_meeting_new() -> ViewResponse:
+    """Note a meeting of a group."""
+    form = NewMeetingForm.for_bodies(queries.list_groups(db.session()))
+    if form.validate_on_submit() and (
+        made := form.run_for_result(
+            opinions.create_meeting,
+            actor=require_actor(),
+            body_id=int(form.body_id.data),
+            held_on=form.held_on.data or clock.today(),
+            place=form.place.data or "",
+        )
+    ):
+        return flash_and_redirect(
+            "Mötet är upplagt.", "applications.group_meeting", meeting_id=made.id
+        )
+    return form.render("funding/preparation/group_meeting_new.html")
+
+
+@routes.pages.route(_ONE, methods=GET_POST)
+@requires(READ_GROUPS)
+def group_meeting(meeting_id: int) -> ViewResponse:
+    """One form saves the attendance and every position, or nothing."""
+    session, meeting = db.session(), _read(meeting_id)
+    keeper = require_actor().may(KEEP_GROUPS)
+    if request.method == "POST" and not keeper:
+        raise NotFound
+    rounds = queries.treated(session, meeting.id)
+    seats = organisation.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
+    form = GroupMeetingForm.for_meeting(meeting, seats)
+    if keeper:
+        form.add_positions(rounds)
+    save = form.explaining(notes_place(meeting_id), partial(_save_meeting, form=form))
+    if form.run_on_submit(save, meeting_id=meeting_id):
+        return _after_saving(meeting)
+    addable = queries.addable(session, meeting) if keeper else []
+    unassigned = queries.list_unassigned(session) if keeper else []
+    return form.render(
+        "funding/preparation/group_meeting.html",
+        meeting=meeting,
+        keeper=keeper,
+        rounds=rounds,
+        answers={row.id: counting_answers(session, row.application_id) for row in rounds},
+        hidden=_hidden(rounds),
+        is_held=meeting.held_on <= clock.today(),
+        matter_form=MatterForm.for_matters(addable, unassigned) if addable or unassigned else None,
+    )
+
+
+def _save_meeting(session: Session, *, form: GroupMeetingForm, **values: Any) -> None:
+    opinions.save_meeting(session, **values)
+    for position in form.submitted_positions:
+        application = position.round.application
+        with position.catch_domain_errors():
+            position.explaining(letter_place(application), services.set_position)(
+                session,
+                actor=require_actor(),
+                application_id=application.id,
+                version=position.expected_version,
+                **position.service_kwargs,
+            )
+    if form.summary_errors:
+        raise DomainError("group.nothing_saved")
+
+
+def _after_saving(meeting: GroupMeeting) -> ViewResponse:
+    if request.form.get("do") != "report":
+        return flash_and_redirect("Mötet är sparat.", ".group_meeting", meeting_id=meeting.id)
+    file, form = meeting.file_version, Form()
+    is_current = file is not None and file.data == report_context(db.session(), meeting)
+    if is_current or form.run_service(
+        opinions.make_report, actor=require_actor(), meeting_id=meeting.id
+    ):
+        return redirect_to(".group_report", meeting_id=meeting.id)
+    form.flash_errors()
+    return flash_and_redirect("Mötet är sparat.", ".group_meeting", meeting_id=meeting.id)
+
+
+@routes.pages.post(f"{_ONE}/arende")
+@requires(KEEP_GROUPS)
+def group_matter(meeting_id: int) -> ViewResponse:
+    """Take a matter up in the meeting, or off it. Nothing is sent."""
+    do, _, number = request.form.get("do", "").partition(":")
+    chosen, actor = number or request.form.get("preparation_id", ""), require_actor()
+    with db.transaction() as session:
+        if chosen.startswith(MatterForm.UNASSIGNED):
+            application_id = coerce_id(chosen.removeprefix(MatterForm.UNASSIGNED))
+            services.assign_to_meeting(
+                session, actor=actor, meeting_id=meeting_id, application_id=application_id
+            )
+        else:
+            act = opinions.remove_matter if do == "remove" else opinions.add_matter
+            act(session, actor=actor, meeting_id=meeting_id, preparation_id=coerce_id(chosen))
+    return redirect_to("applications.group_meeting", meeting_id=meeting_id, _anchor="arenden")
+
+
+@routes.pages.route(f"{_ONE}/rapport", methods=GET_POST)
+@requires(READ_GROUPS)
+def group_report(meeting_id: int) -> ViewResponse:
+    """Show the group's report as things stand, and make it in Word for the office."""
+    meeting = _reported(meeting_id)
+    keeper = require_actor().may(KEEP_GROUPS)
+    form = Form()
+    if keeper and form.run_on_submit(opinions.make_report, meeting_id=meeting_id):
+        told = "Rapporten är gjord och registrerad."
+        return flash_and_redirect(told, "applications.group_report", meeting_id=meeting_id)
+    file = meeting.file_version
+    shown = report_context(db.session(), meeting)
+    return form.render(
+        "funding/preparation/group_report.html",
+        meeting=meeting,
+        d=shown,
+        file=file,
+        same=file is not None and file.data == shown,
+        keeper=keeper,
+    )
+
+
+@routes.pages.get(f"{_ONE}/rapport.docx")
+@requires(READ_GROUPS)
+def group_report_file(meeting_id: int) -> ViewResponse:
+    """Give the group's report as it was made."""
+    return routes.stored(_reported(meeting_id).file_version)
