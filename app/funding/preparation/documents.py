@@ -65,14 +65,7 @@ def _matter(number: int, found: Preparation) -> Context:
         "rubrik": matter.name,
         "dnr": matter.case_number,
         "sokande": f"{matter.organisation} söker {applied}.",
-        "anteckningar": [
-            *parse_prose(found.notes, pasted=True),
-            *(
-                {"stycke": f"Yttrande från {row.organisation}: {opinion_word(row)}. {row.receipt}"}
-                for row in found.opinions
-                if row.by_office and row.state is OpinionState.SENT
-            ),
-        ],
+        "anteckningar": [*parse_prose(found.notes, pasted=True), *_list_receipts(found)],
         "jav": [
             f"{one.organisation} har anmält jäv. {one.receipt}".strip()
             for one in found.opinions
@@ -83,6 +76,15 @@ def _matter(number: int, found: Preparation) -> Context:
         "skal": parse_prose(found.position_text, pasted=True),
         "utan_stallning": "" if stands else f"{found.group} har inte tagit ställning.",
     }
+
+
+def _list_receipts(round_: Preparation) -> list[dict[str, str]]:
+    """Say which opinions the office entered. Their stances alone would give a skewed picture."""
+    return [
+        {"stycke": f"Yttrande från {opinion.organisation}: {opinion.receipt}"}
+        for opinion in round_.opinions
+        if opinion.by_office and opinion.state is OpinionState.SENT
+    ]
 
 
 def position_clause(found: Preparation, name: str) -> str:

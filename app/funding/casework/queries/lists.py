@@ -19,6 +19,7 @@ from app.funding.applications import domain, models, queries
 from app.funding.applications.models import Application, AppliedYear, Call, Submission
 from app.funding.applications.queries import visible
 from app.funding.casework.domain.lists import COLUMNS, OUTCOMES_OF, STATES_OF, Listed, Wanted
+from app.funding.casework.domain.own_answers import Submitted
 from app.funding.casework.models import SavedView
 from app.funding.ledger.domain import Ledger, Measure
 from app.funding.ledger.queries import read_grants
@@ -111,6 +112,21 @@ def _narrowing(wanted: Wanted) -> Iterator[ColumnElement[bool]]:
     if wanted.municipality:
         there = models.ApplicationPlace.municipality == wanted.municipality
         yield Application.id.in_(select(models.ApplicationPlace.application_id).where(there))
+
+
+def map_own_forms(session: Session, application_ids: Collection[int]) -> dict[int, Submitted]:
+    """Return the form and answers last submitted, for those that came with a call's own form."""
+    latest = select(func.max(Submission.id)).group_by(Submission.application_id)
+    submissions = session.scalars(
+        select(Submission).where(
+            Submission.id.in_(latest), Submission.application_id.in_(application_ids)
+        )
+    )
+    return {
+        row.application_id: (row.form, row.content["sections"])
+        for row in submissions
+        if row.own_form
+    }
 
 
 def pipeline(session: Session, actor: Actor) -> list[Listed]:

@@ -10,6 +10,7 @@ from werkzeug.datastructures import MultiDict
 from app.funding.applications import policies, routes
 from app.funding.applications.domain import DIRECTION_WORDS, KIND_WORDS, OFFICE_WORDS
 from app.funding.casework.domain import lists as list_rules
+from app.funding.casework.domain import own_answers
 from app.funding.casework.domain.lists import Bar, Listed, Span
 from app.funding.casework.forms import ListForm, ViewForm
 from app.funding.casework.queries import lists
@@ -90,16 +91,16 @@ def export(suffix: str) -> Response:
     """Send the list as it is narrowed, as a workbook or as CSV for Excel."""
     session = db.session()
     wanted = _list_form(request.args).to_wanted()
-    rows = map(
-        list_rules.export_row, lists.applications(session, require_actor(), wanted, page=None)
-    )
+    listed = lists.applications(session, require_actor(), wanted, page=None)
+    ids = [row.id for row in listed]
+    questions, answers = own_answers.build_columns(ids, lists.map_own_forms(session, ids))
+    head = (*list_rules.EXPORT_HEAD, *questions)
+    rows = [(*list_rules.export_row(row), *own) for row, own in zip(listed, answers, strict=True)]
     today = clock.today()
     name = f"ansokningar-{today.isoformat()}.{suffix}"
     if suffix == "csv":
-        return download(
-            to_csv(list_rules.EXPORT_HEAD, rows), filename=name, media_type=CSV_MIMETYPE
-        )
-    content = to_xlsx("Ansökningar", list_rules.EXPORT_HEAD, rows, made_on=today)
+        return download(to_csv(head, rows), filename=name, media_type=CSV_MIMETYPE)
+    content = to_xlsx("Ansökningar", head, rows, made_on=today)
     return download(content, filename=name, media_type=XLSX_MIMETYPE)
 
 

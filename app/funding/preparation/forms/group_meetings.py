@@ -42,7 +42,7 @@ class MeetingPositionForm(PositionForm, InlineConflictForm):
 
     round: Preparation
 
-    stance = SelectField(
+    stance = SelectField(  # type: ignore[assignment]  # a stance can be unchosen in a list
         "Gruppens ställningstagande", [Optional()], choices={"": "Inget ännu", **STANCE_CHOICES}
     )
 
@@ -64,7 +64,7 @@ class MeetingPositionForm(PositionForm, InlineConflictForm):
             meta={"csrf": False},
         )
         form.round = round_
-        form.stance.flags.optional = False
+        form.stance.flags.optional = form.text.flags.optional = False
         return form
 
     @property

@@ -118,7 +118,13 @@ def list_files(
 
 
 def submit_opinion(
-    session: Session, *, holder: LinkHolder, opinion: Opinion, ground: Ground | None, **values: Any
+    session: Session,
+    /,
+    *,
+    holder: LinkHolder,
+    opinion: Opinion,
+    ground: Ground | None,
+    **values: Any,
 ) -> None:
     """Save and send in one step; takes the values and raises the errors of ``save_opinion``."""
     common: dict[str, Any] = {"actor": holder, "opinion_id": opinion.id}

@@ -253,7 +253,7 @@ def set_position(
 
 
 def close(
-    session: Session, *, actor: Actor | None, application_id: int, **facts: bool
+    session: Session, /, *, actor: Actor | None, application_id: int, **facts: bool
 ) -> Application:
     """End the preparation: the application is ready for the board. ``facts`` go to ``advance``.
 

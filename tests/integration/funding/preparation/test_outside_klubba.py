@@ -54,7 +54,7 @@ def test_an_opinion_by_telephone_is_marked_in_brief_and_report(
     row = briefs.brief(db_session, application)["yttranden"][0]
     assert (row["yttrande"], row["skal"]) == ("Avstyrker", f"För dyr.\n{RECEIPT}")
     assert documents.report_context(db_session, round_.meeting)["arenden"][0]["anteckningar"] == [
-        {"stycke": f"Yttrande från Arbetsförmedlingen: Avstyrker. {RECEIPT}"}
+        {"stycke": f"Yttrande från Arbetsförmedlingen: {RECEIPT}"}
     ]
     assert not db_session.scalars(select(OutboxMessage)).all()
     sign_in(client, world.group_users[1])

@@ -1,0 +1,23 @@
+"""The calls' own questions as columns of the export."""
+
+from datetime import date
+
+from app.funding.applications.domain.form import Sort
+from app.funding.applications.domain.tailoring import FILES, MORE, OwnQuestion, TailoredForm
+from app.funding.casework.domain.own_answers import build_columns
+from app.kernel.text.table_writer import Ore
+
+
+def test_calls_share_a_column_and_answers_keep_their_type():
+    rent, start = OwnQuestion("Hyra", Sort.MONEY), OwnQuestion("Start", Sort.DAY)
+    first = TailoredForm(own=((MORE, rent), (FILES, OwnQuestion("Stadgar"))))
+    second = TailoredForm(own=((MORE, start), (MORE, rent)))
+    submitted = {
+        1: (first, {MORE: {rent.name: 0}}),
+        3: (second, {MORE: {start.name: "2027-01-04", rent.name: 500_00}}),
+    }
+
+    assert build_columns([1, 2, 3], submitted) == (
+        ["Hyra", "Start"],
+        [(Ore(0), None), (None, None), (Ore(500_00), date(2027, 1, 4))],
+    )
