@@ -45,6 +45,7 @@ ELSEWHERE = {
         "activity": "what the budget and the books of this association point at",
         "initiative": "followed up where the money is paid",
         "initiative_extension": "followed up where the money is paid",
+        "opinion_link": "opens the round in this installation only",
         "payment_part": "followed up where the money is paid",
     },
 }

@@ -154,7 +154,7 @@ class ApplicationMatter(Matter):
             proposal.meeting_on = held_on
         if self._has_group_position():
             rounds.close(
-                self.session, actor=actor, application_id=self.application.id, completion_open=False
+                self.session, actor=actor, application_id=self.application.id, is_on_agenda=True
             )
         if self.application.state is ApplicationState.READY_FOR_BOARD:
             services.advance(

@@ -253,24 +253,28 @@ def set_position(
 
 
 def close(
-    session: Session, /, *, actor: Actor | None, application_id: int, **facts: bool
+    session: Session, *, actor: Actor | None, application_id: int, is_on_agenda: bool = False
 ) -> Application:
-    """End the preparation: the application is ready for the board. ``facts`` go to ``advance``.
+    """End the preparation: the application is ready for the board.
 
     Raises:
         DomainError: ``preparation.none_open``; ``transition.blocked`` without the group's
-            position, or while a completion is waited for.
+            position, or while a completion is waited for, unless the case ``is_on_agenda`` already.
     """
-    found = opinions.going_on(rows.open_preparation(session, application_id))
-    event, sentence = (
+    round_ = opinions.going_on(rows.open_preparation(session, application_id))
+    advance(
+        session,
+        actor,
+        round_.application,
         application_domain.ApplicationEvent.MAKE_READY,
-        f"avslutade beredningen i {found.body.name}",
+        f"avslutade beredningen i {round_.group}",
+        opinions_open=round_.position is None,
+        completion_open=not is_on_agenda
+        and queries.open_request(session, application_id) is not None,
     )
-    facts["opinions_open"] = found.position is None
-    advance(session, actor, found.application, event, sentence, reason="", **facts)
-    found.closed_at = clock.now()
-    links.revoke_links(session, found)
-    return found.application
+    round_.closed_at = clock.now()
+    links.revoke_links(session, round_)
+    return round_.application
 
 
 def go_without(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:

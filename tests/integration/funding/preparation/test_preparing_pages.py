@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from app.funding.applications import queries as all_queries
@@ -48,7 +50,7 @@ def test_the_office_gives_an_application_to_a_group(client, sign_in, db_session,
     assert len(mails) == 5
     assert mails[0].heading == "Att yttra sig om: Vägen vidare"
     assert "senast den 20 februari 2017" in mails[0].body
-    assert page_of(made, "/yttrande") in mails[0].body
+    assert client.get(re.findall(r"/svara/yttrande/\S+", mails[0].body)[0]).status_code == 200
 
 
 @pytest.mark.parametrize(

@@ -20,7 +20,7 @@ class TestWorkspace:
         [
             (S.SUBMITTED, "Inkommen", "Registrera ansökan"),
             (S.REGISTERED, "Registrerad", "Lämna till beredning"),
-            (S.IN_PREPARATION, "Under beredning", "Läs yttrandena"),
+            (S.IN_PREPARATION, "Under beredning", "Lämna till beredning"),
         ],
     )
     def test_the_office_sees_where_it_is_and_the_one_next_step(
