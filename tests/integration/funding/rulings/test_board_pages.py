@@ -178,7 +178,7 @@ def test_the_agenda_page_says_what_is_missing(office, db_session, world, applica
     assert "Inget sammanträde är planerat" in office.get(address).text
     application.state = ApplicationState.IN_PREPARATION
     db_session.flush()
-    assert "inte klar för styrelsen" in office.get(address).text
+    assert address.replace("/dagordning", "/beredning/ny") in office.get(address).text
 
 
 def test_item_and_minutes_show_the_application_and_who_may_be_recused(
