@@ -18,14 +18,28 @@ class OpinionEvent(StrEnum):
 
     SEND = "send"
     RECUSE = "recuse"
+    UNDO = "undo"
 
 
-OPINION_MACHINE: StateMachine[OpinionState, OpinionEvent, None] = StateMachine(
+@dataclass(frozen=True, slots=True)
+class OpinionFacts:
+    by_office: bool
+
+
+def _entered_by_office(facts: OpinionFacts | None) -> str | None:
+    return None if facts and facts.by_office else "opinion.not_by_office"
+
+
+OPINION_MACHINE: StateMachine[OpinionState, OpinionEvent, OpinionFacts | None] = StateMachine(
     "opinion",
     OpinionState.OPEN,
     [
         Transition(OpinionState.OPEN, OpinionEvent.SEND, OpinionState.SENT),
         Transition(OpinionState.OPEN, OpinionEvent.RECUSE, OpinionState.RECUSED),
+        Transition(OpinionState.SENT, OpinionEvent.UNDO, OpinionState.OPEN, (_entered_by_office,)),
+        Transition(
+            OpinionState.RECUSED, OpinionEvent.UNDO, OpinionState.OPEN, (_entered_by_office,)
+        ),
     ],
 )
 
@@ -72,13 +86,19 @@ SENTENCES = {
         "Du har ingen plats för den medlemmen i gruppen, så du kan inte lämna dess yttrande."
     ),
     "opinion.locked": "Yttrandet är skickat och låst. Det går inte att ändra.",
+    "opinion.received_in_future": "Datumet har inte varit ännu. Ange när yttrandet kom in.",
+    "opinion.not_by_office": "Bara ett yttrande som kansliet har registrerat går att ångra.",
+    "preparation.due_without_opinions": (
+        "Gruppen ombeds inte att yttra sig skriftligt. Ta bort sista dagen för yttranden."
+    ),
+    "preparation.nobody_to_ask": "Ingen som ska yttra sig har en e-postadress.",
     "opinion.changed": "Yttrandet har ändrats sedan du läste det. Öppna det och läs det igen.",
     "opinion.stance_missing": "Välj vad er organisation säger om ansökan.",
     "opinion.amount_missing": "Fyll i det belopp som ni tillstyrker.",
     "opinion.amount_not_part": (
         "Ansökan gäller {applied}. Ett belopp till en del är större än noll och mindre än det."
     ),
-    "opinion.text_missing": "Skriv skälen, så att sökanden och styrelsen förstår ställningen.",
+    "opinion.text_missing": "Skriv skälen, så att sökanden och styrelsen förstår er bedömning.",
     "opinion.ground_missing": "Välj vad jävet beror på.",
     "opinion.ground_alone": "Välj att ni anmäler jäv och avstår, eller Inget jäv här.",
     "opinion.amount_alone": "Välj att ni tillstyrker till en del, eller ta bort beloppet.",
@@ -87,7 +107,16 @@ SENTENCES = {
         "handling och får inte innehålla uppgifter om enskilda deltagare. Ta bort numret, eller "
         "spara och skriv vad det är i stället."
     ),
+    "opinion.number_by_link": (
+        "Texten innehåller {number}, som ser ut som ett personnummer. Yttrandet blir en allmän "
+        "handling. Ta bort numret."
+    ),
     "group.day_taken": "{body} har redan ett möte den {day}. Öppna det i stället.",
+    "group.nothing_saved": "Inget är sparat ännu. Rätta det som anges här och spara igen.",
+    "group.round_closed": (
+        "Beredningen av {name} har avslutats sedan du öppnade sidan, så det ställningstagandet går "
+        "inte att ändra. Spara igen för att spara resten."
+    ),
     "group.matter_elsewhere": "Ärendet hör till en annan grupp.",
     "group.nobody_present": "Fyll i vilka som var med innan rapporten görs.",
     "group.in_future": "Mötet är den {day} och har inte varit ännu. Gör rapporten efter mötet.",
@@ -98,6 +127,14 @@ SENTENCES = {
 TO_GROUP = "Att yttra sig om: "
 TO_GROUP_NO_MORE = "Inget yttrande behövs: "
 """How the headings begin of mails to those who prepare; the applicant's page leaves them out."""
+
+
+@dataclass(frozen=True, slots=True)
+class LinkHolder:
+    """Somebody who acts through a personal link. It carries no roles and no permissions."""
+
+    person_id: int
+    name: str
 
 
 def check_stance(stance: Stance | None, ore: int | None, text: str, applied_ore: int) -> int | None:
@@ -119,7 +156,9 @@ def check_stance(stance: Stance | None, ore: int | None, text: str, applied_ore:
     return ore if stance is Stance.GRANT_IN_PART else None
 
 
-def check_due(due_on: date | None, meets_on: date | None, *, today: date) -> None:
+def check_due(
+    due_on: date | None, meets_on: date | None, *, today: date, meeting_only: bool = False
+) -> None:
     """Refuse a last day for opinions that has been, or that comes after the group's meeting.
 
     Raises:
@@ -127,6 +166,8 @@ def check_due(due_on: date | None, meets_on: date | None, *, today: date) -> Non
     """
     if due_on is None:
         return
+    if meeting_only:
+        raise DomainError("preparation.due_without_opinions", field="due_on")
     if due_on < today:
         raise DomainError("preparation.due_passed", field="due_on")
     if meets_on is not None and due_on > meets_on:

@@ -8,9 +8,11 @@ from datetime import date, datetime
 from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select
 from sqlalchemy.orm import Session, aliased, contains_eager, joinedload, selectinload
 
-from app.association.accounts.models import Person
+from app.association.accounts.models import Person, User
+from app.association.organisation import queries as organisation
+from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body, MemberOrganisation, Seat
-from app.association.register.models import Record, RecordFile
+from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import Document, FileVersion
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationState, OpinionState, changes
@@ -22,6 +24,7 @@ from app.funding.applications.models import (
     Preparation,
 )
 from app.funding.applications.queries import TOPIC
+from app.funding.preparation.models import OpinionLink
 from app.funding.rulings.domain import Stage
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.core import clock
@@ -100,8 +103,62 @@ def opinion(session: Session, opinion_id: int) -> Opinion:
     return db.or_404(session.get(Opinion, opinion_id))
 
 
+def find_link(session: Session, token_hash: str) -> OpinionLink | None:
+    """Return the link with this hash, if its round is open."""
+    return session.scalar(
+        select(OpinionLink)
+        .join(Preparation, Preparation.id == OpinionLink.preparation_id)
+        .join(Application, Application.id == Preparation.application_id)
+        .where(OpinionLink.token_hash == token_hash, _GOES_ON)
+    )
+
+
+def has_closed_login(session: Session, person_id: int) -> bool:
+    closed = select(User.id).where(User.person_id == person_id, User.closed_at.is_not(None))
+    return session.scalar(closed) is not None
+
+
+_HAS_MARK = (Case.confidentiality_provision != "") | (Record.confidentiality_provision != "")
+
+
+def is_confidential(session: Session, application: Application) -> bool:
+    """Say whether its case, a record in it, or an application that it extends is marked (O3)."""
+    marked = (
+        select(Case.id)
+        .outerjoin(Record, Record.case_id == Case.id)
+        .where(Case.id == application.case_id, _HAS_MARK)
+    )
+    if session.scalar(marked.limit(1)) is not None:
+        return True
+    return application.extends is not None and is_confidential(session, application.extends)
+
+
+def list_confidential_files(session: Session, checksums: Collection[str]) -> set[str]:
+    """Return those of the SHA-256 checksums that are marked anywhere in the register."""
+    return set(
+        session.scalars(
+            select(FileVersion.sha256)
+            .join(RecordFile, RecordFile.file_version_id == FileVersion.id)
+            .join(Record, Record.id == RecordFile.record_id)
+            .join(Case, Case.id == Record.case_id)
+            .where(FileVersion.sha256.in_(checksums), _HAS_MARK)
+        )
+    )
+
+
 def _of_day(day: date) -> ColumnElement[bool]:
     return and_(Seat.valid_from <= day, or_(Seat.valid_to.is_(None), Seat.valid_to >= day))
+
+
+def list_groups(session: Session) -> list[Body]:
+    bodies = organisation.bodies(session, clock.today())
+    return [body for body in bodies if body.kind is BodyKind.PREPARATORY]
+
+
+def list_unassigned(session: Session) -> Sequence[Application]:
+    """Return the registered applications that no group is preparing."""
+    registered = select(Application).filter_by(state=ApplicationState.REGISTERED)
+    return session.scalars(registered.order_by(Application.id)).all()
 
 
 def seated_members(session: Session, *, body_id: int, day: date) -> Sequence[MemberOrganisation]:
@@ -192,7 +249,7 @@ def asked_of(session: Session, person_id: int, day: date) -> list[AskedRow]:
         .join(MemberOrganisation, MemberOrganisation.id == Opinion.member_organisation_id)
         .join(Body, Body.id == Preparation.body_id)
         .outerjoin(GroupMeeting, GroupMeeting.id == Preparation.meeting_id)
-        .where(mine)
+        .where(mine, ~Preparation.meeting_only | (Opinion.state != OpinionState.OPEN))
         .order_by(Preparation.id.desc(), Opinion.position, Opinion.id)
     )
     return db.fetch_all(session, AskedRow, statement)
@@ -289,7 +346,7 @@ class ReadyRow:
 
 
 def ready(session: Session) -> list[ReadyRow]:
-    """Return the applications that are ready for the board and stand on no agenda, oldest first."""
+    """Return the applications whose preparation is done and that are on no agenda, oldest first."""
     ended = (
         select(func.count())
         .where(
@@ -308,10 +365,16 @@ def ready(session: Session) -> list[ReadyRow]:
         proposal.stage == Stage.PROPOSAL,
         proposal.round == ended + 1,
     )
+    has_position = Application.id.in_(
+        select(Preparation.application_id).where(
+            Preparation.closed_at.is_(None), Preparation.position.is_not(None)
+        )
+    )
     rows = session.execute(
         select(Application.case_id, Application.name, TOPIC.label("topic"), proposed.label("made"))
         .where(
-            Application.state == domain.ApplicationState.READY_FOR_BOARD,
+            (Application.state == ApplicationState.READY_FOR_BOARD)
+            | ((Application.state == ApplicationState.IN_PREPARATION) & has_position),
             Application.case_id.is_not(None),
         )
         .order_by(Application.id)

@@ -19,7 +19,7 @@ from app.funding.applications.services import IN_OPINION, advance, note, refuse_
 from app.funding.preparation import domain
 from app.funding.preparation import queries as rows
 from app.funding.preparation.domain import Sitting
-from app.funding.preparation.services import opinions
+from app.funding.preparation.services import links, opinions
 from app.funding.rulings.domain import asked
 from app.funding.rulings.queries import matter_of
 from app.kernel.core import clock
@@ -32,13 +32,9 @@ if TYPE_CHECKING:
     from app.association.organisation.models import Body
 
 
-def ask(
-    session: Session, *, application: Application, body: Body, by_when: date | None, link: str
-) -> int:
-    """Tell everybody who speaks for a member in the group; return how many mails there are.
-
-    ``link`` is the whole address of the page where the opinion is written.
-    """
+def request_opinions(session: Session, round_: Preparation) -> int:
+    """Mail those who have not answered, each with a link of their own; return how many."""
+    application, by_when = round_.application, round_.by_when
     what, ends = asked(matter_of(application), application.applied_ore), ""
     earlier = application.extends
     if (
@@ -48,21 +44,42 @@ def ask(
     ):
         ends = f" Insatsen är beviljad till och med den {format_day(earlier.ends_on)}."
     due = f" senast den {format_day(by_when)}" if by_when else ""
-    return notifications.mail(
-        session,
-        application,
-        f"{domain.TO_GROUP}{application.name}",
+    text = (
         f"{what}{ends}\n\n"
-        f"{body.name} bereder ansökan, och varje medlem i gruppen yttrar sig{due}. Ni som "
-        "företräder samma medlem lämnar ett yttrande tillsammans.\n\n"
-        f"Läs ansökan och skriv yttrandet här:\n{link}",
-        to=_people(session, body.id),
-        why="är med och bereder",
+        f"{round_.group} bereder ansökan, och varje medlem i gruppen yttrar sig{due}. Ni som "
+        "företräder samma medlem lämnar ett yttrande tillsammans."
     )
+    return sum(
+        notifications.mail(
+            session,
+            application,
+            f"{domain.TO_GROUP}{application.name}",
+            text,
+            last=links.issue_link(session, round_, seat),
+            to=[Recipient(seat.name, seat.email)],
+            why="är med och bereder",
+        )
+        for seat in links.list_unanswered_seats(session, round_)
+    )
+
+
+def request_again(session: Session, *, actor: Actor, application_id: int) -> int:
+    """Send the request again, for instance after an address was corrected; return to how many.
+
+    Raises:
+        DomainError: ``preparation.none_open``, ``preparation.nobody_to_ask``.
+    """
+    round_ = opinions.going_on(rows.open_preparation(session, application_id))
+    if round_.meeting_only or not (count := request_opinions(session, round_)):
+        raise DomainError("preparation.nobody_to_ask")
+    note(session, actor, round_.application, "request_again", "skickade begäran om yttrande igen")
+    return count
 
 
 def call_off(session: Session, *, application: Application, preparation: Preparation) -> None:
     """Tell the same people that the application has been taken back."""
+    if preparation.meeting_only:
+        return
     notifications.mail(
         session,
         application,
@@ -87,13 +104,15 @@ def assign(
     body_id: int,
     meets_on: date | None = None,
     due_on: date | None = None,
-    link: str = "",
+    meeting_only: bool = False,
+    notify: bool = False,
 ) -> Preparation:
     """Give an application to a group: one opinion per member with a seat there today (PREP).
 
     ``meets_on`` is the day of the group's meeting, ``due_on`` the last day for opinions. A round
-    that goes on in another group is laid aside; what has been sent there stays. With a ``link``
-    to the page of the opinion the group's people get a mail.
+    that goes on in another group is laid aside; what has been sent there stays. With ``notify``
+    the group's people get a mail. With ``meeting_only`` the group
+    takes its position at a meeting, which may have been held, and nobody is asked.
 
     Raises:
         DomainError: on ``body_id`` or ``due_on``; ``transition.not_allowed`` or
@@ -102,9 +121,9 @@ def assign(
     application = queries.application(session, application_id)
     body = opinions.group(session, body_id)
     members = rows.seated_members(session, body_id=body.id, day=clock.today())
-    if not members:
+    if not members and not meeting_only:
         raise DomainError("preparation.nobody_seated", field="body_id", body=body.name)
-    domain.check_due(due_on, meets_on, today=clock.today())
+    domain.check_due(due_on, meets_on, today=clock.today(), meeting_only=meeting_only)
     _begin(session, actor, application, body)
     last = rows.last_preparation(session, application.id)
     made = Preparation(
@@ -113,6 +132,7 @@ def assign(
         body_id=body.id,
         meeting=opinions.meeting_of_day(session, actor=actor, body=body, day=meets_on),
         due_on=due_on,
+        meeting_only=meeting_only,
         assigned_at=clock.now(),
         opinions=[
             Opinion(member_organisation_id=member.id, position=place)
@@ -121,9 +141,31 @@ def assign(
     )
     session.add(made)
     session.flush()
-    if link:
-        ask(session, application=application, body=body, by_when=due_on or meets_on, link=link)
+    if notify and not meeting_only:
+        request_opinions(session, made)
     return made
+
+
+def assign_to_meeting(
+    session: Session, *, actor: Actor, meeting_id: int, application_id: int
+) -> Preparation:
+    """Take up a registered application at a group's meeting, without asking for opinions.
+
+    Raises:
+        DomainError: ``transition.not_allowed`` when a group already has it; as :func:`assign`.
+    """
+    meeting = rows.group_meeting(session, meeting_id)
+    state = queries.application(session, application_id).state
+    if state is not application_domain.ApplicationState.REGISTERED:
+        raise DomainError("transition.not_allowed")
+    return assign(
+        session,
+        actor=actor,
+        application_id=application_id,
+        body_id=meeting.body_id,
+        meets_on=meeting.held_on,
+        meeting_only=True,
+    )
 
 
 def _begin(session: Session, actor: Actor, application: Application, body: Body) -> None:
@@ -135,6 +177,7 @@ def _begin(session: Session, actor: Actor, application: Application, body: Body)
     earlier = rows.open_preparation(session, application.id)
     if earlier is not None:
         earlier.closed_at = clock.now()
+        links.revoke_links(session, earlier)
         opinions.leave_meeting(earlier)
     note(session, actor, application, "reassign", f"{sentence} i stället")
 
@@ -153,7 +196,7 @@ def reschedule(
         DomainError: on ``due_on``; ``preparation.none_open``.
     """
     found = opinions.going_on(rows.open_preparation(session, application_id))
-    domain.check_due(due_on, meets_on, today=clock.today())
+    domain.check_due(due_on, meets_on, today=clock.today(), meeting_only=found.meeting_only)
     opinions.move_matter(session, actor, found, meets_on)
     found.due_on = due_on
     when = f"senast den {due_on.isoformat()}" if due_on else "utan sista dag"
@@ -209,22 +252,29 @@ def set_position(
     return found
 
 
-def close(session: Session, *, actor: Actor, application_id: int) -> Application:
+def close(
+    session: Session, *, actor: Actor | None, application_id: int, is_on_agenda: bool = False
+) -> Application:
     """End the preparation: the application is ready for the board.
 
     Raises:
         DomainError: ``preparation.none_open``; ``transition.blocked`` without the group's
-            position, or while a completion is waited for.
+            position, or while a completion is waited for, unless the case ``is_on_agenda`` already.
     """
-    found = opinions.going_on(rows.open_preparation(session, application_id))
-    event, sentence = (
+    round_ = opinions.going_on(rows.open_preparation(session, application_id))
+    advance(
+        session,
+        actor,
+        round_.application,
         application_domain.ApplicationEvent.MAKE_READY,
-        f"avslutade beredningen i {found.body.name}",
+        f"avslutade beredningen i {round_.group}",
+        opinions_open=round_.position is None,
+        completion_open=not is_on_agenda
+        and queries.open_request(session, application_id) is not None,
     )
-    waits = found.position is None
-    advance(session, actor, found.application, event, sentence, opinions_open=waits)
-    found.closed_at = clock.now()
-    return found.application
+    round_.closed_at = clock.now()
+    links.revoke_links(session, round_)
+    return round_.application
 
 
 def go_without(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from app.funding.applications import queries as all_queries
@@ -35,7 +37,7 @@ def page_of(application, rest=""):
 def test_the_office_gives_an_application_to_a_group(client, sign_in, db_session, world, outbox):
     made = create_application(db_session, state=ApplicationState.REGISTERED)
     sign_in(client, world.director)
-    assert "Ge ansökan till en grupp" in client.get(page_of(made)).words
+    assert "Lämna till beredning" in client.get(page_of(made)).words
 
     page = client.get(page_of(made, "/ny"))
     assert "Arbetsförmedlingen, Försäkringskassan" in page.words
@@ -48,7 +50,7 @@ def test_the_office_gives_an_application_to_a_group(client, sign_in, db_session,
     assert len(mails) == 5
     assert mails[0].heading == "Att yttra sig om: Vägen vidare"
     assert "senast den 20 februari 2017" in mails[0].body
-    assert page_of(made, "/yttrande") in mails[0].body
+    assert client.get(re.findall(r"/svara/yttrande/\S+", mails[0].body)[0]).status_code == 200
 
 
 @pytest.mark.parametrize(
@@ -214,7 +216,7 @@ def test_the_office_is_told_when_all_have_answered_and_when_the_day_has_come(
         version=found.version_id,
         stance=Stance.GRANT,
     )
-    assert "Avsluta beredningen av Vägen vidare" in client.get("/oversikt").words
+    assert "Skriv förslag till beslut om Vägen vidare" in client.get("/oversikt").words
 
 
 def test_the_preparation_of_many_rounds_asks_no_more(
