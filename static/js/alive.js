@@ -21,6 +21,7 @@ const wanted = [
   ["[data-carry]", "./carry.js"],
   ["[data-reorder]", "./reorder.js"],
   ["form[data-autosave]", "./autosave.js"],
+  ["[data-rows-page]", "./rows.js"],
   ["[data-room]", "./room.js"],
   ["[data-wall]", "./wall.js"],
   ["[data-editor]", "./keyboard.js"],
@@ -51,7 +52,7 @@ const loaded = new Map();
  */
 export async function enliven(part) {
   const found = wanted
-    .map(([selector, path]) => ({ path, elements: part.querySelectorAll(selector) }))
+    .map(([selector, path]) => ({ path, elements: [...(part.matches?.(selector) ? [part] : []), ...part.querySelectorAll(selector)] }))
     .filter(({ elements }) => elements.length > 0);
   const begin = ({ path, elements }) => elements.forEach((element) => loaded.get(path)?.start(element));
   const later = found.filter(({ path }) => !loaded.has(path));

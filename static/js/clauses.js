@@ -111,6 +111,14 @@ export function start(editor) {
   });
 
   editor.addEventListener("keydown", (event) => {
+    const isPlainEnter = event.key === "Enter" && !(event.shiftKey || event.ctrlKey || event.metaKey || event.isComposing);
+    if (isPlainEnter && !editor.dataset.word && editor.closest(".entry") && event.target.matches("textarea")) {
+      event.preventDefault();
+      const next = event.target.closest("[data-row]").nextElementSibling;
+      if (next) next.querySelector(FIELDS).focus();
+      else if (event.target.value.trim()) editor.querySelector("[data-add]").click();
+      return;
+    }
     const what = { ArrowUp: "up", ArrowDown: "down" }[event.key];
     const row = /** @type {HTMLElement} */ (event.target).closest("[data-row]");
     if (!event.altKey || !what || !row) return;

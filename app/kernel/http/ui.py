@@ -164,6 +164,7 @@ _STYLESHEETS = (
     "components",
     "workspace",
     "editor",
+    "rows",
     "room",
     "application",
     "charts",

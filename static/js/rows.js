@@ -1,0 +1,172 @@
+/**
+ * The agenda and the minutes without page loads. Both are ordinary links and forms that lead back to
+ * the page. This module sends the same requests with fetch, one at a time and after autosave, and
+ * swaps in the page that comes back.
+ *
+ * - A link to the same path and every POST form is handled; `data-leaves` opts out.
+ * - The children of a `[data-region]` are replaced. A child whose id comes back stays in place if it
+ *   is a region itself, has `data-keep` (its form is emptied when sent), or is being written in.
+ * - Focus goes to the row that `data-then` on the button or form names, or the link's anchor: to its
+ *   `[data-focus]` if it has one. Otherwise it stays where it was.
+ * @module rows
+ */
+import { enliven } from "./alive.js";
+import { flush } from "./autosave.js";
+import { released } from "./released.js";
+import { say } from "./saying.js";
+
+const NO_CONTACT = "Ingen kontakt med Klubba. Det du skriver sparas på den här enheten.";
+const FOCUSABLE = "a[href], button, select, textarea, summary, input:not([type=hidden])";
+
+/** @param {Element} element */
+const isBeingWritten = (element) => element.contains(document.activeElement)
+  && document.activeElement.closest("form[data-unsaved]") !== null;
+
+/**
+ * Makes a region's children those of the server's, without moving the ones that stay.
+ * @param {Element} region
+ * @param {Element} fresh
+ * @param {(element: Element) => boolean} stays
+ * @returns {Element[]} the elements that are new on the page
+ */
+function merge(region, fresh, stays) {
+  const added = [];
+  const children = [...fresh.children].map((child) => {
+    const old = [...region.children].find(({ id }) => id && id === child.id);
+    if (old?.matches("[data-region]")) added.push(...merge(old, child, stays));
+    else if (!old || !stays(old)) return added[added.push(document.importNode(child, true)) - 1];
+    return old;
+  });
+  for (const child of [...region.children]) if (!children.includes(child)) child.remove();
+  children.forEach((child, index) => {
+    if (region.children[index] !== child) region.insertBefore(child, region.children[index] ?? null);
+  });
+  return added;
+}
+
+/**
+ * @param {HTMLElement} page
+ * @param {string} rowId the row to go to, if any
+ * @param {string[]} formerIds the element that had focus and those around it, innermost first
+ */
+function moveFocus(page, rowId, formerIds) {
+  const errors = page.querySelector("[data-error-summary]");
+  if (errors) return errors.focus();
+  const row = document.getElementById(rowId);
+  if (!row && page.contains(document.activeElement)) return undefined;
+  const place = row ?? formerIds.map((id) => document.getElementById(id)).find(Boolean);
+  const target = place?.matches(FOCUSABLE) ? place : place?.querySelector("[data-focus]") ?? place?.querySelector(FOCUSABLE);
+  if (row) row.scrollIntoView({ block: row.offsetHeight > innerHeight * 0.8 ? "start" : "nearest" });
+  return target?.focus({ preventScroll: Boolean(row) });
+}
+
+/** @param {Element | null} element */
+const idsAround = (element) => (element ? [element.id, ...idsAround(element.parentElement)].filter(Boolean) : []);
+
+/** @param {HTMLElement} page */
+export function start(page) {
+  let queue = Promise.resolve();
+  let waiting = 0;
+
+  /**
+   * @param {Element} fresh the page as the server gave it
+   * @param {Element} source the link or form that asked for it
+   * @param {string} rowId
+   */
+  async function swap(fresh, source, rowId) {
+    const formerIds = idsAround(document.activeElement);
+    const unfolded = [...page.querySelectorAll("details[id][open]")].map(({ id }) => id);
+    const added = merge(page, fresh, (old) => old.matches("[data-keep]") || (!old.contains(source) && isBeingWritten(old)));
+    for (const id of unfolded) document.getElementById(id)?.setAttribute("open", "");
+    await Promise.all(added.map(enliven));
+    for (const element of added) element.dispatchEvent(new CustomEvent("klubba:swapped", { bubbles: true }));
+    moveFocus(page, rowId, formerIds);
+  }
+
+  /**
+   * @param {Element} source
+   * @param {string} url
+   * @param {FormData | null} body
+   * @param {string} rowId
+   */
+  async function load(source, url, body, rowId) {
+    await Promise.all([...page.querySelectorAll("form[data-autosave]")].map((form) => flush(form)));
+    const response = await fetch(url, body ? { method: "POST", body } : {});
+    const hasAddress = !body || response.redirected;
+    const html = await released(response.text());
+    const main = new DOMParser().parseFromString(html, "text/html").querySelector("main");
+    const fresh = main?.querySelector(`[data-rows-page="${page.dataset.rowsPage}"]`);
+    if (!fresh && (hasAddress || !main)) {
+      // Messages are shown once, so the page that came with them is shown and not fetched again.
+      if (!body || !main?.querySelector(".notice")) return location.assign(response.url);
+      history.pushState(null, "", response.url);
+      addEventListener("popstate", () => location.reload());
+    }
+    if (!fresh) return showOtherPage(main);
+    if (hasAddress) history.replaceState(null, "", response.url + (rowId ? `#${rowId}` : ""));
+    return swap(fresh, source, rowId);
+  }
+
+  /** @type {typeof load} */
+  function enqueue(source, url, body, rowId) {
+    waiting += 1;
+    page.setAttribute("aria-busy", "true");
+    queue = queue.then(() => load(source, url, body, rowId)).then(() => say(page, "", "saved"), () => {
+      say(page, NO_CONTACT, "offline");
+      if (source.closest("[data-keep]")) refill(source, body);
+    }).finally(() => {
+      waiting -= 1;
+      if (!waiting) page.removeAttribute("aria-busy");
+    });
+    return queue;
+  }
+
+  page.addEventListener("click", (event) => {
+    const link = event.target.closest("a[href]:not([data-leaves], [href^='#'])");
+    const isPlain = !(event.ctrlKey || event.metaKey || event.shiftKey || event.altKey || event.defaultPrevented);
+    if (!link || !isPlain || link.origin !== location.origin || link.pathname !== page.dataset.rowsPage) return;
+    event.preventDefault();
+    enqueue(link, link.href, null, link.hash.slice(1));
+  });
+  page.addEventListener("submit", (event) => {
+    const { target: form, submitter } = event;
+    if (event.defaultPrevented || form.method !== "post" || "leaves" in form.dataset || submitter?.matches("[data-leaves]")) return;
+    event.preventDefault();
+    const url = submitter?.getAttribute("formaction") ?? form.getAttribute("action");
+    const isKept = form.closest("[data-keep]") !== null;
+    if (!isKept && form.hasAttribute("data-sending")) return; // a double click is one press
+    form.toggleAttribute("data-sending", true);
+    enqueue(form, url, new FormData(form, submitter), submitter?.dataset.then ?? form.dataset.then ?? "")
+      .finally(() => form.removeAttribute("data-sending"));
+    if (isKept) form.reset();
+  });
+  page.addEventListener("change", ({ target }) => {
+    if (target.matches("[data-submits]")) target.form.requestSubmit();
+  });
+}
+
+/**
+ * Shows an answer that is another page, such as a conflict or a refusal.
+ * @param {HTMLElement} main
+ */
+async function showOtherPage(main) {
+  const adopted = document.importNode(main, true);
+  document.title = main.ownerDocument.title;
+  document.body.className = main.ownerDocument.body.className;
+  document.querySelector("main").replaceWith(adopted);
+  scrollTo(0, 0);
+  adopted.focus();
+  await enliven(adopted);
+  adopted.dispatchEvent(new CustomEvent("klubba:swapped", { bubbles: true }));
+}
+
+/**
+ * Puts back the text of a form that was emptied but could not be sent.
+ * @param {HTMLFormElement} form
+ * @param {FormData} body
+ */
+function refill(form, body) {
+  for (const field of form.querySelectorAll("textarea, input[type=text]")) {
+    field.value = [body.get(field.name), field.value].filter(Boolean).join(field.type === "text" ? " " : "\n");
+  }
+}
