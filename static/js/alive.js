@@ -22,6 +22,7 @@ const wanted = [
   ["[data-reorder]", "./reorder.js"],
   ["form[data-autosave]", "./autosave.js"],
   ["[data-rows-page]", "./rows.js"],
+  ["[data-rows-page]:has([data-agenda])", "./agenda.js"],
   ["[data-room]", "./room.js"],
   ["[data-wall]", "./wall.js"],
   ["[data-editor]", "./keyboard.js"],

@@ -5,7 +5,7 @@
  */
 
 /** @typedef {{name: string, label: string, text: string}} Wrong */
-/** @typedef {{saved_at: string, version?: number | string, hidden?: Record<string, string>, told?: Record<string, string>, parts?: Record<string, string>, address?: string, wrong?: Wrong[]}} Saved */
+/** @typedef {{saved_at: string, version?: number | string, hidden?: Record<string, string>, told?: Record<string, string>, parts?: Record<string, string>, regions?: Record<string, string>, address?: string, wrong?: Wrong[]}} Saved */
 
 /**
  * Takes over what the next save builds on, and the sums that the server has counted.
@@ -20,6 +20,10 @@ export function renew(form, answer) {
     if (place.textContent !== text) place.textContent = text; // or a screen reader says it again
   }
   for (const part of answer.parts ? form.querySelectorAll("[data-part]") : []) part.innerHTML = answer.parts[part.dataset.part];
+  for (const [id, html] of Object.entries(answer.regions ?? {})) {
+    const region = document.getElementById(id);
+    if (region && !region.contains(document.activeElement)) region.innerHTML = html;
+  }
   for (const old of document.querySelectorAll("[data-when-saved]")) old.textContent = old.dataset.whenSaved;
   if (!answer.address || new URL(form.action).pathname === answer.address) return;
   form.action = answer.address;

@@ -6,6 +6,7 @@
  * - A link to the same path and every POST form is handled; `data-leaves` opts out.
  * - The children of a `[data-region]` are replaced. A child whose id comes back stays in place if it
  *   is a region itself, has `data-keep` (its form is emptied when sent), or is being written in.
+ *   Within one that stays, only the parts with an id and `data-renewed` are replaced.
  * - Focus goes to the row that `data-then` on the button or form names, or the link's anchor: to its
  *   `[data-focus]` if it has one. Otherwise it stays where it was.
  * @module rows
@@ -35,6 +36,7 @@ function merge(region, fresh, stays) {
     const old = [...region.children].find(({ id }) => id && id === child.id);
     if (old?.matches("[data-region]")) added.push(...merge(old, child, stays));
     else if (!old || !stays(old)) return added[added.push(document.importNode(child, true)) - 1];
+    else for (const part of child.querySelectorAll("[data-renewed]")) old.querySelector(`#${part.id}`)?.replaceWith(document.importNode(part, true));
     return old;
   });
   for (const child of [...region.children]) if (!children.includes(child)) child.remove();
@@ -111,7 +113,7 @@ export function start(page) {
   function enqueue(source, url, body, rowId) {
     waiting += 1;
     page.setAttribute("aria-busy", "true");
-    queue = queue.then(() => load(source, url, body, rowId)).then(() => say(page, "", "saved"), () => {
+    queue = queue.then(() => load(source, url, body, rowId)).then(() => "unsaved" in page.dataset && say(page, "", "saved"), () => {
       say(page, NO_CONTACT, "offline");
       if (source.closest("[data-keep]")) refill(source, body);
     }).finally(() => {
@@ -139,6 +141,16 @@ export function start(page) {
     enqueue(form, url, new FormData(form, submitter), submitter?.dataset.then ?? form.dataset.then ?? "")
       .finally(() => form.removeAttribute("data-sending"));
     if (isKept) form.reset();
+  });
+  // Another page must not be asked for before the server has what was just written.
+  document.addEventListener("click", async (event) => {
+    const link = event.target.closest("a[href]:not([href^='#'], [target])");
+    const isPlain = !(event.ctrlKey || event.metaKey || event.shiftKey || event.altKey || event.defaultPrevented);
+    const unsaved = [...page.querySelectorAll("form[data-autosave][data-unsaved]")];
+    if (!link || !isPlain || !page.isConnected || !(waiting || unsaved.length)) return;
+    event.preventDefault();
+    await Promise.all([queue, ...unsaved.map((form) => flush(form))]);
+    if (page.isConnected) location.assign(link.href);
   });
   page.addEventListener("change", ({ target }) => {
     if (target.matches("[data-submits]")) target.form.requestSubmit();

@@ -18,6 +18,9 @@ export function say(form, text, kind) {
   const name = form.getAttribute("aria-label");
   const elsewhere = kind === "failed" && name && !form.isConnected;
   said.delete(form);
+  for (const other of name && form.isConnected ? said.keys() : []) {
+    if (!other.isConnected && other.getAttribute("aria-label") === name) said.delete(other); // it was swapped for this one
+  }
   said.set(form, { text: elsewhere ? `${name}: ${text}` : text, kind });
   form.toggleAttribute("data-unsaved", kind !== "saved");
   form.dispatchEvent(new CustomEvent("said", { bubbles: true }));

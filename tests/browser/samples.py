@@ -382,7 +382,7 @@ WITH_A_QUESTION = {
     **samples_after.WITH_A_QUESTION,
     "meetings.index": ("?ar=2016", "?ar=1999"),
     "registry.index": ("?text=finns+inte", "?state=late"),
-    "meetings.new_item": ("?under=ovriga",),
+    "meetings.agenda": ("?under=ovriga",),
     "minutes.ballot": ("?slag=sluten", "?slag=val"),
 }
 

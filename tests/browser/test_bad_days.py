@@ -15,7 +15,7 @@ from app.devtools.demo.people import load_association
 from app.devtools.demo.play import Player
 from app.kernel.core import clock as kernel_clock
 from app.meetings.agenda.domain import MeetingState
-from tests.browser import acts
+from tests.browser import acts, agenda
 
 DAY = "2017-02-24"
 AGENDA = f"/sammantraden/{DAY}/dagordning"
@@ -197,19 +197,21 @@ def test_the_agenda_is_put_in_order_with_the_keyboard_alone(open_house, clock):
     helena = open_house(planned).visitor("helena")
     helena.goto(AGENDA, "Dagordning")
     page, moved = helena.page, seed_summons.ITEMS[4].heading
-    listed = page.get_by_role("list", name="Ärenden i ordning").get_by_role("listitem")
 
-    page.get_by_role("link", name=moved).focus()
-    page.keyboard.press("Tab")
-    expect(page.get_by_role("button", name=f"Flytta upp {moved}")).to_be_focused()
-    page.keyboard.press("Tab")
-    with page.expect_response(lambda r: r.request.method == "POST"):
-        page.keyboard.press("Enter")
+    helena.field("Rubrik, ärende 5").focus()
+    page.keyboard.press("Alt+ArrowDown")
+    expect(helena.field("Rubrik, ärende 6")).to_have_value(moved)
+    expect(helena.field("Rubrik, ärende 6")).to_be_focused()
+    page.keyboard.press("Enter")
+    expect(page.get_by_role("link", name=f"Stäng {moved}")).to_be_focused()
+    page.locator(".entry-open .entry-more > summary").press("Enter")
+    for key in ("Tab", "Tab", "Enter"):
+        page.keyboard.press(key)
 
-    expect(page.get_by_role("button", name=f"Flytta ned {moved}")).to_be_focused()
-    expect(listed.nth(5)).to_contain_text(moved)
+    expect(helena.field("Rubrik, ärende 7")).to_have_value(moved)
+    expect(page.get_by_role("button", name="Flytta ned", exact=True)).to_be_focused()
     page.reload()
-    expect(listed.nth(5)).to_contain_text(moved)
+    expect(helena.field("Rubrik, ärende 7")).to_have_value(moved)
 
 
 def test_a_meeting_that_cannot_be_is_refused_with_what_was_typed(open_house, clock):
@@ -230,24 +232,19 @@ def test_a_meeting_that_cannot_be_is_refused_with_what_was_typed(open_house, clo
     expect(helena.field("Plats")).to_have_value("Kansliet")
 
     helena.fill("Slutar", "16:30")
-    helena.press("Planera sammanträdet", "Styrelsen fredag 30 juni 2017")
+    helena.press("Planera sammanträdet", "Dagordning 30 juni 2017")
 
 
 def test_a_file_that_is_not_what_it_says_is_refused(open_house, clock):
     clock.stop("2017-02-13T09:00")
     helena = open_house(planned).visitor("helena")
     helena.goto(AGENDA, "Dagordning")
-    helena.link(seed_summons.ITEMS[6].heading)
-    helena.link("Bilagor", "Bilagor till ärende")
-    wrong = {"name": "plan.pdf", "mimeType": "application/pdf", "buffer": b"MZ\x90 program"}
-    helena.field("Filer").set_input_files(wrong)
-    helena.fill("Titel", "Planen")
+    agenda.open_item(helena, seed_summons.ITEMS[6].heading)
 
-    helena.press("Lägg till bilagan", "Bilagor till ärende")
+    agenda.attach(helena, {"Planen.pdf": b"MZ\x90 program"})
 
-    helena.told(re.compile("inte"))
-    expect(helena.field("Titel")).to_have_value("Planen")
-    expect(helena.page.get_by_role("cell", name="Planen")).to_have_count(0)
+    helena.told("Filen Planen.pdf går inte att läsa")
+    expect(helena.page.get_by_role("link", name=re.compile(r"Bilaga \d+ Planen"))).to_have_count(0)
 
 
 @pytest.mark.parametrize("scripts", [True, False], ids=["with scripts", "without scripts"])
@@ -261,27 +258,19 @@ def test_a_file_of_50_mb_is_refused_with_advice_and_costs_no_text(
         file.write(b"%PDF-1.4\n")
         file.truncate(50 * 1024 * 1024)
     helena.goto(AGENDA, "Dagordning")
-    helena.link(seed_summons.ITEMS[6].heading)
+    agenda.open_item(helena, seed_summons.ITEMS[6].heading)
     helena.fill("Bakgrund", "Revisorn har lämnat sin berättelse.")
-    if scripts:
-        helena.page.keyboard.press("Tab")
-        expect(state(helena)).to_have_text(acts.SAVED)
-    else:
-        helena.press("Spara ärendet", "Dagordning")
-        helena.link(seed_summons.ITEMS[6].heading)
-    helena.link("Bilagor", "Bilagor till ärende")
-    helena.field("Filer").set_input_files(large)
-    helena.fill("Titel", "Årsredovisningen")
+    annexes = helena.page.locator("a.file").count()
 
-    helena.press("Lägg till bilagan", "Filen är för stor")
+    helena.page.locator("#file").set_input_files(large)
+    if not scripts:
+        helena.press("Spara ärendet", "Filen är för stor")
 
     helena.told("Dela upp en stor handling i flera filer.")
-    helena.page.go_back()
-    helena.arrive("Bilagor till ärende")
-    expect(helena.field("Titel")).to_have_value("Årsredovisningen")
-    expect(helena.page.get_by_role("cell", name="Årsredovisningen")).to_have_count(0)
-    helena.page.go_back()
+    if not scripts:
+        helena.page.go_back()
     expect(helena.field("Bakgrund")).to_have_value("Revisorn har lämnat sin berättelse.")
+    expect(helena.page.locator("a.file")).to_have_count(annexes)
 
 
 def test_nobody_attests_twice(open_house, clock):

@@ -38,6 +38,11 @@ WORKSPACE = (
     "meeting workspace: 20 items, 100 clauses, 60 annexes",
     f"/sammantraden/{bench.LARGE_MEETING}",
 )
+AGENDA_ITEMS = 40
+AGENDA = (
+    f"agenda on one page: {AGENDA_ITEMS} items, one of them open",
+    f"/sammantraden/{bench.LARGE_MEETING}/dagordning?oppen=10",
+)
 PAPERS = (
     "papers of a meeting on one page: 25 items, 60 annexes",
     f"/sammantraden/{bench.LARGE_MEETING}/las-handlingar",
@@ -80,6 +85,8 @@ def measure(folder: Path) -> Iterator[BenchRow]:
     for page in (page for one in (WORKSPACE, PAPERS) for page in _measured(*one, large)):
         note = f"{page.note}; budget {STATEMENT_BUDGET} statements"
         yield BenchRow(page.what, page.floor_ms, page.own_ms, PAGE_BUDGET, note)
+    [page] = _measured(*AGENDA, _association(folder / "agenda", AGENDA_ITEMS))
+    yield BenchRow(page.what, page.floor_ms, page.own_ms, PAGE_BUDGET, page.note)
     both = [_after(folder / str(count), count) for count in (1, YEARS)]
     for what, path in (*LISTS, *SEARCHES):
         yield _list(YEARS, *_measured(what, path, *both))
@@ -110,15 +117,15 @@ def _list(count: int, young: Page, old: Page) -> BenchRow:
     return BenchRow(f"{old.what}, {count} years", old.floor_ms, old.own_ms, LIST_BUDGET, note)
 
 
-def _association(folder: Path) -> tuple[Flask, FlaskClient]:
+def _association(folder: Path, items: int = ITEMS) -> tuple[Flask, FlaskClient]:
     app = bench.app_in(folder)
     clauses = [f"besluta punkt {clause} i ärendet" for clause in range(CLAUSES)]
     annexes = [
         (item, f"underlag-{item + 1}-{annex}.txt", f"Underlag {item + 1}:{annex}\n".encode())
-        for item, annex in product(range(ITEMS), range(ANNEXES))
+        for item, annex in product(range(items), range(ANNEXES))
     ]
     with bench.filling(app) as writing:
-        bench.large_meeting(writing, ITEMS, clauses, annexes)
+        bench.large_meeting(writing, items, clauses, annexes)
     return app, bench.signed_in(app)
 
 

@@ -8,7 +8,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Self
 
 from flask_wtf.file import MultipleFileField
-from wtforms import BooleanField, RadioField, SelectField, SelectMultipleField
+from wtforms import BooleanField, Field, RadioField, SelectField, SelectMultipleField
 from wtforms.validators import InputRequired, Optional
 from wtforms.widgets import HiddenInput, URLInput
 
@@ -17,12 +17,14 @@ from app.documents.files.domain import ACCEPT, ALLOWED_TYPES_TEXT
 from app.kernel.http import forms
 from app.meetings.agenda.domain import ANSWER_WORDS, InviteePart, ItemDetails, ItemKind, ReplyAnswer
 from app.meetings.agenda.domain.agenda import KIND_WORDS
+from app.meetings.agenda.domain.headings import MAX_HEADING_LENGTH, MAX_HEADINGS, split_headings
 from app.meetings.agenda.domain.outside import METHOD_CHOICES, OutsideMethod
 from app.meetings.agenda.models import AgendaItem, Meeting
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
     from app.association.register.models import Case
+    from app.meetings.agenda.queries import ItemRow
 
 _NOBODY = 0
 
@@ -114,7 +116,7 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
     autosaved = True
     has_independent_values = True  # the planned minutes have no bearing on the clauses
     heading = forms.TextField("Rubrik", "Fyll i ärendets rubrik.")
-    kind = RadioField(
+    kind = SelectField(
         "Vad ärendet gäller",
         [InputRequired("Välj vad ärendet gäller.")],
         choices={str(kind): word for kind, word in KIND_WORDS.items()},
@@ -156,10 +158,16 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
 
     @classmethod
     def for_item(
-        cls, item: AgendaItem | None, cases: Sequence[Case], *, subordinate: bool = False
+        cls,
+        item: AgendaItem | None,
+        cases: Sequence[Case],
+        *,
+        subordinate: bool = False,
+        **kwargs: Any,
     ) -> ItemForm:
         """Return the form filled from an item, or empty for a new one."""
-        form = cls(data={"subordinate": subordinate, "version": 1} if item is None else typed(item))
+        stored = {"subordinate": subordinate, "version": 1} if item is None else typed(item)
+        form = cls(data=stored, **kwargs)
         form.case_id.choices = {"0": "Inget ärende i diariet"} | {
             str(case.id): f"{case.number}  {case.heading}" for case in cases
         }
@@ -194,6 +202,46 @@ def typed(item: AgendaItem) -> dict[str, Any]:
         "case_id": item.case_id or _NOBODY,
         "version": item.version_id,
     }
+
+
+class HeadingForm(forms.EditForm):
+    """The heading of a closed row."""
+
+    autosaved = True
+    heading = forms.TextField("Rubrik", "Fyll i ärendets rubrik.")
+
+    @classmethod
+    def list_versions(cls, items: Iterable[ItemRow]) -> dict[int, str]:
+        """Return each row's hidden version by item id, without building a form for each."""
+        form, versions = cls(formdata=None, meta={"csrf": False}), {}
+        for item in items:
+            form.heading.data = item.heading
+            form.rebase_on(item.version)
+            versions[item.id] = form.version.token
+        return versions
+
+
+class NewHeadingsForm(forms.Form):
+    """The agenda's new row: a heading on each line."""
+
+    headings = forms.LongTextField("Nytt ärende", "Fyll i ärendets rubrik.", id="nytt-arende")
+
+    @property
+    def lines(self) -> tuple[str, ...]:
+        return split_headings(self.headings.data or "")
+
+    def validate_headings(self, _field: Field) -> None:
+        lines = self.lines
+        if not lines:
+            raise forms.ValidationError("Fyll i ärendets rubrik.")
+        if len(lines) > MAX_HEADINGS:
+            raise forms.ValidationError(
+                f"Texten har {len(lines)} rader. Lägg till högst {MAX_HEADINGS} ärenden åt gången."
+            )
+        if any(len(line) > MAX_HEADING_LENGTH for line in lines):
+            raise forms.ValidationError(
+                f"En rubrik är för lång. Skriv högst {MAX_HEADING_LENGTH} tecken på varje rad."
+            )
 
 
 class WishForm(forms.Form):

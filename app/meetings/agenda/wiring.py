@@ -16,8 +16,10 @@ from app.meetings.agenda.queries.meetings import MovedMeeting, own_cases
 from app.meetings.agenda.routes import (  # add pages
     agenda,
     by_link,
+    headings,
     offers,
     outside,
+    parts,
     planning,
     summons,
     tasks,
@@ -33,6 +35,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.register_blueprint(by_link.pages)
     app.add_template_global(routes.tabs_of, "meeting_tabs")
+    app.add_template_global(parts.item_url, "agenda_item_url")
     app.register_error_handler(MovedMeeting, routes.lead_on)
     register_renderer("kallelse", summoning.render_summons)
     register.case_panels.subscribe(workspace.meeting_panel)

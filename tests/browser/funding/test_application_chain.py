@@ -13,7 +13,7 @@ from playwright.sync_api import expect
 from app.devtools.seed_applications import SeedInitiative, answers_for
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.funding.applications.domain.tailoring import TailoredForm, section
-from tests.browser import acts
+from tests.browser import acts, agenda
 from tests.browser.filling import fill_form
 
 NAME = "Stegen vidare"
@@ -115,7 +115,7 @@ def plan_a_meeting(helena):
     helena.fill("Börjar", "09:00")
     helena.fill("Slutar", "15:00")
     helena.fill("Plats", "Kansliet")
-    helena.press("Planera sammanträdet", MEETING)
+    helena.press("Planera sammanträdet", "Dagordning")
 
 
 def draft(fatima):
@@ -257,7 +257,7 @@ def propose_and_place(helena):
     helena.page.get_by_role("radio").first.check()
     helena.press("Lägg på dagordningen", "")
     helena.goto(f"/sammantraden/{DAY}/dagordning", "Dagordning")
-    helena.told(re.compile(NAME))
+    assert any(NAME in heading for heading in agenda.headings(helena))
 
 
 def amounts(helena):

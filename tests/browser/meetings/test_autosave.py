@@ -1,4 +1,4 @@
-"""Autosave in chromium: a new item, and a page where one field is wrong."""
+"""The agenda page in chromium: its new row, dropped files, and autosave of the open item."""
 
 from __future__ import annotations
 
@@ -17,7 +17,15 @@ from tests.browser.acts import SAVED
 from tests.factories import meetings as make
 from tests.factories.people import create_world
 
-NEW = "/sammantraden/2017-02-24/dagordning/nytt"
+AGENDA = "/sammantraden/2017-02-24/dagordning"
+HEADING = "Rubrik, ärende 2"
+PASTED = """field => field.dispatchEvent(
+  new InputEvent('input', {inputType: 'insertFromPaste', bubbles: true}))"""
+DRAGGED_FILE = """() => {
+  const dragged = new DataTransfer()
+  dragged.items.add(new File(['a'], 'Offert.txt'))
+  return dragged
+}"""
 
 
 def a_planned_meeting(session: Session) -> None:
@@ -26,42 +34,55 @@ def a_planned_meeting(session: Session) -> None:
 
 
 @pytest.fixture
-def page(live_server: Any, open_page: Any, enter: Any) -> Page:
+def page(live_server: Any, open_page: Any, enter: Any, clock: Any) -> Page:
+    clock.stop("2017-02-13T09:00")
     opened: Page = open_page(live_server(a_planned_meeting))
     enter(opened, Role.DIRECTOR)
-    opened.goto(NEW)
+    opened.goto(AGENDA)
     expect(opened.locator("html.js-ready")).to_be_attached()
+    opened.get_by_role("link", name="Öppna Godkännande av dagordning").click()
+    expect(opened.get_by_role("link", name="Stäng Godkännande av dagordning")).to_be_focused()
+    opened.locator(".entry-open .entry-more > summary").click()
     return opened
 
 
-def test_a_new_item_is_saved_while_it_is_written(page: Page) -> None:
-    state = page.locator("[data-save-state]")
+def test_headings_are_typed_and_pasted_and_files_dropped(page: Page) -> None:
+    new_row, headings = page.get_by_label("Nytt ärende"), page.locator("[data-heading]")
     page.get_by_label("Bakgrund").press_sequentially("Varför")
-    expect(state).to_contain_text("Fyll i ärendets rubrik.")
-    page.reload()
-    expect(page.get_by_label("Bakgrund")).to_have_value("Varför")
+    new_row.press_sequentially("Ny lokal\nBudget\nPla")
+    expect(page.get_by_label("Rubrik, ärende 6")).to_have_value("Budget")
+    expect(new_row).to_be_focused()
+    expect(new_row).to_have_value("Pla")
 
-    page.get_by_label("Rubrik").press_sequentially("Ny lokal")
-    expect(state).to_have_text(SAVED)
-    expect(page).to_have_url(re.compile(r"/dagordning/\d+$"))
-    page.reload()
-    expect(page.get_by_role("heading", level=1)).to_contain_text("Ny lokal")
-    expect(page.get_by_label("Bakgrund")).to_have_value("Varför")
+    new_row.fill("1\tEtt\n2\tTvå")
+    new_row.evaluate(PASTED)
+    expect(page.get_by_label("Rubrik, ärende 8")).to_have_value("Två")
+    page.get_by_role("button", name="Ångra").click()
+    expect(headings).to_have_count(8)
 
-    page.goto(NEW)
-    expect(page.locator("html.js-ready")).to_be_attached()
-    expect(page.get_by_label("Bakgrund")).to_have_value("")
+    files = page.evaluate_handle(DRAGGED_FILE)
+    headings.nth(4).dispatch_event("drop", {"dataTransfer": files})
+    expect(page.locator(".entry").nth(4).locator("a.file")).to_have_text("Bilaga 1 Offert")
+
+    headings.nth(5).fill("Budget 2018")
+    page.get_by_role("link", name="Öppna Godkännande av dagordning").click()
+    expect(page.get_by_label("Bakgrund")).to_have_value("Varför")
+    new_row.fill("Utan Enter")
+    page.get_by_role("link", name="Skicka kallelsen").click()
+    expect(page.get_by_role("heading", level=1)).to_have_text("Granska kallelsen")
+    for heading in ("Budget 2018", "Utan Enter"):
+        expect(page.get_by_role("main")).to_contain_text(heading)
 
 
 def test_whoever_has_lost_the_seat_is_told_so(page: Page, app: Any) -> None:
     with app.extensions["engine"].begin() as connection:
         connection.execute(update(Seat).values(valid_to=date(2017, 2, 14)))
-    page.get_by_label("Rubrik").fill("Ny lokal")
+    page.get_by_label(HEADING).fill("Ny lokal")
     expect(page.locator("[data-save-state]")).to_contain_text("Du har inte längre tillgång")
 
 
 def test_what_is_right_is_saved_beside_what_is_wrong(page: Page, axe: Any) -> None:
-    page.get_by_label("Rubrik").press_sequentially("Ny lokal")
+    page.get_by_label(HEADING).press_sequentially("Ny lokal")
     page.get_by_label("Beräknad tid i minuter").press_sequentially("en stund")
     page.get_by_label("Bakgrund").press_sequentially("Varför")
     state = page.locator("[data-save-state]")
@@ -72,6 +93,7 @@ def test_what_is_right_is_saved_beside_what_is_wrong(page: Page, axe: Any) -> No
     page.reload()
     expect(page.get_by_label("Bakgrund")).to_have_value("Varför")
     page.get_by_role("button", name="Hämta tillbaka texten").click()
+    page.locator(".entry-open .entry-more > summary").click()
     minutes = page.get_by_label("Beräknad tid i minuter")
     expect(minutes).to_have_value("en stund")
     minutes.fill("20")
@@ -80,8 +102,7 @@ def test_what_is_right_is_saved_beside_what_is_wrong(page: Page, axe: Any) -> No
 
 
 def test_a_button_pressed_while_it_saves_leaves_no_copy_behind(page: Page) -> None:
-    page.get_by_label("Rubrik").fill("Ny lokal")
-    expect(page).to_have_url(re.compile(r"/dagordning/\d+$"))
+    page.get_by_label(HEADING).fill("Ny lokal")
     expect(page.locator("[data-save-state]")).to_have_text(SAVED)
     held: list[Route] = []
 
@@ -90,23 +111,23 @@ def test_a_button_pressed_while_it_saves_leaves_no_copy_behind(page: Page) -> No
         held.append(route) if first else route.continue_()
 
     page.route("**/dagordning/*", hold)
-    page.get_by_label("Att-sats 1").fill("att hyra lokalen")
+    page.get_by_role("textbox", name="Att-sats 1").fill("att hyra lokalen")
     expect(page.locator("[data-save-state]")).to_have_text("Skickar …")
-    page.get_by_role("button", name="Spara ärendet").click()
+    page.get_by_role("button", name="Flytta upp", exact=True).click()
     held[0].continue_()
 
-    expect(page).to_have_url(re.compile(r"/dagordning#"))
+    expect(page.get_by_label("Rubrik, ärende 1")).to_have_value("Ny lokal")
     assert page.evaluate("Object.keys(localStorage)") == []
 
 
 def test_a_button_stays_under_the_mouse_until_it_is_released(page: Page) -> None:
-    page.get_by_label("Rubrik").press_sequentially("Ny lokal")
+    page.get_by_label(HEADING).press_sequentially("Ny lokal")
     page.get_by_label("Beräknad tid i minuter").press_sequentially("en stund")
-    button = page.get_by_role("button", name="Spara ärendet")
+    button = page.get_by_role("button", name="Flytta upp", exact=True)
     button.hover()
     where = button.bounding_box()
     with page.expect_response(lambda answer: answer.request.method == "POST"):
-        page.mouse.down()  # leaving the field saves, and what is wrong is told above the button
+        page.mouse.down()  # leaving the field saves, and what is wrong is told in the row
     page.wait_for_function("() => new Promise((done) => setTimeout(done, 100, true))")
     assert button.bounding_box() == where
     page.mouse.up()

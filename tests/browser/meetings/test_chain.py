@@ -11,7 +11,7 @@ from playwright.sync_api import expect
 
 from app.devtools import seed_summons
 from app.devtools.seed_minutes_play import one_page_pdf
-from tests.browser import acts
+from tests.browser import acts, agenda
 
 DAY = "2017-02-24"
 MEETING = "Styrelsen fredag 24 februari 2017"
@@ -71,80 +71,46 @@ def plan(helena):
     helena.fill("Slutar", "15:00")
     helena.fill("Plats", seed_summons.PLACE)
     helena.fill("Detaljer", seed_summons.DETAILS)
-    helena.press("Planera sammanträdet", MEETING)
+    helena.press("Planera sammanträdet", "Dagordning")
     helena.told("De fasta ärendena finns på dagordningen.")
 
 
 def write_agenda(helena):
-    helena.link("Skriv dagordningen", "Dagordning")
-    for item in reversed(OWN[:2]):  # in the wrong order, to be moved
-        add_item(helena, item)
-    move_up(helena)
-    for item in OWN[2:]:
-        add_item(helena, item)
+    for item in (OWN[1], OWN[0], *OWN[2:]):  # in the wrong order, to be moved
+        agenda.add_heading(helena, item.heading)
+    agenda.open_item(helena, OWN[0].heading)
+    agenda.open_more(helena)
+    agenda.press(helena, "Flytta upp")
     for item in seed_summons.ITEMS:
-        if item.fixed and item.background:
-            fill_fixed(helena, item)
-    listed = helena.page.get_by_role("list", name="Ärenden i ordning").get_by_role("listitem")
-    expect(listed).to_have_count(13)
-    for number, item in enumerate(seed_summons.ITEMS):
-        expect(listed.nth(number)).to_contain_text(item.heading)
+        if item.background or not item.fixed:
+            write_item(helena, item)
+    helena.goto(f"/sammantraden/{DAY}/dagordning", "Dagordning")
+    assert agenda.headings(helena) == [item.heading for item in seed_summons.ITEMS]
 
 
-def move_up(helena):
-    button = f"Flytta upp {OWN[0].heading}"
-    if helena.scripted:
-        with helena.page.expect_response(lambda r: r.request.method == "POST") as answer:
-            helena.page.get_by_role("button", name=button).click()
-        assert answer.value.status == 200
-    else:
-        helena.press(button, "Dagordning")
-
-
-def add_item(helena, item):
-    helena.link("Lägg till ett ärende", "Lägg till ett ärende")
-    helena.fill("Rubrik", item.heading)
-    helena.choose("Beslut" if item.kind is seed_summons.ItemKind.DECISION else "Information")
+def write_item(helena, item):
+    agenda.open_item(helena, item.heading)
     helena.fill("Bakgrund", item.background)
-    if item.kind is seed_summons.ItemKind.DECISION:  # what only informs has no proposal
+    if item.fixed:
+        acts.clauses(helena, item.clauses)
+    elif item.kind is seed_summons.ItemKind.DECISION:
         acts.clauses(helena, [*item.clauses, "stryks igen"])
+        helena.page.get_by_role("textbox", name=f"Att-sats {len(item.clauses) + 1}").focus()
         acts.remove_clause(helena, len(item.clauses) + 1)
-    helena.fill("Föredragande", item.presenter)
+    else:  # what only informs has no proposal
+        helena.select("Vad ärendet gäller", "Information")
+    if item.presenter or item.counterpart:
+        agenda.open_more(helena)
+        helena.fill("Föredragande", item.presenter)
     if item.counterpart:
         helena.select("Ärende i diariet", item.case)
     if item.papers:
-        helena.press("Spara och lägg till bilagor", "Bilagor till ärende")
-        add_papers(helena, item.papers)
-        helena.link("Till dagordningen", "Dagordning")
-    else:
-        helena.press("Spara ärendet", "Dagordning")
-    helena.told(item.heading)
-
-
-def add_papers(helena, papers):
-    for paper in papers:
-        helena.field("Filer").set_input_files(
-            {
-                "name": paper.filename,
-                "mimeType": "application/pdf",
-                "buffer": one_page_pdf(paper.title),
-            }
+        agenda.attach(helena, {f"{x.title}.pdf": one_page_pdf(x.title) for x in item.papers})
+        expect(helena.page.locator(".entry-open a.file")).to_contain_text(
+            [paper.title for paper in item.papers]
         )
-        helena.fill("Titel", paper.title)
-        helena.press("Lägg till bilagan", "Bilagor till ärende")
-        helena.told(paper.title)
-
-
-def fill_fixed(helena, item):
-    helena.link(item.heading, item.heading)
-    helena.fill("Bakgrund", item.background)
-    acts.clauses(helena, item.clauses)
-    helena.press("Spara ärendet", "Dagordning")
-    if item.papers:
-        helena.link(item.heading, item.heading)
-        helena.link("Bilagor", "Bilagor till ärende")
-        add_papers(helena, item.papers)
-        helena.link("Till dagordningen", "Dagordning")
+    else:
+        agenda.save(helena)
 
 
 def send_summons(helena):

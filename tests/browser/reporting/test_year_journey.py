@@ -117,7 +117,7 @@ def decide(house, helena, clock, title, day):
     helena.link("Planera sammanträde", "Planera sammanträde")
     for label, text in {"Dag": day, "Börjar": "9", "Slutar": "12", "Plats": "Kansliet"}.items():
         helena.fill(label, text)
-    helena.press("Planera sammanträdet", "Styrelsen")
+    helena.press("Planera sammanträdet", "Dagordning")
     open_document(helena, title)
     helena.link("Sätt upp på dagordningen", "Sätt upp på dagordningen")
     helena.press("Sätt upp ärendet", title)

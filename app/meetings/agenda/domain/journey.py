@@ -2,12 +2,12 @@
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, time
 from typing import Any
 
 from app.kernel.text.sensitive import SensitiveFinding, scan_data, secrecy_findings
-from app.kernel.text.swedish import pluralize
+from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.agenda import domain
 from app.meetings.agenda.domain import MeetingEvent, MeetingState
 from app.meetings.agenda.domain.agenda import ItemKind
@@ -254,6 +254,18 @@ def before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
         *_items(facts),
     )
     return tuple(sorted(found, key=lambda lack: _PRESSING.get(lack.kind, 2)))
+
+
+def summarize_before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
+    """Return ``before_sending`` with one line for all decisions that have no proposal."""
+    bare = [
+        item for item in facts.items if item.kind is ItemKind.DECISION and not item.has_proposal
+    ]
+    if not bare:
+        return before_sending(facts)
+    items = [replace(item, has_proposal=True) if item in bare else item for item in facts.items]
+    text = f"Ärende {join_words(item.label for item in bare)} har inget förslag till beslut"
+    return (*before_sending(replace(facts, items=items)), Lack(text, f"item:{bare[0].id}"))
 
 
 def _late(facts: AgendaFacts, place: str, more: str) -> Iterator[Lack]:

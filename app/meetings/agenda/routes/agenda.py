@@ -1,4 +1,4 @@
-"""Writing the agenda: the list in order, one item at a time, its annexes and who else writes it."""
+"""Changing the agenda: its order, one item, its annexes and who else writes it."""
 
 from collections.abc import Iterator, Sequence
 from datetime import date
@@ -8,7 +8,6 @@ from flask import flash, jsonify, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
-from app.association.register import services as register
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import Task
@@ -18,8 +17,8 @@ from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse
 from app.kernel.text.swedish import pluralize
-from app.meetings.agenda import domain, forms, queries, routes, services
-from app.meetings.agenda.domain.agenda import KIND_WORDS, ItemAccess, planned_beyond, starting_times
+from app.meetings.agenda import domain, forms, queries, routes
+from app.meetings.agenda.domain.agenda import KIND_WORDS, ItemAccess, starting_times
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.policies import (
     PLAN_MEETINGS,
@@ -29,9 +28,9 @@ from app.meetings.agenda.policies import (
     WRITE_ITEM,
 )
 from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.routes import parts, planning
+from app.meetings.agenda.routes import parts, sheet
 from app.meetings.agenda.services import agenda as agenda_services
-from app.meetings.agenda.services import annexes, waiting
+from app.meetings.agenda.services import annexes, offers, waiting
 from app.meetings.minutes.queries.frozen import signs_with_annex
 
 _AGENDA = "/<day:day>/dagordning"
@@ -65,29 +64,20 @@ def _note(item: queries.ItemRow, at: str) -> Iterator[str]:
 @routes.pages.get(_AGENDA)
 @requires(READ_AGENDA)
 def agenda(day: date) -> ViewResponse:
-    """Show the agenda in order, to be read and, by the office, to be changed."""
+    """Show the agenda: to be written by the office until the meeting begins, else to be read."""
     meeting = routes.meeting_for(day, READ_AGENDA)
-    session = db.session()
     office = require_actor().may(PLAN_MEETINGS, meeting)
-    items = queries.papers(session, meeting, written=office).items
-    minutes = [row.details.planned_minutes for row in items]
-    may_write = office and meeting.state in domain.AGENDA_OPEN
-    since = services.since_sent(session, meeting, items) if office else None
+    is_open = meeting.state in domain.AGENDA_OPEN
+    if office and is_open:
+        return sheet.render_sheet(meeting, request.args.get("oppen", type=int))
+    items = queries.papers(db.session(), meeting, written=office).items
     return render_template(
         "meetings/agenda/agenda.html",
         meeting=meeting,
         items=items,
         times=parts.times_of(items, meeting.starts_at),
-        beyond=planned_beyond(meeting.hours.minutes, minutes),
-        marks=since.marks if since else {},
-        gone=since.gone if since else (),
-        waiting=planning.waiting_part(session, meeting) if may_write else [],
-        offers=services.list_offers(session, meeting, items) if may_write else [],
-        may_wish=meeting.state in domain.AGENDA_OPEN and require_actor().may(WISH_MATTER, meeting),
+        may_wish=is_open and require_actor().may(WISH_MATTER, meeting),
         kinds=KIND_WORDS,
-        item_notes=_notes(meeting, items),
-        lead="Förslag till beslut",
-        may_write=may_write,
         may_plan=office,
     )
 
@@ -100,9 +90,10 @@ def order(day: date) -> ViewResponse:
     dragged = request.form.get("order", "")
     act, _, number = request.form.get("do", "").partition(":")
     shown = [int(part) for part in dragged.split(",") if part.isdigit()]
+    moved = request.form.get("moved", 0, type=int)
     with db.transaction() as session:
         if dragged:
-            wanted = _with_one_moved(meeting, shown, request.form.get("moved", 0, type=int))
+            wanted = _with_one_moved(meeting, shown, moved)
             agenda_services.order_items(
                 session, actor=require_actor(), meeting=meeting, order=wanted
             )
@@ -117,9 +108,15 @@ def order(day: date) -> ViewResponse:
             return jsonify(error=409), 409  # the page is loaded anew
         notes = _notes(meeting, rows)
         return jsonify(rows={r.id: {"number": r.label, "note": notes[r.id]} for r in rows})
-    return web.redirect_to(
-        "meetings.agenda", day=day, _anchor=f"arende-{number}" if number else None
-    )
+    moved = int(number) if number.isdigit() else moved
+    _announce_position(meeting, moved)
+    return sheet.redirect_to_row(day, moved)
+
+
+def _announce_position(meeting: Meeting, item_id: int) -> None:
+    for row in item_queries.agenda(db.session(), meeting.id):
+        if row.id == item_id:
+            flash(f"”{row.heading}” är nu ärende {row.label}.", "unseen")
 
 
 def _with_one_moved(meeting: Meeting, shown: list[int], moved: int) -> list[int]:
@@ -136,59 +133,38 @@ def _with_one_moved(meeting: Meeting, shown: list[int], moved: int) -> list[int]
 @routes.pages.route(f"{_AGENDA}/nytt", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def new_item(day: date) -> ViewResponse:
-    """Add an item; "Lägg till under Övriga frågor" comes with ?under=ovriga."""
+    """Add a whole item. The page's new row has replaced this form, so GET leads there."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    if request.method != "POST":
+        under = request.args.get("under")
+        return web.redirect_to("meetings.agenda", day=day, under=under, _anchor="nytt-arende")
     once = request.form.get("once", "")
     # Sent before when it is there already, but the answer never came.
     return _edit(meeting, item_queries.item_of_form(db.session(), meeting, once))
 
 
-def _item_page(meeting: Meeting, form: forms.ItemForm, item: AgendaItem | None) -> ViewResponse:
-    session = db.session()
-    items = item_queries.agenda(session, meeting.id)
-    at = next((n for n, row in enumerate(items) if item and row.id == item.id), None)
-    ids = item_queries.author_ids(session, item.id) if item else ()
-    known = item_queries.possible_authors(session) if ids else {}
-    return form.render(
-        "meetings/agenda/item.html",
-        meeting=meeting,
-        item=items[at] if at is not None else None,
-        previous=items[at - 1] if at else None,
-        following=items[at + 1] if at is not None and at + 1 < len(items) else None,
-        ruled=item.ruling_texts if item else (),
-        lead=organisation_queries.charter(session).proposal_words,
-        authors=[name for person_id, name in known.items() if person_id in ids],
-        notified=queries.matters_of_item(session, item.id) if item else (),
-        entries=item_queries.item_events(session, item) if item else (),
-        beside=register.beside(session, item.case_id if item else None, require_actor()),
-    )
-
-
 @routes.pages.route(_ITEM, methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def item(day: date, item_id: int) -> ViewResponse:
-    """Change one item; answers autosave with the version that the next save builds on."""
+    """Save the open row; answers autosave with the version that the next save builds on."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     found = item_queries.item(db.session(), meeting_id=meeting.id, item_id=item_id)
-    if meeting.state not in domain.AGENDA_OPEN and request.method == "GET":
-        raise NotFound
+    if request.method != "POST":
+        return sheet.redirect_to_item(day, item_id)
     return _edit(meeting, found)
 
 
 def _edit(meeting: Meeting, found: AgendaItem | None) -> ViewResponse:
-    under = request.args.get("under") == "ovriga"
-    cases = queries.cases_for_items(db.session(), found)
-    form = forms.ItemForm.for_item(found, cases, subordinate=under)
-    rows_changed = form.is_submitted() and form.apply_row_action(request.form.get("do", ""))
-    if not rows_changed and form.validate_on_submit():
+    form = sheet.build_item_form(found)
+    if form.edit_rows_or_validate():
         stored = None
         for _ in form.save_attempts():
             stored = form.run_for_result(_store, meeting, found, form)
         if stored:
-            return _stored(meeting.day, form, stored, new=found is None)
+            return _finish_save(meeting, form, stored)
     if form.summary_errors and web.wants_json():
         return web.autosave_failed(form)
-    return _item_page(meeting, form, found)
+    return sheet.render_sheet(meeting, found.id if found else None, item_form=form)
 
 
 def _store(
@@ -205,15 +181,32 @@ def _store(
     )
 
 
-def _stored(day: date, form: forms.ItemForm, item: AgendaItem, *, new: bool) -> ViewResponse:
+def _finish_save(meeting: Meeting, form: forms.ItemForm, item: AgendaItem) -> ViewResponse:
+    """Do what the pressed button asks. The row's buttons save first, so that no text is lost."""
     if web.wants_json():
-        address = url_for("meetings.item", day=day, item_id=item.id)
-        return web.autosave_ok(form, version=item.version_id, address=address)
-    now = "finns nu på dagordningen" if new else "är sparat"
-    flash(f"Ärendet ”{item.heading}” {now}.", "success")
-    if request.form.get("do") == "annexes":
-        return web.redirect_to("meetings.item_annexes", day=day, item_id=item.id)
-    return web.redirect_to("meetings.agenda", day=day, _anchor=f"arende-{item.id}")
+        address = url_for("meetings.item", day=meeting.day, item_id=item.id)
+        regions = sheet.render_regions(meeting)
+        return web.autosave_ok(form, version=item.version_id, address=address, regions=regions)
+    if any(request.files.getlist("file")):
+        files = forms.AnnexForm()
+        if not _takes_files(files, meeting, item.id):
+            return sheet.render_sheet(meeting, item.id, refused=files)
+        _announce_annexes(files)
+    if step := {"up": -1, "down": 1}.get(request.form.get("move", "")):
+        form.run_service(
+            agenda_services.move_item,
+            actor=require_actor(),
+            meeting=meeting,
+            item_id=item.id,
+            step=step,
+        )
+        _announce_position(meeting, item.id)
+    if key := request.form.get("offer"):
+        form.run_service(offers.accept_offer, actor=require_actor(), meeting=meeting, key=key)
+    if request.form.get("do") == "save":
+        flash(f"Ärendet ”{item.heading}” är sparat.", "success")
+    form.flash_errors()
+    return sheet.redirect_to_item(meeting.day, item.id)
 
 
 @routes.pages.route(f"{_ITEM}/ta-bort", methods=GET_POST)
@@ -230,7 +223,7 @@ def remove_item(day: date, item_id: int) -> ViewResponse:
         return web.flash_and_redirect(
             f"Ärendet ”{found.heading}” är borttaget från dagordningen.", "meetings.agenda", day=day
         )
-    back = url_for("meetings.item", day=day, item_id=item_id)
+    back = parts.item_url(day, item_id)
     return render_template(
         "meetings/agenda/remove_item.html", meeting=meeting, item=found, back=back
     )
@@ -244,18 +237,23 @@ def _row(meeting: Meeting, item_id: int) -> queries.ItemRow:
 @routes.pages.route(f"{_ITEM}/bilagor", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def item_annexes(day: date, item_id: int) -> ViewResponse:
-    """Show an item's annexes and take new ones; several files at once are all kept or none."""
+    """Take files dropped on a row; several at once are all kept or none."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
-    item = _row(meeting, item_id)
+    _row(meeting, item_id)
+    if request.method != "POST":
+        return sheet.redirect_to_item(day, item_id)
     if meeting.state not in domain.AGENDA_OPEN:
         raise NotFound
     form = forms.AnnexForm()
-    if _takes_files(form, meeting, item_id):
-        one = len(form.file.data) == 1
-        words = "Bilagan är tillagd." if one else "Bilagorna är tillagda."
-        return web.flash_and_redirect(words, "meetings.item_annexes", day=day, item_id=item_id)
-    offers = services.list_offers(db.session(), meeting, [item])
-    return form.render("meetings/agenda/annexes.html", meeting=meeting, item=item, offers=offers)
+    if not _takes_files(form, meeting, item_id):
+        return sheet.render_sheet(meeting, item_id, refused=form)
+    _announce_annexes(form)
+    return sheet.redirect_to_row(day, item_id)
+
+
+def _announce_annexes(form: forms.AnnexForm) -> None:
+    is_single = len(form.file.data) == 1
+    flash("Bilagan är tillagd." if is_single else "Bilagorna är tillagda.", "unseen")
 
 
 def _takes_files(form: forms.AnnexForm, meeting: Meeting, item_id: int) -> bool:
@@ -312,11 +310,11 @@ def edit_annex(day: date, number: int) -> ViewResponse:
     form = forms.RenameForm(obj=found, version=found.id)
     if form.is_stale():  # numbers move
         return web.redirect_to("meetings.agenda", day=day)
-    back: dict[str, Any] = {"day": day, "item_id": found.item_id}
+    back = parts.item_url(day, found.item_id)
     if form.run_on_submit(annexes.edit_annex, meeting=meeting, number=number):
-        return web.flash_and_redirect("Bilagan är ändrad.", "meetings.item_annexes", **back)
-    href = url_for("meetings.item_annexes", **back)
-    return form.render("meetings/agenda/rename_annex.html", meeting=meeting, annex=found, back=href)
+        flash("Bilagan är ändrad.", "success")
+        return sheet.redirect_to_item(day, found.item_id)
+    return form.render("meetings/agenda/rename_annex.html", meeting=meeting, annex=found, back=back)
 
 
 @routes.pages.route(f"{_ANNEX}/ta-bort", methods=GET_POST)
@@ -331,11 +329,9 @@ def remove_annex(day: date, number: int) -> ViewResponse:
     if request.method == "POST":
         with db.transaction() as session:
             annexes.remove_annex(session, actor=require_actor(), meeting=meeting, number=number)
-        words = f"Bilagan ”{found.title}” är borttagen."
-        return web.flash_and_redirect(
-            words, "meetings.item_annexes", day=day, item_id=found.item_id
-        )
-    back = url_for("meetings.item_annexes", day=day, item_id=found.item_id)
+        flash(f"Bilagan ”{found.title}” är borttagen.", "success")
+        return sheet.redirect_to_item(day, found.item_id)
+    back = parts.item_url(day, found.item_id)
     return form.render("meetings/agenda/remove_annex.html", meeting=meeting, annex=found, back=back)
 
 
@@ -356,9 +352,8 @@ def authors(day: date, item_id: int) -> ViewResponse:
         item_id=item_id,
         person_ids=form.people.data or (),
     ):
-        return web.flash_and_redirect(
-            "Medförfattarna är sparade.", "meetings.item", day=day, item_id=item_id
-        )
+        flash("Medförfattarna är sparade.", "success")
+        return sheet.redirect_to_item(day, item_id)
     return form.render("meetings/agenda/authors.html", meeting=meeting, item=item)
 
 
@@ -446,8 +441,8 @@ def copy_item(day: date) -> ViewResponse:
             waiting.copy_item, actor=require_actor(), meeting=meeting, **form.service_kwargs
         )
     ):
-        words = f"Ärendet ”{made.heading}” är kopierat. Läs igenom det."
-        return web.flash_and_redirect(words, "meetings.item", day=day, item_id=made.id)
+        flash(f"Ärendet ”{made.heading}” är kopierat. Läs igenom det.", "success")
+        return sheet.redirect_to_item(day, made.id)
     return form.render(
         "meetings/agenda/copy_item.html", meeting=meeting, others=others, source=source
     )

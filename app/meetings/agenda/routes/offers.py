@@ -6,9 +6,10 @@ from flask import flash, request
 
 from app.kernel.http.authz import requires
 from app.kernel.http.forms import Form
-from app.kernel.http.web import ViewResponse, redirect_to
+from app.kernel.http.web import ViewResponse
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.routes import meeting_for, pages
+from app.meetings.agenda.routes.sheet import redirect_to_row
 from app.meetings.agenda.services import offers
 
 
@@ -20,4 +21,4 @@ def accept_offer(day: date) -> ViewResponse:
     if form.run_on_submit(offers.accept_offer, meeting=meeting, key=request.form.get("offer", "")):
         flash("Bilagan är tillagd.", "success")
     form.flash_errors()
-    return redirect_to("meetings.agenda", day=day)
+    return redirect_to_row(day, request.form.get("offer", "").partition(":")[0])

@@ -83,6 +83,12 @@ def _item_facts(item: ItemRow, fixed: Container[str]) -> journey.ItemFacts:
     )
 
 
+def item_url(day: date, item_id: int | None) -> str:
+    """Return the address of the agenda with this item open."""
+    anchor = f"arende-{item_id}" if item_id else None
+    return url_for("meetings.agenda", day=day, oppen=item_id, _anchor=anchor)
+
+
 def put_right(meeting: Meeting, found: Iterable[journey.Lack]) -> list[PanelLack]:
     """Return what is missing with the place where it is put right."""
     return [PanelLack(lack.text, _place(meeting, lack), lack.kind) for lack in found]
@@ -91,14 +97,13 @@ def put_right(meeting: Meeting, found: Iterable[journey.Lack]) -> list[PanelLack
 def _place(meeting: Meeting, lack: journey.Lack) -> str:
     place, _, number = lack.place.partition(":")
     if place == "send":
-        return "#skicka"
+        return url_for("meetings.summons", day=meeting.day, _anchor="skicka")
     if place == "seats":
         return "/forbundet"
     if place == "person":
         return url_for("accounts.person", person_id=int(number))
     if number:
-        page = "meetings.item_annexes" if place == "annexes" else "meetings.item"
-        return url_for(page, day=meeting.day, item_id=int(number))
+        return item_url(meeting.day, int(number))
     return url_for(f"meetings.{place}", day=meeting.day)
 
 

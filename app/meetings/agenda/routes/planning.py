@@ -79,7 +79,7 @@ def new() -> ViewResponse:
         if made.hours.ends <= clock.now():
             return redirect_to("minutes.record_held", day=made.day)
         words = "Sammanträdet är planerat. De fasta ärendena finns på dagordningen."
-        return flash_and_redirect(words, "meetings.workspace", day=made.day)
+        return flash_and_redirect(words, "meetings.agenda", day=made.day, _anchor="nytt-arende")
     heading = "Registrera hållet sammanträde" if "hallet" in request.args else "Planera sammanträde"
     return _form_page(form, heading, url_for("meetings.index"))
 
@@ -178,13 +178,14 @@ def _row(matter: WaitingMatter, day: date) -> dict[str, Any]:
     why = "Ska redovisas" if matter.reason is WaitingReason.COMMISSION else "Bordlagt till"
     put_off = f"{why} den {ui.long_date(until)}" if until else ""
     number = f"dnr {matter.case.number}" if matter.case else ""
+    reason = agenda.WAITING_WORDS[matter.reason]
+    if put_off.startswith(reason) or matter.told.startswith(reason):
+        reason = ""
     return {
         "act": f"take:{matter.id}",
         "id": matter.id,
         "heading": matter.heading,
-        "word": agenda.WAITING_WORDS[matter.reason],
-        "mark": "draft" if matter.reason is WaitingReason.WISHED else "warning",
-        "notes": filter(None, (put_off, matter.told, number)),
+        "notes": [note for note in (reason, put_off, matter.told, number) if note],
         "due": until is not None and until <= day,
         "later": until is not None and until > day,
         "may_drop": matter.reason is not WaitingReason.NOTIFICATION,
@@ -199,8 +200,7 @@ def _cases(session: Session, meeting: Meeting) -> list[dict[str, Any]]:
         {
             "act": f"case:{matter.case_id}",
             "heading": matter.heading,
-            "word": "Klart för styrelsen",
-            "mark": "done",
+            "notes": ["Klart för styrelsen"],
             "lacks": matter.lacks,
         }
         for answer in register.matters_waiting(session)

@@ -263,13 +263,18 @@ def _clauses(texts: Iterable[str]) -> list[models.ProposalClause]:
     ]
 
 
+def find_new_position(session: Session, headings: Sequence[str], *, subordinate: bool) -> int:
+    """Return the index that a new item gets among items with these headings."""
+    charter = organisation_queries.charter(session)
+    closing = [line.strip() for line in charter.closing_items.splitlines()]
+    return len(headings) if subordinate else agenda.place_of_new(headings, closing)
+
+
 def _place(
     session: Session, meeting: models.Meeting, item: models.AgendaItem, *, last: bool
 ) -> None:
     present = list(item_queries.items(session, meeting.id))
-    charter = organisation_queries.charter(session)
-    closing = [line.strip() for line in charter.closing_items.splitlines()]
-    at = len(present) if last else agenda.place_of_new([i.heading for i in present], closing)
+    at = find_new_position(session, [other.heading for other in present], subordinate=last)
     session.add(item)
     session.flush()
     order = [other.id for other in present]

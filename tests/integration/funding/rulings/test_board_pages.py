@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from sqlalchemy import select
 
@@ -176,7 +178,7 @@ def test_one_click_puts_it_on_the_agenda_with_brief_and_application(
         for row in office.get(f"/sammantraden/{meeting.held_on}/dagordning").text.split("<li")
         if "Vägen vidare" in row
     )
-    assert "bilaga 1, 2" in item
+    assert re.findall(r"Bilaga (\d+)", item) == ["1", "2"]
     again = office.get(address).text
     assert "Skriv om ärendet på dagordningen" in again
     office.post(f"{address}/ta-av")
@@ -199,7 +201,7 @@ def test_item_and_minutes_show_the_application_and_who_may_be_recused(
 ):
     meeting = board.placed(db_session, world, application)
     row = agenda_queries.item_about(db_session, meeting_id=meeting.id, case_id=application.case_id)
-    page = office.get(f"/sammantraden/{meeting.held_on}/dagordning/{row.id}").text
+    page = office.get(f"/sammantraden/{meeting.held_on}/dagordning?oppen={row.id}").text
     assert "Ansökan om medfinansiering" in page
     assert "Vägen vidare, Medlefors folkhögskola" in page
     assert "Bevilja, 600\xa0000\xa0kr" in page

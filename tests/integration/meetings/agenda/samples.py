@@ -20,3 +20,13 @@ ITEM = {"heading": "Budget 2018", "kind": "decision", "background": "Text", "cla
 def item_id(db_session, meeting, label):
     """Return the id of the item with this number."""
     return next(i.id for i in agenda.agenda(db_session, meeting.id) if i.label == label)
+
+
+def open_item(client, path):
+    """Follow an item's own address to the agenda with that item open."""
+    return client.get(path, follow_redirects=True)
+
+
+def item_form(client, path):
+    """Return what the open row would send to the item's address."""
+    return open_item(client, path).form(path)

@@ -13,7 +13,7 @@ from app.meetings.agenda.domain import MeetingEvent
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.services.agenda import add_item
 from tests.factories import meetings as make
-from tests.integration.meetings.agenda.samples import DAY, ITEM, item_id
+from tests.integration.meetings.agenda.samples import DAY, ITEM, item_form, item_id, open_item
 
 
 class TestAgenda:
@@ -41,14 +41,14 @@ class TestAgenda:
 
         page = office.post(path, data=ITEM | {"do": "remove:0"})
         assert page.value("clauses-0") == ""
-        assert page.value("heading") == "Budget 2018"
+        assert page.form(path)["heading"] == "Budget 2018"
 
     def test_rows_of_an_existing_item_change_on_its_page_before_saving(
         self, office, db_session, seed
     ):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
 
-        page = office.post(path, data=office.get(path).form() | {"do": "add"})
+        page = office.post(path, data=item_form(office, path) | {"do": "add"})
 
         assert page.value("clauses-1") == ""
         assert len(agenda.agenda(db_session, seed.id)[5].clauses) == 1
@@ -68,15 +68,21 @@ class TestAgenda:
         assert answer.status_code == 303
         assert agenda.agenda(db_session, meeting.id)[4].clauses == ("anslå",)
 
-    def test_a_matter_under_other_questions_comes_ready_ticked(self, office, meeting):
-        page = office.get(f"{DAY}/dagordning/nytt?under=ovriga")
+    def test_the_addresses_of_the_former_pages_lead_to_the_agenda(self, office, db_session, seed):
+        path, sixth = f"{DAY}/dagordning", item_id(db_session, seed, "6")
+        opened = f"{path}?oppen={sixth}#arende-{sixth}"
 
-        assert page.form()["subordinate"]
+        assert office.get(f"{path}/{sixth}").location == opened
+        assert office.get(f"{path}/{sixth}/bilagor").location == opened
+        assert office.get(f"{path}/nytt").location == f"{path}#nytt-arende"
+        under = office.get(f"{path}/nytt?under=ovriga")
+        assert under.location == f"{path}?under=ovriga#nytt-arende"
 
-    def test_saving_on_the_way_to_the_annexes_goes_there(self, office, meeting):
+    def test_saving_on_the_way_to_the_annexes_opens_the_item(self, office, db_session, meeting):
         answer = office.post(f"{DAY}/dagordning/nytt", data=ITEM | {"do": "annexes"})
 
-        assert answer.location.endswith("/bilagor")
+        added = item_id(db_session, meeting, "5")
+        assert answer.location == f"{DAY}/dagordning?oppen={added}#arende-{added}"
 
     def test_an_item_can_point_at_open_matters_but_not_at_a_meetings_own_case(
         self, office, db_session, director, seed
@@ -88,23 +94,19 @@ class TestAgenda:
         def offered(address):
             return [
                 option.get("value")
-                for select in office.get(address).tree.iter("select")
+                for select in open_item(office, address).tree.iterfind(".//*[@name='case_id']")
                 for option in select.iter("option")
             ]
 
-        assert str(seed.case_id) not in offered(f"{path}/nytt")
-        assert str(sixth.case_id) not in offered(f"{path}/nytt")
+        for_first = offered(f"{path}/{item_id(db_session, seed, '1')}")
+        assert "0" in for_first
+        assert str(seed.case_id) not in for_first
+        assert str(sixth.case_id) not in for_first
         assert str(sixth.case_id) in offered(f"{path}/{sixth.id}"), "it stays where it was chosen"
-
-    def test_an_items_page_has_the_ones_before_and_after(self, office, db_session, seed):
-        words = office.get(f"{DAY}/dagordning/{item_id(db_session, seed, '6')}").words
-
-        assert "Ärende 5" in words
-        assert "Ärende 7" in words
 
     def test_autosave_gets_the_version_that_the_next_save_builds_on(self, office, db_session, seed):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
-        form = office.get(path).form()
+        form = item_form(office, path)
         json = {"Accept": "application/json"}
 
         first = office.post(path, data=form | {"background": "Ett"}, headers=json)
@@ -117,7 +119,7 @@ class TestAgenda:
 
     def test_autosave_of_a_stale_page_is_a_conflict(self, office, db_session, seed):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
-        form = office.get(path).form()
+        form = item_form(office, path)
         json = {"Accept": "application/json"}
         office.post(path, data=form | {"background": "Ett"}, headers=json)
 
@@ -130,7 +132,7 @@ class TestAgenda:
         typed = {"heading": "", "background": "Ett", "planned_minutes": "0", "presenter": "Ada"}
 
         answer = office.post(
-            path, data=office.get(path).form() | typed, headers={"Accept": "application/json"}
+            path, data=item_form(office, path) | typed, headers={"Accept": "application/json"}
         )
 
         assert [(one["name"], one["label"]) for one in answer.json["wrong"]] == [
@@ -143,7 +145,7 @@ class TestAgenda:
 
     def test_a_new_item_is_made_once_by_autosave(self, office, db_session, seed):
         path, json = f"{DAY}/dagordning/nytt", {"Accept": "application/json"}
-        form = office.get(path).form() | {"background": "Varför"}
+        form = {"version": "1", "once": "a1b2", "kind": "decision", "background": "Varför"}
         before = len(agenda.agenda(db_session, seed.id))
 
         nameless = office.post(path, data=form, headers=json)
@@ -164,7 +166,7 @@ class TestAgenda:
     ):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
         other = as_user(world.administrator)
-        mine, theirs = office.get(path).form(), other.get(path).form()
+        mine, theirs = item_form(office, path), item_form(other, path)
         mine["planned_minutes"], theirs["planned_minutes"] = "10", "25"
         other.post(path, data=theirs | {"background": "Kollegans text", "clauses-0": "avslå"})
 
@@ -179,7 +181,7 @@ class TestAgenda:
         assert item.background == "Min text"
         assert item.clauses[0] == "avslå"  # which I did not touch
         assert item.case_number == "2017/0003"
-        events = office.get(path).words.rpartition("Händelser")[2]
+        events = open_item(office, path).words.rpartition("Händelser")[2]
         assert "Kollegans text" in events
 
     def test_of_autosaved_texts_those_that_took_anothers_place_are_among_the_events(
@@ -189,10 +191,10 @@ class TestAgenda:
         other, json = as_user(world.administrator), {"Accept": "application/json"}
         for browser, texts in ((office, ["Ett", "Två"]), (other, ["Tre"]), (office, ["Fyra"])):
             for text in texts:
-                form = browser.get(path).form()
+                form = item_form(browser, path)
                 browser.post(path, data=form | {"background": text}, headers=json)
 
-        events = office.get(path).words.rpartition("Händelser")[2]
+        events = open_item(office, path).words.rpartition("Händelser")[2]
 
         assert [text for text in ("Ett", "Två", "Tre", "Fyra") if text in events] == ["Två", "Tre"]
 
@@ -240,7 +242,7 @@ class TestAgenda:
         self, office, db_session, world, seed
     ):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
-        form = office.get(path).form()
+        form = item_form(office, path)
         make.send_summons(db_session, world, seed)
         services.step(
             db_session, actor=None, meeting=seed, event=MeetingEvent.OPEN, sentence="öppnade"
@@ -251,8 +253,8 @@ class TestAgenda:
         assert page.status_code == 422
         assert "Sammanträdet har börjat" in page.words
         assert page.value("background") == "Sent skrivet"
-        assert office.get(path).status_code == 404
-        assert office.get(f"{path}/bilagor").status_code == 404
+        assert open_item(office, path).value("background") is None
+        assert office.post(f"{path}/bilagor").status_code == 404
 
 
 class TestAnnexes:
@@ -270,7 +272,7 @@ class TestAnnexes:
         )
         office.post(path, data=two)
 
-        words = office.get(path).words
+        words = open_item(office, path).words
         assert "1 Budget" in words
         assert "2 plan" in words
         assert "läs mig" in words
@@ -286,7 +288,7 @@ class TestAnnexes:
             assert "Inget är gjort" in answer.words
         office.post(f"{DAY}/bilaga/1/andra", data=form)
         office.post(f"{DAY}/bilaga/2/ta-bort", data=asked)
-        words = office.get(path).words
+        words = open_item(office, path).words
         assert "Budgetförslag" in words
         assert "2 plan" not in words
 
@@ -304,7 +306,7 @@ class TestAnnexes:
             ("program.exe", b"MZ\x90\x00", "kan inte tas emot"),
         ],
     )
-    def test_a_file_that_is_not_what_it_says_is_refused_and_the_title_kept(
+    def test_a_file_that_is_not_what_it_says_is_refused(
         self, office, db_session, seed, name, content, sentence
     ):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '9')}/bilagor"
@@ -312,7 +314,6 @@ class TestAnnexes:
             [
                 ("file", (BytesIO(make.PDF), "bra.pdf")),
                 ("file", (BytesIO(content), name)),
-                ("title", "Min titel"),
             ]
         )
 
@@ -320,7 +321,6 @@ class TestAnnexes:
 
         assert page.status_code == 422
         assert sentence in page.words
-        assert page.value("title") == "Min titel"
         assert len(agenda.annexes(db_session, seed.id)) == 8, "nothing is half saved"
 
     def test_no_file_at_all_is_a_sentence(self, office, db_session, seed):

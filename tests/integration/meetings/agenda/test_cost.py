@@ -10,7 +10,7 @@ from app.kernel.core.hooks import tasks
 from app.meetings.agenda.services import agenda, annexes
 from tests.factories import cycle
 from tests.factories import meetings as make
-from tests.integration.meetings.agenda.samples import DAY
+from tests.integration.meetings.agenda.samples import DAY, item_id
 
 WORKSPACE = 13
 ATTESTED = 16  # asks also what is left to send and to publish, and whether the notice is shown
@@ -60,6 +60,22 @@ def test_the_workspace_takes_few_statements_however_much_it_holds(
 
     assert len(seen) <= WORKSPACE, "\n\n".join(seen)
     assert len(seen) == len(small)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("summoned", [False, True])
+def test_the_agenda_takes_as_many_statements_however_much_it_holds(
+    office, db_session, world, director, seed, counting, summoned
+):
+    if summoned:
+        make.send_summons(db_session, world, seed)
+    path = f"{DAY}/dagordning?oppen={item_id(db_session, seed, '5')}"
+    small = statements(office, counting, path)
+    large(db_session, director, seed)
+
+    seen = statements(office, counting, path)
+
+    assert len(seen) == len(small), "\n\n".join(seen)
 
 
 def test_the_year_takes_as_many_statements_for_one_meeting_as_for_twenty(

@@ -27,7 +27,8 @@ def test_the_attested_minutes_are_attached_once_with_their_secrecy(
     earlier.items[-1].secrecy = secrecy
     meeting = make.create_meeting(db_session, world)
     office = as_user(world.director)
-    form = office.get(AGENDA).form(f"{AGENDA}/bifoga")
+    page = office.get(AGENDA)
+    form = page.form(f"{AGENDA}/bifoga") | {"offer": page.value("offer")}
     other_file = form["offer"].replace(":", ":9")
 
     for key in (other_file, "", form["offer"], form["offer"]):

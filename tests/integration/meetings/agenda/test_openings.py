@@ -156,7 +156,7 @@ class TestMissing:
         wanted = {
             "Kallelsen skulle ha skickats senast 2017-02-17. Den kan skickas ändå": "#skicka",
             "Ärende 9 nämner en bilaga, men ingen fil är tillagd": (
-                f"{DAY}/dagordning/{item.id}/bilagor"
+                f"{DAY}/dagordning?oppen={item.id}#arende-{item.id}"
             ),
             f"{person.name} saknar e-postadress och får kallelsen på papper": (
                 f"/forbundet/personer/{person.id}"

@@ -14,11 +14,13 @@ from tests.integration.meetings.agenda.samples import DAY, NEW
 
 
 class TestPlanning:
-    def test_the_office_plans_a_meeting_and_lands_on_its_page(self, office, db_session):
+    def test_the_office_plans_a_meeting_and_lands_on_its_agenda(self, office, db_session):
         answer = office.post("/sammantraden/nytt", data=NEW)
 
         assert answer.status_code == 303
-        page = office.get(answer.location)
+        assert answer.location == f"{DAY}/dagordning#nytt-arende"
+        assert office.get(answer.location).heading == "Dagordning 24 februari 2017"
+        page = office.get(DAY)
         assert page.heading == "Styrelsen fredag 24 februari 2017"
         assert "Skriv dagordningen" in page.words
         assert queries.meeting_on(db_session, date(2017, 2, 24)).details == "Lunch kl. 12"

@@ -28,7 +28,7 @@ def second(db_session, world, meeting):
 def test_the_office_plans_another_meeting_of_the_day(office, db_session, meeting):
     answer = office.post("/sammantraden/nytt", data=NEW | {"starts_at": "16", "ends_at": "17"})
 
-    assert answer.headers["Location"] == SECOND
+    assert answer.headers["Location"] == f"{SECOND}/dagordning#nytt-arende"
     assert "kl. 16.00–17.00" in office.get(SECOND).words
     assert "kl. 09.00–15.00" in office.get(DAY).words
     listed = office.get("/sammantraden").words

@@ -13,7 +13,7 @@ from app.kernel.core import clock
 from app.meetings.agenda.queries import agenda
 from tests.factories import meetings as make
 from tests.factories.people import create_person
-from tests.integration.meetings.agenda.samples import DAY
+from tests.integration.meetings.agenda.samples import DAY, item_form
 
 OSL = "26 kap. 1 § OSL"
 
@@ -21,7 +21,7 @@ OSL = "26 kap. 1 § OSL"
 def mark_item(office, db_session, meeting):
     item = next(row for row in agenda.agenda(db_session, meeting.id) if row.annexes)
     address = f"{DAY}/dagordning/{item.id}"
-    form = office.get(address).form() | {"secrecy": OSL, "do": "save"}
+    form = item_form(office, address) | {"secrecy": OSL, "do": "save"}
     assert office.post(address, data=form).status_code == 303
 
 
@@ -69,7 +69,7 @@ def test_what_somebody_lets_out_with_a_reason_is_attached_and_not_asked_about_ag
 
     item = agenda.agenda(db_session, seed.id)[0]
     address = f"{DAY}/dagordning/{item.id}"
-    office.post(address, data=office.get(address).form() | {"heading": "Nytt", "do": "save"})
+    office.post(address, data=item_form(office, address) | {"heading": "Nytt", "do": "save"})
 
     assert "utan bilaga" not in office.get(f"{DAY}/kallelse").words
 
@@ -80,7 +80,7 @@ def test_a_personnummer_in_a_summons_is_read_after_logging_in(
     item = agenda.agenda(db_session, seed.id)[0]
     address = f"{DAY}/dagordning/{item.id}"
     typed = {"background": "Anna, 811228‑­9874, föredrar.", "do": "save"}
-    office.post(address, data=office.get(address).form() | typed)
+    office.post(address, data=item_form(office, address) | typed)
 
     page = office.get(f"{DAY}/kallelse")
     office.post(f"{DAY}/kallelse", data=page.form())
@@ -97,7 +97,7 @@ def test_another_number_with_the_same_beginning_is_asked_about_again(office, db_
 
     def write(number):
         typed = {"background": f"Projekt {number} avslutas.", "do": "save"}
-        office.post(address, data=office.get(address).form() | typed)
+        office.post(address, data=item_form(office, address) | typed)
 
     write("811228-9874")
     form = office.get(f"{DAY}/kallelse").form() | {"release_reason": "Det är ett projektnummer."}
@@ -131,7 +131,7 @@ def test_a_revised_summons_does_not_tell_what_is_new_in_the_letter(
     make.send_summons(db_session, world, seed)
     item = next(row for row in agenda.agenda(db_session, seed.id) if row.secrecy)
     address = f"{DAY}/dagordning/{item.id}"
-    office.post(address, data=office.get(address).form() | {"heading": "Om Anna", "do": "save"})
+    office.post(address, data=item_form(office, address) | {"heading": "Om Anna", "do": "save"})
 
     make.send_summons(db_session, world, seed)
 

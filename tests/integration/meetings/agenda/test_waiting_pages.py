@@ -17,7 +17,7 @@ from app.meetings.agenda.services import agenda, summoning, waiting
 from tests.factories import board
 from tests.factories import meetings as make
 from tests.factories.people import create_person
-from tests.integration.meetings.agenda.samples import DAY, ITEM, item_id
+from tests.integration.meetings.agenda.samples import DAY, ITEM, item_form, item_id, open_item
 from tests.support.html_client import number_in
 
 
@@ -48,7 +48,7 @@ class TestQueue:
         matter = queue("Ny konstskola", not_before=date(2017, 2, 24), told="§ 63, 20 januari 2017")
 
         page = office.get(f"{DAY}/dagordning")
-        assert "Bordlagt till den 24 februari 2017 § 63, 20 januari 2017" in page.words
+        assert "Bordlagt till den 24 februari 2017 · § 63, 20 januari 2017" in page.words
         assert "Ska upp nu" in page.words
         answer = office.post(f"{DAY}/dagordning/vantar", data={"do": f"take:{matter.id}"})
 
@@ -106,7 +106,7 @@ class TestQueue:
         ]
         assert item.background == "- Beslut 1, DB 1/2017\n- Beslut 2"
         assert item.clauses == ("lägga anmälan till handlingarna",)
-        assert "Anmäls här" in office.get(f"{DAY}/dagordning/{item.id}").words
+        assert "Anmäls här" in open_item(office, f"{DAY}/dagordning/{item.id}").words
 
     def test_an_application_that_is_ready_is_taken_up_by_its_own_way(
         self, office, db_session, world, meeting
@@ -137,7 +137,10 @@ class TestWish:
 
         assert answer.status_code == 303
         member.post(f"{DAY}/dagordning/onska", data={"heading": "Fler ungdomsinsatser"})
-        assert office.get(f"{DAY}/dagordning").words.count("Fler ungdomsinsatser Önskat av") == 1
+        assert (
+            office.get(f"{DAY}/dagordning").words.count("Fler ungdomsinsatser Lägg till Önskat av")
+            == 1
+        )
 
     def test_the_office_comes_back_to_the_agenda(self, office, meeting):
         answer = office.post(f"{DAY}/dagordning/onska", data={"heading": "Lokaler"})
@@ -158,7 +161,7 @@ class TestAfterTheSummons:
         before = headings(db_session, seed)
         agenda.add_item(db_session, actor=None, meeting=seed, heading="Nytt lokalavtal")
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
-        office.post(path, data=office.get(path).form() | {"heading": "Ändrad rubrik"})
+        office.post(path, data=item_form(office, path) | {"heading": "Ändrad rubrik"})
 
         words = office.get(f"{DAY}/dagordning").words
 
@@ -185,7 +188,7 @@ class TestKindsAndTimes:
         office.post(f"{DAY}/dagordning/nytt", data=ITEM | {"planned_minutes": "400", "do": "save"})
 
         words = office.get(f"{DAY}/dagordning").words
-        assert "ca kl. 10.15, Beslut, 1 att-sats, 400 min" in words
+        assert "6 Budget 2018 Spara rubriken till ärende 6 ca kl. 10.15" in words
         assert "115 minuter längre än sammanträdet" in words
         assert "ca kl. 10.15" in office.get(f"{DAY}/kallelse").words
 
@@ -291,7 +294,7 @@ class TestCoAuthors:
         user = world.group_users[0]
         path = self.named(office, db_session, meeting, user)
         author = as_user(user)
-        mine, theirs = author.get(f"{path}/skriv").form(), office.get(path).form()
+        mine, theirs = author.get(f"{path}/skriv").form(), item_form(office, path)
         office.post(path, data=theirs | {"background": "Kansliets text"})
 
         page = author.post(f"{path}/skriv", data=mine | {"background": "Min text"})
@@ -351,7 +354,7 @@ class TestCoAuthors:
     ):
         user = world.group_users[0]
         path = self.named(office, db_session, meeting, user)
-        assert user.person.name in office.get(path).words
+        assert user.person.name in open_item(office, path).words
         self.named(office, db_session, meeting, user)
 
         office.post(f"{path}/ta-bort")

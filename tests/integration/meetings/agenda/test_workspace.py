@@ -50,7 +50,7 @@ class TestWorkspace:
         page = office.get(DAY)
 
         links = {a.get("href"): a.text for a in page.tree.iter("a")}
-        assert links[f"{DAY}/dagordning/{number}"] is not None
+        assert links[f"{DAY}/dagordning?oppen={number}#arende-{number}"] is not None
         assert "Ärende 10 har inget förslag till beslut" in page.words
 
     def test_without_any_member_the_way_to_the_association_is_shown(

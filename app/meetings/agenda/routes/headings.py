@@ -1,0 +1,81 @@
+"""The agenda's headings: new ones from its new row, undoing a paste, and changing one."""
+
+from datetime import date
+
+from flask import flash, request
+
+from app.kernel.database import db
+from app.kernel.http import web
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.forms import Form
+from app.kernel.text.swedish import join_words, pluralize
+from app.meetings.agenda import forms
+from app.meetings.agenda.policies import PLAN_MEETINGS
+from app.meetings.agenda.queries import agenda as item_queries
+from app.meetings.agenda.routes import meeting_for, pages, sheet
+from app.meetings.agenda.services import agenda, headings
+
+_MAX_NAMED = 3  # headings in one message
+
+
+@pages.post("/<day:day>/dagordning/rubriker")
+@requires(PLAN_MEETINGS)
+def add_headings(day: date) -> web.ViewResponse:
+    """Add an item for each line. After several, the page offers to undo them."""
+    meeting, form = meeting_for(day, PLAN_MEETINGS), forms.NewHeadingsForm()
+    under = sheet.is_under_other_questions()
+    added = form.validate_on_submit() and form.run_for_result(
+        headings.add_headings,
+        actor=require_actor(),
+        meeting=meeting,
+        headings=form.lines,
+        subordinate=under,
+    )
+    if not added:
+        return sheet.render_sheet(meeting, new_form=form)
+    if added.items:
+        flash(f"{pluralize(len(added.items), 'Ett ärende', 'ärenden')} har lagts till.", "unseen")
+    if added.skipped:
+        names = join_words(f"”{heading}”" for heading in added.skipped[:_MAX_NAMED])
+        more = " med flera" if len(added.skipped) > _MAX_NAMED else ""
+        flash(f"{names}{more} finns redan på dagordningen.", "info")
+    return web.redirect_to(
+        "meetings.agenda",
+        day=day,
+        under="ovriga" if under else None,
+        nya=[item.id for item in added.items] if len(form.lines) > 1 else None,
+        _anchor="nytt-arende",
+    )
+
+
+@pages.post("/<day:day>/dagordning/angra")
+@requires(PLAN_MEETINGS)
+def undo_paste(day: date) -> web.ViewResponse:
+    """Remove the items of one paste; like any removed item, they can be put back."""
+    meeting, form = meeting_for(day, PLAN_MEETINGS), Form()
+    item_ids = request.form.getlist("item_id", type=int)
+    if form.run_on_submit(headings.remove_items, meeting=meeting, item_ids=item_ids):
+        flash("De inklistrade ärendena är borttagna.", "success")
+    form.flash_errors()
+    return web.redirect_to("meetings.agenda", day=day, _anchor="nytt-arende")
+
+
+@pages.post("/<day:day>/dagordning/<int:item_id>/rubrik")
+@requires(PLAN_MEETINGS)
+def rename_item(day: date, item_id: int) -> web.ViewResponse:
+    """Save the heading of a closed row, and nothing else of its item."""
+    meeting = meeting_for(day, PLAN_MEETINGS)
+    item = item_queries.item(db.session(), meeting_id=meeting.id, item_id=item_id)
+    form, is_autosave = forms.HeadingForm(obj=item), web.wants_json()
+    if form.run_on_submit(
+        agenda.edit_item, meeting=meeting, item_id=item_id, autosaved=is_autosave
+    ):
+        if is_autosave:
+            regions = sheet.render_regions(meeting)
+            return web.autosave_ok(form, version=item.version_id, regions=regions)
+        return sheet.redirect_to_row(day, item_id)
+    if is_autosave:
+        return web.autosave_failed(form)
+    item_form = sheet.build_item_form(item, formdata=None)
+    item_form.heading.data = form.heading.data
+    return sheet.render_sheet(meeting, item_id, item_form=item_form, refused=form)

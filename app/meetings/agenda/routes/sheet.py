@@ -1,0 +1,161 @@
+"""The page where the office writes the agenda: a row for each item, one of them open."""
+
+from collections.abc import Iterator
+from datetime import date
+from http import HTTPStatus
+from typing import Any, cast
+
+from flask import Response, redirect, render_template, request, url_for
+from sqlalchemy.orm import Session
+
+from app.association.accounts.services.send_check import check_before_send
+from app.association.organisation import queries as organisation_queries
+from app.association.register import services as register
+from app.documents.files.domain import ACCEPT
+from app.kernel.core import clock
+from app.kernel.core.settings import settings
+from app.kernel.database import db
+from app.kernel.http import web
+from app.kernel.http.authz import require_actor
+from app.kernel.http.forms import Form
+from app.kernel.text.swedish import pluralize
+from app.meetings.agenda import domain, forms, queries, services
+from app.meetings.agenda.domain import PanelLack, journey
+from app.meetings.agenda.domain.agenda import KIND_WORDS, planned_beyond
+from app.meetings.agenda.models import AgendaItem, Meeting
+from app.meetings.agenda.queries import agenda as item_queries
+from app.meetings.agenda.queries import sending
+from app.meetings.agenda.queries.by_link import readers
+from app.meetings.agenda.queries.meetings import MeetingWhole
+from app.meetings.agenda.routes import parts, planning
+from app.meetings.agenda.services.agenda import find_new_position
+
+
+def redirect_to_item(day: date, item_id: int | None) -> Response:
+    """Redirect to the agenda with this item open."""
+    return cast("Response", redirect(parts.item_url(day, item_id), HTTPStatus.SEE_OTHER))
+
+
+def redirect_to_row(day: date, item_id: int | str) -> Response:
+    """Redirect to an item's row. The item that the request's ``?oppen=`` names stays open."""
+    open_id = request.args.get("oppen", type=int)
+    anchor = f"arende-{item_id}" if item_id else None
+    return web.redirect_to("meetings.agenda", day=day, oppen=open_id, _anchor=anchor)
+
+
+def build_item_form(item: AgendaItem | None, **kwargs: Any) -> forms.ItemForm:
+    cases = queries.cases_for_items(db.session(), item)
+    return forms.ItemForm.for_item(item, cases, subordinate=is_under_other_questions(), **kwargs)
+
+
+def is_under_other_questions() -> bool:
+    """Tell whether new items go last, as sub-items of Övriga frågor."""
+    return request.args.get("under") == "ovriga"
+
+
+def render_sheet(
+    meeting: Meeting,
+    open_id: int | None = None,
+    *,
+    item_form: forms.ItemForm | None = None,
+    new_form: forms.NewHeadingsForm | None = None,
+    refused: Form | None = None,
+) -> web.ViewResponse:
+    """Render the page, with a submitted form in place of the one that would be built.
+
+    An ``item_form`` without ``open_id`` is an item that is not stored yet. ``refused`` is another
+    form about the open item, whose errors are shown in its row.
+    """
+    session = db.session()
+    whole = sending.meeting_whole(session, meeting)
+    items = whole.items
+    open_item = next((item for item in items if item.id == open_id), None)
+    stored = None
+    if open_item:
+        stored = item_queries.item(session, meeting_id=meeting.id, item_id=open_item.id)
+        item_form = item_form or build_item_form(stored, formdata=None)
+    under = is_under_other_questions()
+    charter = organisation_queries.charter(session)
+    added_ids = request.args.getlist("nya", type=int)
+    offers: dict[int, list[domain.AnnexOffer]] = {}
+    for offer in services.list_offers(session, meeting, items):
+        offers.setdefault(offer.item_id, []).append(offer)
+    html = render_template(
+        "meetings/agenda/sheet.html",
+        meeting=meeting,
+        items=items,
+        open_item=open_item,
+        item_form=item_form,
+        refused=refused or item_form,
+        heading_versions=forms.HeadingForm.list_versions(items),
+        new_form=new_form or forms.NewHeadingsForm(formdata=None),
+        new_position=find_new_position(
+            session, [item.heading for item in items], subordinate=under
+        ),
+        under=under,
+        pasted=[item.id for item in items if item.id in added_ids],
+        times=parts.times_of(items, meeting.starts_at),
+        kinds=KIND_WORDS,
+        since=parts.since_sent_of(whole),
+        offers=offers,
+        waiting=planning.waiting_part(session, meeting),
+        lead=charter.proposal_words,
+        last_day=domain.last_summons_day(meeting.day, charter.summons_days),
+        awaits_record=journey.awaits_record(meeting.state, meeting.hours.last_day, clock.today()),
+        accept=ACCEPT,
+        max_upload=settings().max_upload,
+        checks=_list_checks(session, whole),
+        details=_load_details(session, stored) if stored else None,
+    )
+    has_errors = any(form and form.summary_errors for form in (item_form, new_form, refused))
+    return html, HTTPStatus.UNPROCESSABLE_ENTITY if has_errors else HTTPStatus.OK
+
+
+def render_regions(meeting: Meeting) -> dict[str, str]:
+    """Return by id the parts of the page that an autosave may have changed."""
+    checks = _list_checks(db.session(), sending.meeting_whole(db.session(), meeting))
+    return {"kontroller": render_template("meetings/agenda/_checks.html", checks=checks)}
+
+
+def _load_details(session: Session, item: AgendaItem) -> dict[str, Any]:
+    author_ids = item_queries.author_ids(session, item.id)
+    names = item_queries.possible_authors(session) if author_ids else {}
+    return {
+        "ruled": item.ruling_texts,
+        "authors": [name for person_id, name in names.items() if person_id in author_ids],
+        "notified": queries.matters_of_item(session, item.id),
+        "entries": item_queries.item_events(session, item),
+        "beside": register.beside(session, item.case_id, require_actor()),
+    }
+
+
+def _list_checks(session: Session, whole: MeetingWhole) -> list[PanelLack]:
+    """Return the lines of "Innan du skickar"; the final review has the details."""
+    meeting = whole.meeting
+    is_unsent = meeting.state in domain.UNSENT
+    days = organisation_queries.charter(session).summons_days if is_unsent else None
+    facts = parts.facts_of(whole, days)
+    if journey.awaits_record(meeting.state, meeting.hours.last_day, facts.today):
+        return parts.put_right(meeting, journey.lacks(facts))
+    checks = parts.put_right(meeting, journey.summarize_before_sending(facts))
+    minutes = [item.details.planned_minutes for item in whole.items]
+    if beyond := planned_beyond(meeting.hours.minutes, minutes):
+        text = f"Ärendena beräknas ta {beyond} minuter längre än sammanträdet"
+        checks.append(PanelLack(text, url_for("meetings.edit", day=meeting.day), "warning"))
+    return [*checks, *_check_recipients(session, whole)]
+
+
+def _check_recipients(session: Session, whole: MeetingWhole) -> Iterator[PanelLack]:
+    called = whole.convened.everybody
+    person_ids = [person.person_id for person in called if person.email]
+    check = check_before_send(session, person_ids, with_own_link=readers(session, whole.meeting))
+    review = url_for("meetings.summons", day=whole.meeting.day, _anchor="skicka")
+    if not check.has_mail_server:
+        yield PanelLack("Ingen e-postserver är inställd", review, "warning")
+    elif not check.has_public_address:
+        yield PanelLack("Klubba har ingen publik adress", review, "warning")
+    elif not check.locked_out and len(person_ids) == len(called) > 1:
+        yield PanelLack(f"Alla {len(called)} kallade kan öppna handlingarna", "", "done")
+    if check.locked_out:
+        who = pluralize(len(check.locked_out), "En kallad", "kallade")
+        yield PanelLack(f"{who} kan inte öppna handlingarna", review, "warning")

@@ -1,0 +1,110 @@
+"""The one-page agenda without script: its new row, closed rows, and the open row's buttons."""
+
+from __future__ import annotations
+
+from io import BytesIO
+
+import pytest
+
+from app.meetings.agenda.queries import agenda
+from tests.factories import meetings as make
+from tests.integration.meetings.agenda.samples import DAY, item_form, item_id
+
+AGENDA = f"{DAY}/dagordning"
+JSON = {"Accept": "application/json"}
+
+
+def headings(session, meeting):
+    return [f"{row.label} {row.heading}" for row in agenda.agenda(session, meeting.id)]
+
+
+def test_one_undo_takes_back_a_paste_and_nothing_else(office, db_session, meeting):
+    for _ in range(2):  # a double click
+        typed = office.post(f"{AGENDA}/rubriker", data={"headings": "Ny lokal"})
+        assert typed.location == f"{AGENDA}#nytt-arende"
+    before = headings(db_session, meeting)
+    lines = "1\tSammanträdet öppnas\n2\tBudget\n\n3\t2027 års plan\n4\tÖvriga frågor"
+
+    page = office.post(f"{AGENDA}/rubriker", data={"headings": lines}, follow_redirects=True)
+
+    assert headings(db_session, meeting)[3:] == [
+        *("4 Val av justerare", "5 Ny lokal", "6 Budget", "7 2027 års plan"),
+        *("8 Informationsärenden", "9 Övriga frågor"),
+    ]
+    for _ in range(2):
+        office.post(f"{AGENDA}/angra", data=page.form(f"{AGENDA}/angra"))
+        assert headings(db_session, meeting) == before
+
+
+def test_a_heading_under_other_questions_gets_a_letter(office, db_session, meeting):
+    path = f"{AGENDA}/rubriker?under=ovriga"
+    form = office.get(f"{AGENDA}?under=ovriga").form(path)
+
+    office.post(path, data=form | {"headings": "Julbord"})
+
+    assert headings(db_session, meeting)[-2:] == ["6 Övriga frågor", "6 a Julbord"]
+
+
+@pytest.mark.parametrize(
+    "text", ["•", "Budget\n" + "x" * 301, "Rad\n" * 60 + "Rad"], ids=["empty", "long", "many"]
+)
+def test_a_refused_paste_keeps_its_text(office, db_session, meeting, text):
+    page = office.post(f"{AGENDA}/rubriker", data={"headings": text})
+
+    assert (page.status_code, page.value("headings")) == (422, text)
+    assert len(headings(db_session, meeting)) == 6
+
+
+def test_a_closed_row_saves_its_heading_beside_anothers_text(office, db_session, seed):
+    path = f"{AGENDA}/{item_id(db_session, seed, '6')}"
+    rename = f"{path}/rubrik"
+    row, before = office.get(AGENDA).form(rename), agenda.agenda(db_session, seed.id)[5]
+    office.post(path, data=item_form(office, path) | {"background": "Kollegans text"})
+
+    assert office.post(rename, data=row | {"heading": "Ny"}, headers=JSON).status_code == 200
+    assert office.post(rename, data=row | {"heading": "Annan"}).status_code == 409
+    row = office.get(AGENDA).form(rename)
+    assert office.post(rename, data=row | {"heading": " "}).status_code == 422
+    emptied = office.post(rename, data=row | {"heading": " "}, headers=JSON)
+    assert [field["name"] for field in emptied.json["wrong"]] == ["heading"]
+    assert office.post(rename, data=row | {"heading": "Nyare"}).status_code == 303
+
+    after = agenda.agenda(db_session, seed.id)[5]
+    assert (after.heading, after.background) == ("Nyare", "Kollegans text")
+    assert (after.clauses, after.case_id) == (before.clauses, before.case_id)
+
+
+def test_the_open_rows_buttons_save_its_text_first(office, db_session, meeting):
+    second = item_id(db_session, meeting, "2")
+    path = f"{AGENDA}/{second}"
+
+    def press(**values):
+        status = office.post(path, data=item_form(office, path) | values).status_code
+        row = next(row for row in agenda.agenda(db_session, meeting.id) if row.id == second)
+        return status, row.label, row.background, [annex.title for annex in row.annexes]
+
+    files = [(BytesIO(make.PDF), "Offert.pdf"), (BytesIO(make.PDF), "Ritning.pdf")]
+    assert press(background="Ett", move="down") == (303, "3", "Ett", [])
+    assert press(background="Två", file=(BytesIO(b"MZ"), "fel.pdf")) == (422, "3", "Två", [])
+    assert press(background="Tre", offer="0:0") == (303, "3", "Tre", [])
+    assert press(background="Fyra", file=files) == (303, "3", "Fyra", ["Offert", "Ritning"])
+
+
+def test_what_is_missing_follows_autosave(office, db_session, meeting):
+    office.post(f"{AGENDA}/rubriker", data={"headings": "Budget\nLokal\nPlan"})
+    path = f"{AGENDA}/{item_id(db_session, meeting, '5')}"
+    assert "Ärende 5, 6 och 7 har inget förslag" in office.get(AGENDA).words
+
+    saved = office.post(path, data=item_form(office, path) | {"clauses-0": "anta"}, headers=JSON)
+
+    assert "Ärende 6 och 7 har inget förslag" in saved.json["regions"]["kontroller"]
+
+
+def test_a_member_reads_the_sent_agenda_and_has_no_fields(db_session, world, seed, as_user):
+    make.send_summons(db_session, world, seed)
+    member = as_user(world.board_users[2])
+
+    page = member.get(f"{AGENDA}?oppen={item_id(db_session, seed, '6')}")
+
+    assert (page.status_code, page.tree.findall(".//main//form")) == (200, [])
+    assert member.post(f"{AGENDA}/rubriker", data={"headings": "Eget"}).status_code == 403
