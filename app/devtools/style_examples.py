@@ -155,18 +155,6 @@ PEOPLE = (
     _person("Jonas Åström", "Försäkringskassan", "Kommer inte", "rejected"),
     _person("Birgit Hedman", "Norsjö kommun", "Inget svar", "coming"),
 )
-PRESENT = (
-    (
-        "Beslutande",
-        (
-            _person("Lars Lindqvist", "ordförande, Skellefteå kommun"),
-            _person("Eva Marklund", "vice ordförande, Region Västerbotten"),
-            _person("Birgit Hedman", "Norsjö kommun, tjänstgör för Nils Berg §§ 7–12"),
-            _person("Samir Haddad", "Arbetsförmedlingen, på distans"),
-        ),
-    ),
-    ("Lämnat för jäv", (_person("Jonas Åström", "Försäkringskassan", "Jäv § 9", "warning"),)),
-)
 PARAGRAPHS = _rows(
     "number text state word current",
     ("§ 5", "Sammanträdet öppnas", "done", "klar", False),
@@ -178,24 +166,6 @@ PARAGRAPHS = _rows(
     ("§ 11", "Rapport från LSG", "coming", "inte påbörjad", False),
     ("§ 12", "Sammanträdet avslutas", "coming", "inte påbörjad", False),
     href="#innehall",
-)
-ACTS = (
-    {
-        "word": "Jäv",
-        "text": "Jonas Åström anmäler jäv (6 kap. 28 § 1 kommunallagen) och lämnar sammanträdet "
-        "under handläggningen.",
-        "href": "#innehall",
-    },
-    {
-        "word": "Yrkande",
-        "text": "Eva Marklund yrkar att beloppet ändras till 450 000 kr.",
-        "href": "#innehall",
-    },
-    {
-        "word": "Votering",
-        "text": "Ja-röst innebär bifall till förslaget. Resultat: 5 ja, 2 nej.",
-        "href": "#innehall",
-    },
 )
 GRANTS = (
     ("Vägen vidare", "Medlefors folkhögskola", "2017–2020", "600 000 kr"),

@@ -1,6 +1,5 @@
 /**
- * The minutes editor by keyboard: Ctrl+Enter or Alt+Down to the next §, Alt+Up to the one before,
- * arrow keys in the list of §§.
+ * From § to § by keyboard: Ctrl+Enter or Alt+Down to the next, Alt+Up to the one before.
  * @module keyboard
  */
 
@@ -25,33 +24,5 @@ function onKey(event) {
   if (event.key === "ArrowUp" && follow("[data-editor-previous]")) event.preventDefault();
 }
 
-/**
- * Up and down move between the §§ of the list.
- * @param {KeyboardEvent} event
- */
-function inList(event) {
-  const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-  if (!step || event.altKey) return;
-  const links = [...document.querySelectorAll("[data-paragraphs] a")];
-  const at = links.indexOf(/** @type {Element} */ (document.activeElement));
-  const to = /** @type {HTMLElement | undefined} */ (links[at + step]);
-  if (at < 0 || !to) return;
-  to.focus();
-  event.preventDefault();
-}
-
-/** Shows the present § in the list when the list is longer than the window. */
-function showCurrent() {
-  const current = /** @type {HTMLElement | null} */ (document.querySelector("[data-paragraphs] [aria-current]"));
-  const list = current?.closest(".editor-list");
-  if (!current || !list) return;
-  const below = current.getBoundingClientRect().bottom - list.getBoundingClientRect().bottom;
-  if (below > 0) list.scrollTop += below + list.clientHeight / 3;
-}
-
-/** Starts once, for the page. */
-export function start() {
-  showCurrent();
-  document.addEventListener("keydown", onKey);
-  document.querySelector("[data-paragraphs]")?.addEventListener("keydown", inList);
-}
+/** The same listener is added only once, however many §§ are opened. */
+export const start = () => document.addEventListener("keydown", onKey);

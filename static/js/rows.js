@@ -3,11 +3,13 @@
  * the page. This module sends the same requests with fetch, one at a time and after autosave, and
  * swaps in the page that comes back.
  *
- * - A link to the same path and every POST form is handled; `data-leaves` opts out.
+ * - Handled are links to the same path, links within `[data-swap]`, and every POST form;
+ *   `data-leaves` opts out. A field with `data-submits` sends its form when it changes, with its
+ *   own value as `changed`.
  * - The children of a `[data-region]` are replaced. A child whose id comes back stays in place if it
  *   is a region itself, has `data-keep` (its form is emptied when sent), or is being written in.
- * - Focus goes to the row that `data-then` on the button or form names, or the link's anchor: to its
- *   `[data-focus]` if it has one. Otherwise it stays where it was.
+ * - Focus goes to the row that `data-then` on the button or form names, or the link's anchor ("oppen" is
+ *   the open row): to its `[data-focus]` if it has one. Otherwise it stays where it was.
  * @module rows
  */
 import { enliven } from "./alive.js";
@@ -16,6 +18,7 @@ import { released } from "./released.js";
 import { say } from "./saying.js";
 
 const NO_CONTACT = "Ingen kontakt med Klubba. Det du skriver sparas på den här enheten.";
+const OPEN_ROW = "oppen"; // where a link without an anchor leads
 const FOCUSABLE = "a[href], button, select, textarea, summary, input:not([type=hidden])";
 
 /** @param {Element} element */
@@ -52,10 +55,13 @@ function merge(region, fresh, stays) {
 function moveFocus(page, rowId, formerIds) {
   const errors = page.querySelector("[data-error-summary]");
   if (errors) return errors.focus();
-  const row = document.getElementById(rowId);
+  const row = rowId === OPEN_ROW ? page.querySelector(".entry-open") : document.getElementById(rowId);
   if (!row && page.contains(document.activeElement)) return undefined;
   const place = row ?? formerIds.map((id) => document.getElementById(id)).find(Boolean);
-  const target = place?.matches(FOCUSABLE) ? place : place?.querySelector("[data-focus]") ?? place?.querySelector(FOCUSABLE);
+  const target = place?.matches(FOCUSABLE) ? place : place?.querySelector("[data-focus]") ?? place?.querySelector(FOCUSABLE) ?? place;
+  for (let fold = target?.closest("details"); fold; fold = fold.parentElement.closest("details")) {
+    if (target.parentElement !== fold) fold.open = true;
+  }
   if (row) row.scrollIntoView({ block: row.offsetHeight > innerHeight * 0.8 ? "start" : "nearest" });
   return target?.focus({ preventScroll: Boolean(row) });
 }
@@ -103,7 +109,9 @@ export function start(page) {
       addEventListener("popstate", () => location.reload());
     }
     if (!fresh) return showOtherPage(main);
-    if (hasAddress) history.replaceState(null, "", response.url + (rowId ? `#${rowId}` : ""));
+    const isOutdated = waiting > 1 && response.redirected && !fresh.querySelector(".rows-messages .notice");
+    if (isOutdated) return undefined; // it would take back a tick that is still on its way
+    if (hasAddress) history.replaceState(null, "", response.url + (rowId && rowId !== OPEN_ROW ? `#${rowId}` : ""));
     return swap(fresh, source, rowId);
   }
 
@@ -124,15 +132,16 @@ export function start(page) {
   page.addEventListener("click", (event) => {
     const link = event.target.closest("a[href]:not([data-leaves], [href^='#'])");
     const isPlain = !(event.ctrlKey || event.metaKey || event.shiftKey || event.altKey || event.defaultPrevented);
-    if (!link || !isPlain || link.origin !== location.origin || link.pathname !== page.dataset.rowsPage) return;
+    if (!link || !isPlain || link.origin !== location.origin) return;
+    if (link.pathname !== page.dataset.rowsPage && !link.closest("[data-swap]")) return;
     event.preventDefault();
-    enqueue(link, link.href, null, link.hash.slice(1));
+    enqueue(link, link.href, null, link.hash.slice(1) || OPEN_ROW);
   });
   page.addEventListener("submit", (event) => {
     const { target: form, submitter } = event;
     if (event.defaultPrevented || form.method !== "post" || "leaves" in form.dataset || submitter?.matches("[data-leaves]")) return;
     event.preventDefault();
-    const url = submitter?.getAttribute("formaction") ?? form.getAttribute("action");
+    const url = submitter?.getAttribute("formaction") || form.getAttribute("action") || location.href;
     const isKept = form.closest("[data-keep]") !== null;
     if (!isKept && form.hasAttribute("data-sending")) return; // a double click is one press
     form.toggleAttribute("data-sending", true);
@@ -141,7 +150,10 @@ export function start(page) {
     if (isKept) form.reset();
   });
   page.addEventListener("change", ({ target }) => {
-    if (target.matches("[data-submits]")) target.form.requestSubmit();
+    if (!target.matches("[data-submits]")) return;
+    const body = new FormData(target.form);
+    body.set("changed", target.value);
+    enqueue(target.form, target.form.getAttribute("action"), body, "");
   });
 }
 

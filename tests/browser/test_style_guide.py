@@ -173,10 +173,10 @@ def test_att_satser_are_added_empty_and_removed(guide, open_page):
 def test_the_mark_of_the_proposal_goes_when_someone_writes(guide, open_page):
     page = open_page(guide)
     visit(page, guide + "protokoll")
-    mark = page.get_by_text("Från förslaget, inte ändrat")
+    mark = page.get_by_text("Från förslaget")
     expect(mark).to_be_visible()
 
-    page.locator("#background").press("End")
+    page.locator("[data-row] textarea").first.press("End")
     page.keyboard.type("Mer.")
 
     expect(mark).to_have_count(0)

@@ -62,17 +62,30 @@ class Page(TestResponse):
             return element.get("value", "")
         return None
 
+    @property
+    def open_row(self) -> str:
+        """Return the words of the item or § that is open."""
+        (row,) = (li for li in self.tree.iter("li") if "entry-open" in li.get("class", ""))
+        return " ".join(" ".join(row.itertext()).split())
+
     def form(self, action: str | None = None) -> dict[str, Any]:
         """Return what a browser would send from the form with this action.
 
-        Without an action: the first POST of the main part, or of the whole page.
+        Without an action: the first POST of the open row, the main part, or the whole page.
         """
-        main = self.tree.find(".//main")
-        forms = [*(main.iter("form") if main is not None else ()), *self.tree.iter("form")]
+        opened = [li for li in self.tree.iter("li") if "entry-open" in li.get("class", "")]
+        scopes = [*opened, *self.tree.iter("main"), self.tree]
+        forms = [form for scope in scopes for form in scope.iter("form")]
         for form in forms:
             wanted = form.get("action") == action if action else form.get("method") == "post"
             if wanted:
                 return form_values(form)
+            for button in form.iter("button") if action else ():
+                if button.get("formaction") == action:
+                    pressed = (
+                        {button.get("name"): button.get("value")} if button.get("name") else {}
+                    )
+                    return form_values(form) | pressed
         raise AssertionError(f"no form {action or ''} on {self.request.path}")
 
 

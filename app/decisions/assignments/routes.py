@@ -170,7 +170,9 @@ def give(day: date, place: int) -> ViewResponse:
     form = CommissionForm.of(accounts.people(session))
     if form.run_on_submit(services.give, meeting=meeting, paragraph_id=one.id):
         words = "Uppdraget är inskrivet i beslutet."
-        return flash_and_redirect(words, "minutes.edit", day=day, place=one.place)
+        return flash_and_redirect(
+            words, "minutes.edit", day=day, oppen=one.place, _anchor=f"rad-{one.place}"
+        )
     return form.render("decisions/assignments/give.html", meeting=meeting, paragraph=one)
 
 

@@ -165,6 +165,7 @@ _STYLESHEETS = (
     "workspace",
     "editor",
     "rows",
+    "minutes",
     "room",
     "application",
     "charts",

@@ -18,6 +18,7 @@ from app.meetings.minutes.routes import (  # they bring the others along
     attendance,
     held,
     panel,
+    presses,
     reading,
     room,
 )

@@ -162,7 +162,9 @@ def _see_to(day: date, comment_id: int, act: Callable[..., Any], done: str) -> V
     facts = minutes.minutes_whole(db.session(), meeting.id)
     one = facts.paragraph(found.paragraph_id or 0)
     if facts.writable and one is not None:
-        return flash_and_redirect(done, "minutes.edit", day=meeting.day, place=one.place)
+        return flash_and_redirect(
+            done, "minutes.edit", day=meeting.day, oppen=one.place, _anchor=f"rad-{one.place}"
+        )
     return _back(version, done, one.number if one else domain.FRONT)
 
 

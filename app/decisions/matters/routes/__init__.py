@@ -45,7 +45,7 @@ def find_paragraph_url(session: Session, case_id: int | None) -> str | None:
         if meeting.state not in WRITING_STATES:
             return url_for("minutes.read", day=meeting.day)
         return url_for(
-            "minutes.edit", day=meeting.day, place=paragraph.position, _anchor="ruling_verdict"
+            "minutes.edit", day=meeting.day, oppen=paragraph.position, _anchor="ruling_verdict"
         )
     signed = [
         s for s in queries.list_signed(session, matter.case_id) if matter.is_decided_by(s.body_id)

@@ -14,6 +14,7 @@ SENTENCES = {
         "Paragrafen kan inte avgöra ärendet. Det bereds fortfarande, är avslutat eller avgörs av "
         "ett annat organ."
     ),
+    "minutes.shortcut_outdated": "{label} har ändrats sedan sidan visades. Läs den igen.",
     "decision.not_as_proposed": (
         "Dina ändringar är sparade, men beslutet är då inte längre förslaget. Läs igenom det."
     ),

@@ -134,3 +134,34 @@ def duties_at(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
     if facts.secretary is not None and not all(facts.table.secretary(one.place, q) for q in asked):
         sentence = f"{facts.secretary.name} är inte med. Ange i närvaron vem som förde protokollet."
         yield one.problem("nobody_wrote", sentence, MendedAt.ATTENDANCE)
+
+
+def match_substitutes(table: PresenceTable, changed_ids: Container[int]) -> dict[int, int]:
+    """Pair free substitutes with missing regulars of their own organisation (rule SUB).
+
+    Only pairs with somebody whose presence has just changed are made, so that an earlier choice
+    to leave a seat empty stands. Returns the regular's id for each substitute's id.
+    """
+    attending = [p for p in table.attendees if p.substitute and table.ever_present(p)]
+    taken = {p.replaces_id for p in attending} | {
+        change.replaces_id for p in attending for change in p.changes
+    }
+    missing = [
+        p
+        for p in table.attendees
+        if p.seated
+        and p.id not in taken
+        and any(table.of(p, at) is Presence.AWAY and not recused(p, at) for at in table.every)
+    ]
+    pairs: dict[int, int] = {}
+    for substitute in sorted(attending, key=lambda p: p.position):
+        own = substitute.member_organisation_id
+        if own is None or substitute.replaces_id or table.places_served(substitute):
+            continue
+        for regular in missing:
+            is_news = substitute.id in changed_ids or regular.id in changed_ids
+            if is_news and regular.member_organisation_id == own:
+                pairs[substitute.id] = regular.id
+                missing.remove(regular)
+                break
+    return pairs

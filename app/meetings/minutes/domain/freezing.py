@@ -28,7 +28,7 @@ from app.meetings.minutes.domain.terms import (
     SignerRole,
     Weight,
 )
-from app.meetings.minutes.domain.wall import decides, lacks_decision
+from app.meetings.minutes.domain.wall import decides, is_unread, lacks_decision
 
 
 @dataclass(frozen=True, slots=True)
@@ -256,7 +256,7 @@ def _left_out(items: Sequence[tuple[int, str]]) -> Iterator[Problem]:
 
 def _unwritten(facts: MinutesFacts) -> Iterator[Problem]:
     """Point out decisions that nobody has looked at since the agenda, and §§ that say nothing."""
-    untouched = [one.place for one in facts.paragraphs if one.from_proposal and one.clauses]
+    untouched = [one.place for one in facts.paragraphs if is_unread(facts, one) and one.clauses]
     empty = [one.place for one in facts.paragraphs if _only_heading(one)]
     for code, places, words in (
         ("untouched", untouched, "beslutet står som det föreslogs. Kontrollera att det blev så."),

@@ -19,6 +19,7 @@ from app.meetings.minutes.domain.roster import out_at
 from app.meetings.minutes.domain.terms import Outcome, Weight
 
 _CHANGED = "Förslaget, ändrat efter kallelsen:"
+_FORMALITIES = frozenset({StandingPart.OPENING, StandingPart.CLOSING})
 _MOST_MOTIONS = 2  # however short, each takes a line
 _LONG = 420  # characters that fit in large type on a screen of 1080 lines
 
@@ -166,8 +167,16 @@ def _lacking(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Mark]:
         is_asked or any(confirmation_problems(paragraph, decision))
     ):
         yield Mark("missing", "fråga att besvara")
-    if paragraph.from_proposal:
+    if is_unread(facts, paragraph):
         yield Mark("draft", "från dagordningen")
+
+
+def is_unread(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
+    """Tell whether the § is as the agenda left it, and says nothing that Klubba knows by itself."""
+    if paragraph.standing is StandingPart.ATTESTERS and facts.attesters:
+        return paragraph.from_proposal and paragraph.clauses == paragraph.proposal
+    is_formality = paragraph.standing in _FORMALITIES and not paragraph.clauses
+    return paragraph.from_proposal and not is_formality
 
 
 def _done(facts: MinutesFacts, paragraph: ParagraphFacts) -> Mark:
@@ -196,7 +205,7 @@ def undecided(facts: MinutesFacts) -> list[ParagraphFacts]:
     return [
         one
         for one in facts.paragraphs
-        if (one.from_proposal and one.outcome is Outcome.NONE and one.kind in ASKS_FOR_DECISION)
+        if (is_unread(facts, one) and one.outcome is Outcome.NONE and one.kind in ASKS_FOR_DECISION)
         or _disagrees(facts, one)
     ]
 

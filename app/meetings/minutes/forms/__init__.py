@@ -18,7 +18,7 @@ from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget
 from app.association.register.domain.rulings import MatterStage, Verdict
 from app.kernel.database import db
 from app.kernel.http import forms
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.agenda.domain.agenda import KIND_WORDS
 from app.meetings.minutes.domain.decision import decide
 from app.meetings.minutes.domain.decision_checks import VERDICT_FIELD
@@ -66,10 +66,7 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
     heading = forms.TextField("Rubrik", "Skriv en rubrik för paragrafen.")
     background = forms.RichTextField("Bakgrund")
     clauses = FieldList(_ClauseField("Att-sats", limit=4000), "Beslut", min_entries=1)
-    notes = forms.RichTextField(
-        "Anteckningar efter beslutet",
-        description="Yttranden och reservationer skrivs in längre ned.",
-    )
+    notes = forms.RichTextField("Anteckningar efter beslutet")
     dispatch_to = forms.LongTextField(
         "Expedieras till", limit=2000, description="En mottagare på varje rad."
     )
@@ -135,22 +132,22 @@ class NewParagraphForm(forms.Form):
     """A § for something that came up at the meeting."""
 
     prevent_double_submit = True
-    heading = forms.TextField("Rubrik", "Skriv en rubrik för paragrafen.")
+    heading = forms.TextField("Rubrik", "Skriv en rubrik för paragrafen.", id="ny-rubrik")
     kind = forms.EnumRadioField(
         "Vad paragrafen gäller",
         KIND_WORDS,
         "Välj vad paragrafen gäller.",
         default=ItemKind.DECISION,
+        id="ny-typ",
     )
     after = SelectField("Placering", [Optional()], coerce=int)
 
     @classmethod
-    def of(cls, facts: MinutesFacts, after: int) -> Self:
-        """Return the form with the §§ that the new one may follow; ``after`` is a place."""
-        form = cls()
+    def of(cls, facts: MinutesFacts, **how: Any) -> Self:
+        """Return the form with the §§ that the new one may follow; by default it comes last."""
+        before_closing = [p for p in facts.paragraphs if p.standing is not StandingPart.CLOSING]
+        form = cls(after=before_closing[-1].id if before_closing else None, **how)
         form.after.choices = {str(p.id): f"Efter {p.label} {p.heading}" for p in facts.paragraphs}
-        if not form.is_submitted() and facts.paragraphs:
-            form.after.data = facts.at(min(after, len(facts.paragraphs))).id
         return form
 
 

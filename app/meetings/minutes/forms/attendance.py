@@ -22,7 +22,7 @@ from app.kernel.http.forms import (
     WholeNumberField,
 )
 from app.meetings.minutes.domain import roster, terms
-from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Mode, RecusalGround, Ruling
 from app.meetings.minutes.forms import NOBODY, named
@@ -413,4 +413,35 @@ class RecusalForm(SpanForm):
             "attendance_id": self.person.data,
             "raised_by_id": self.raised_by.data or None,
             "substitute_id": self.substitute.data or None,
+        }
+
+
+class MovementForm(Form):
+    """Somebody came or left at a §."""
+
+    prevent_double_submit = True
+    paragraph = WholeNumberField("Paragraf", widget=HiddenInput())
+    person = SelectField("Vem?", [InputRequired("Välj vem som kom eller gick.")], coerce=as_id)
+    movement = RadioField("Vad hände?", [InputRequired("Välj om personen kom eller gick.")])
+    at = TimeField("Klockslag")
+
+    @classmethod
+    def of(cls, facts: MinutesFacts, paragraph: ParagraphFacts) -> MovementForm:
+        form = cls(paragraph=paragraph.id)
+        form.person.choices = {"": "Välj person"} | named(facts.attendees)
+        form.movement.choices = {
+            "came": f"Kom före {paragraph.label}",
+            **({"left_before": f"Gick före {paragraph.label}"} if paragraph.place > 1 else {}),
+            "left_after": f"Gick efter {paragraph.label}",
+        }
+        return form
+
+    def to_change(self, facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Any]:
+        """Return the arguments of ``add_change``, for which one leaves after a §."""
+        place = paragraph.place - (self.movement.data == "left_before")
+        return {
+            "attendance_id": self.person.data,
+            "kind": ChangeKind.ARRIVED if self.movement.data == "came" else ChangeKind.LEFT,
+            "from_paragraph_id": facts.at(place).id,
+            "at": self.at.data,
         }

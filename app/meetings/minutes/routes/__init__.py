@@ -4,19 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from datetime import date
+from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from flask import Blueprint, abort, request, url_for
+from flask import Blueprint, abort, flash, redirect, request, url_for
 
 from app.kernel.core.actor import Permission
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import authorize, current_actor, require_actor
-from app.kernel.http.web import ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.http.web import ViewResponse, redirect_to
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.policies import READ_AGENDA, READ_MEETINGS
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.facts import ActKind, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.policies import READ_MINUTES, WRITE_MINUTES
 
@@ -25,7 +26,9 @@ if TYPE_CHECKING:
 
 pages = Blueprint("minutes", __name__, url_prefix="/sammantraden")
 
-ONE = "/<day:day>/protokoll/skriv/<int(min=1, max=9999):place>"
+PAGE = "/<day:day>/protokoll/skriv"
+ONE = f"{PAGE}/<int(min=1, max=9999):place>"
+ACTS_ANCHOR = "hande"
 T = TypeVar("T")
 
 
@@ -91,17 +94,30 @@ def origin() -> dict[str, Any]:
     return {"fran": came} if came in _PAGES else {}
 
 
+def row_address(day: date, place: int | None, anchor: str | None = None) -> str:
+    """Return the address of the minutes with one § open."""
+    row = f"rad-{place}" if place else None
+    return url_for("minutes.edit", day=day, oppen=place, _anchor=anchor or row)
+
+
 def paragraph_address(day: date, place: int, anchor: str | None = None) -> str:
-    """Return the address of the page that one came from, or of the § in the editor."""
+    """Return the address of the page in the room that one came from, or else of the open §."""
     if came := origin():
         return url_for(_PAGES[came["fran"]], day=day)
-    return url_for("minutes.edit", day=day, place=place, _anchor=anchor)
+    return row_address(day, place, anchor)
 
 
 def back_to_paragraph(
     sentence: str, day: date, place: int, anchor: str | None = None
 ) -> ViewResponse:
     """Go there, where the sentence says what was done."""
-    if came := origin():
-        return flash_and_redirect(sentence, _PAGES[came["fran"]], day=day)
-    return flash_and_redirect(sentence, "minutes.edit", day=day, place=place, _anchor=anchor)
+    flash(sentence, "success")
+    return see_other(paragraph_address(day, place, anchor))
+
+
+def see_other(address: str) -> ViewResponse:
+    return redirect(address, HTTPStatus.SEE_OTHER)
+
+
+def act_address(day: date, place: int | None, part: str, row_id: int) -> str:
+    return url_for(f"minutes.{ActKind(part).name.lower()}", day=day, place=place, row_id=row_id)

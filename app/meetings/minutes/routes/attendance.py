@@ -56,7 +56,7 @@ def attendance(day: date) -> ViewResponse:
         return _opening(meeting, forms.OpenForm(data={"opened_at": meeting.starts_at}))
     _, facts = routes.being_written(day)
     form = forms.RosterForm.of(facts)
-    if form.run_on_submit(attendance_services.set_attendance, meeting=meeting):
+    if form.run_on_submit(attendance_services.mark_presence, meeting=meeting):
         return flash_and_redirect("Närvaron är sparad.", "minutes.attendance", day=day)
     return _roster_page(meeting, facts, form)
 
@@ -151,13 +151,13 @@ def open_meeting(day: date) -> ViewResponse:
     """Open the meeting; a second click finds it open and changes nothing."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state is not MeetingState.SUMMONED:
-        return redirect_to("minutes.attendance", day=day)
+        return redirect_to("minutes.edit", day=day)
     form = forms.OpenForm()
     if not form.validate_on_submit():
         return _opening(meeting, form)
     routes.do(session_services.open_meeting, meeting, opened_at=form.opened_at.data)
     return flash_and_redirect(
-        "Sammanträdet är öppnat. Pricka av vilka som är här.", "minutes.attendance", day=day
+        "Sammanträdet är öppnat. Pricka av vilka som är här.", "minutes.edit", day=day
     )
 
 

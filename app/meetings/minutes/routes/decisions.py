@@ -10,13 +10,14 @@ from sqlalchemy.orm import Session
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor
+from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.decision import decide
 from app.meetings.minutes.domain.decision_checks import decision_problems
-from app.meetings.minutes.domain.facts import NOTHING, MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.shortcuts import is_untouched
 from app.meetings.minutes.forms import ParagraphForm
-from app.meetings.minutes.routes.deliberating import act_address
+from app.meetings.minutes.routes import act_address
 from app.meetings.minutes.services import outcomes, rulings
 
 if TYPE_CHECKING:
@@ -61,9 +62,8 @@ def describe_decision(
         "answer": None if query else paragraph.draft.confirmation,
         "may_restore": bool(form.ruling and proposed) and not decision.standing.rejected,
         "is_untouched": bool(paragraph.proposal)
-        and paragraph.from_proposal
-        and paragraph.deliberation == NOTHING
-        and paragraph.outcome is Outcome.NONE,
+        and is_untouched(paragraph)
+        and paragraph.standing is not StandingPart.ATTESTERS,
     }
 
 

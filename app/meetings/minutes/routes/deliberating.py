@@ -38,6 +38,7 @@ from app.meetings.minutes.domain.facts import (
 from app.meetings.minutes.domain.terms import BallotKind, Weight
 from app.meetings.minutes.forms import deliberating as forms
 from app.meetings.minutes.policies import WRITE_MINUTES
+from app.meetings.minutes.routes.sheet import render_in_paragraph
 from app.meetings.minutes.services import deliberating
 
 if TYPE_CHECKING:
@@ -53,7 +54,6 @@ PATHS = {
 _PARTS = {path: part for part, path in PATHS.items()}
 ROW = "<int:row_id>"
 _ACT = f"{routes.ONE}/<any({', '.join(_PARTS)}):path>/{ROW}"
-SECTION = "hande"  # the section's id on the page of the §
 
 
 def _endpoint(part: ActKind) -> str:
@@ -86,11 +86,6 @@ class Here:
             raise NotFound
         return found
 
-    @property
-    def editor(self) -> str:
-        """Return the address of the section on the page of the §."""
-        return routes.paragraph_address(self.meeting.day, self.one.place, SECTION)
-
     def written(self, form: forms.ActForm, save: Callable[..., Any], **thing: Thing) -> Any:
         """Write something in; None when it was refused, and the form tells why."""
         where = {"meeting": self.meeting, "paragraph_id": self.one.id}
@@ -113,12 +108,12 @@ def here(day: date, place: int) -> Here:
 
 def act_page(at: Here, part: ActKind, thing: Any, form: Form, **more: Any) -> ViewResponse:
     """Show the page where something is written."""
-    return form.render(
+    return render_in_paragraph(
         f"meetings/minutes/act_{part.name.lower()}.html",
-        meeting=at.meeting,
-        facts=at.facts,
-        paragraph=at.one,
-        back=at.editor,
+        form,
+        at.meeting,
+        at.facts,
+        at.one,
         kept=routes.origin(),
         part=PATHS[part],
         row_id=thing.id if thing else 0,
@@ -135,7 +130,7 @@ def back_to(at: Here, part: ActKind, sentence: str) -> ViewResponse:
         return flash_and_redirect(
             sentence, _endpoint(part), day=day, place=place, **routes.origin()
         )
-    return routes.back_to_paragraph(sentence, day, place, SECTION)
+    return routes.back_to_paragraph(sentence, day, place, routes.ACTS_ANCHOR)
 
 
 def _write_in(
@@ -200,12 +195,11 @@ def not_taking_part(day: date, place: int) -> ViewResponse:
         paragraph_id=at.one.id,
         attendance_ids=form.people.data or (),
     ):
-        return routes.back_to_paragraph("Markeringen är sparad.", day, at.one.place, SECTION)
-    return form.render(
-        "meetings/minutes/act_not_taking_part.html",
-        meeting=at.meeting,
-        paragraph=at.one,
-        back=at.editor,
+        return routes.back_to_paragraph(
+            "Markeringen är sparad.", day, at.one.place, routes.ACTS_ANCHOR
+        )
+    return render_in_paragraph(
+        "meetings/minutes/act_not_taking_part.html", form, at.meeting, at.facts, at.one
     )
 
 
@@ -222,7 +216,10 @@ def remove_act(day: date, place: int, path: str, row_id: int) -> ViewResponse:
         row_id=row_id,
     )
     return routes.back_to_paragraph(
-        f"Borttaget ur paragrafen: {ACT_WORDS[_PARTS[path]].lower()}.", day, at.one.place, SECTION
+        f"Borttaget ur paragrafen: {ACT_WORDS[_PARTS[path]].lower()}.",
+        day,
+        at.one.place,
+        routes.ACTS_ANCHOR,
     )
 
 
@@ -239,7 +236,7 @@ def move_act(day: date, place: int, path: str, row_id: int) -> ViewResponse:
         row_id=row_id,
         step=-1 if request.form.get("do") == "up" else 1,
     )
-    return redirect_to("minutes.edit", day=day, place=at.one.place, _anchor=SECTION)
+    return routes.see_other(routes.row_address(day, at.one.place, routes.ACTS_ANCHOR))
 
 
 def deliberation_section(facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any]:
@@ -248,7 +245,7 @@ def deliberation_section(facts: MinutesFacts, one: ParagraphFacts) -> dict[str, 
     about_acts = (each for each in decision_problems(facts, one) if not each.field)
     problems = [*deliberation_problems(facts, one), *about_acts]
     return {
-        "id": SECTION,
+        "id": routes.ACTS_ANCHOR,
         "acts": [_act(one, act, at) for act in acts(facts, one.place)],
         "problems": [
             (problem.weight is Weight.ERROR, problem.sentence.split(": ", 1)[1])
@@ -257,11 +254,11 @@ def deliberation_section(facts: MinutesFacts, one: ParagraphFacts) -> dict[str, 
         "add": [
             (word, url_for(_endpoint(part), **at))
             for part, word in (
-                (ActKind.MOTION, "Nytt yrkande"),
-                (ActKind.PROPOSITION, "Ny proposition"),
-                (ActKind.BALLOT, "Ny omröstning"),
-                (ActKind.DISSENT, "Ny reservation"),
-                (ActKind.STATEMENT, "Nytt yttrande eller anteckning"),
+                (ActKind.MOTION, "Yrkande"),
+                (ActKind.PROPOSITION, "Proposition"),
+                (ActKind.BALLOT, "Omröstning"),
+                (ActKind.DISSENT, "Reservation"),
+                (ActKind.STATEMENT, "Yttrande eller anteckning"),
             )
         ]
         + [("Deltar inte i beslutet", url_for("minutes.not_taking_part", **at))],
@@ -333,10 +330,6 @@ def _likely_question(at: Here) -> options.Question:
     return next(
         iter([*named, *just_put, *questions.list_pending(at.facts, at.one)]), options.MAIN_QUESTION
     )
-
-
-def act_address(day: date, place: int | None, part: str, row_id: int) -> str:
-    return url_for(_endpoint(ActKind(part)), day=day, place=place, row_id=row_id)
 
 
 def _saved(at: Here, row_id: int) -> ViewResponse:

@@ -1,19 +1,19 @@
-"""The minutes editor: one § at a time, saved as it is typed, with what is missing beside it."""
+"""The page of the minutes, and the § that is open in it: saved as it is typed."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import asdict
 from datetime import date
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
-from flask import flash, jsonify, render_template, request, url_for
+from flask import jsonify, render_template, request
 from sqlalchemy.orm import Session
 
 from app.association.register import services as register
 from app.kernel.core.errors import EditConflict
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.forms import Form
 from app.kernel.http.web import (
     GET_POST,
     ViewResponse,
@@ -24,28 +24,20 @@ from app.kernel.http.web import (
     wants_json,
 )
 from app.meetings.agenda.domain import MeetingState, StandingPart
-from app.meetings.minutes import documents, queries, routes
-from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.presence import (
-    Attendee,
-    Presence,
-    PresenceTable,
-    Service,
-    recused,
-    tried,
-)
+from app.meetings.minutes import queries, routes
+from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.sentences import additions, agenda_clause
-from app.meetings.minutes.domain.terms import CAPACITY_WORDS, Weight
-from app.meetings.minutes.domain.wall import first_unfinished, mark_of
 from app.meetings.minutes.forms import NewParagraphForm, ParagraphForm
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.policies import FREEZE_MINUTES, WRITE_MINUTES
+from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.minutes.routes import decisions, deliberating, immediate, outcomes
-from app.meetings.minutes.routes.problems import listed
-from app.meetings.minutes.services import freezing, writing
+from app.meetings.minutes.routes.sheet import render_in_paragraph, render_sheet
+from app.meetings.minutes.services import writing
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
+
+_TEMPLATE = "meetings/minutes/editor.html"
 
 
 def save_typed(
@@ -94,22 +86,31 @@ def _keep_unsaved(paragraph: ParagraphFacts, typed: str) -> None:
         writing.keep_unsaved(session, actor=require_actor(), paragraph_id=paragraph.id, text=typed)
 
 
-_PAGE = "/<day:day>/protokoll/skriv"
-
-
-@routes.pages.get(routes.ONE)
-@routes.pages.get(_PAGE, defaults={"place": 0})
+@routes.pages.get(routes.PAGE)
 @requires(WRITE_MINUTES)
-def edit(day: date, place: int) -> ViewResponse:
-    """Show one § for writing; without a place the first one that is not done."""
+def edit(day: date) -> ViewResponse:
+    """Show every §, with the one at the place ``oppen`` open for writing."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state is MeetingState.SUMMONED:
         return redirect_to("minutes.attendance", day=day)
     facts = queries.minutes_whole(db.session(), meeting.id)
     if not facts.writable:
         return redirect_to("signing.attestation", day=day)
-    paragraph = routes.paragraph_at(facts, place or first_unfinished(facts))
+    place = request.args.get("oppen", 0, type=int)
+    if place not in facts.table.every:
+        return render_sheet(_TEMPLATE, Form(), meeting, facts, None)
+    paragraph = facts.at(place)
     return _page(meeting, facts, paragraph, ParagraphForm.of(facts, paragraph))
+
+
+@routes.pages.get(routes.ONE)
+@requires(WRITE_MINUTES)
+def edit_paragraph(day: date, place: int) -> ViewResponse:
+    """Lead from the address that a § had in releases 1 and 2."""
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
+    if meeting.state in WRITING_STATES:
+        routes.paragraph_at(queries.minutes_whole(db.session(), meeting.id), place)
+    return routes.see_other(routes.row_address(day, place))
 
 
 @routes.pages.post(routes.ONE)
@@ -139,12 +140,17 @@ def save(day: date, place: int) -> ViewResponse:
             form, version=row.version_id, **decisions.autosave_parts(meeting, row.id)
         )
     if row is not None:
-        flash(f"{paragraph.label} är sparad.", "success")
-        following = min(paragraph.place + moves_on, len(facts.paragraphs))
-        return redirect_to("minutes.edit", day=facts.held_on, place=following)
+        return routes.see_other(_next_address(facts, paragraph, moves_on=moves_on))
     if wants_json():
         return autosave_failed(form)
     return _page(meeting, facts, paragraph, form)
+
+
+def _next_address(facts: MinutesFacts, paragraph: ParagraphFacts, *, moves_on: bool) -> str:
+    target = facts.beside(paragraph, 1) if moves_on else paragraph
+    if target is None:
+        return routes.row_address(facts.held_on, None, f"rad-{paragraph.place}")
+    return routes.row_address(facts.held_on, target.place)
 
 
 def gone(meeting: Meeting, form: ParagraphForm) -> ViewResponse:
@@ -157,38 +163,23 @@ def gone(meeting: Meeting, form: ParagraphForm) -> ViewResponse:
 def _page(
     meeting: Meeting, facts: MinutesFacts, paragraph: ParagraphFacts, form: ParagraphForm
 ) -> ViewResponse:
-    items = _items(facts, paragraph)
-    problems = freezing.missing(db.session(), facts, only=paragraph)
     beside = register.beside(db.session(), paragraph.case_id, require_actor())
-    return form.render(
-        "meetings/minutes/editor.html",
-        meeting=meeting,
-        facts=facts,
-        paragraph=paragraph,
-        number=paragraph.label if paragraph.numbered else f"{paragraph.label} (preliminärt)",
-        action=url_for("minutes.save", day=meeting.day, place=paragraph.place),
+    return render_sheet(
+        _TEMPLATE,
+        form,
+        meeting,
+        facts,
+        paragraph,
         untouched=_untouched(paragraph, form),
         decision=decisions.describe_decision(facts, paragraph, form),
-        items=items,
-        done=sum(item["state"] == "done" for item in items),
-        may_freeze=require_actor().may(FREEZE_MINUTES, meeting),
-        previous=_neighbour(facts, facts.beside(paragraph, -1), "Föregående"),
-        following=_neighbour(facts, facts.beside(paragraph, 1), "Nästa"),
-        told=documents.composed_sentences(facts, paragraph.place),
+        following=facts.beside(paragraph, 1),
         happened=deliberating.deliberation_section(facts, paragraph),
-        quorum=facts.table.quorum(paragraph.place),
         beside=beside,
         recusals=outcomes.recusal_panel(facts, paragraph.place, beside.hints),
-        groups=_groups(facts.table, paragraph.place),
         additions=_additions(facts, paragraph),
-        lacks_attester=paragraph.standing is StandingPart.ATTESTERS and not facts.attesters,
-        in_session=meeting.state is MeetingState.IN_SESSION,
-        movable=not paragraph.numbered,
         movable_up=paragraph.place > 1 and not facts.at(paragraph.place - 1).numbered,
         course=outcomes.course_panel(facts, paragraph),
         entries=audit_log.list_entries_for_row(db.session(), Paragraph.__tablename__, paragraph.id),
-        must=listed(facts.held_on, problems, Weight.ERROR),
-        should=listed(facts.held_on, problems, Weight.WARNING),
         immediate=immediate.immediate_panel(db.session(), meeting, paragraph),
     )
 
@@ -201,80 +192,6 @@ def _untouched(paragraph: ParagraphFacts, form: ParagraphForm) -> set[int]:
     return {index for index, text in rows if text and text in paragraph.proposal}
 
 
-def _items(facts: MinutesFacts, current: ParagraphFacts) -> list[dict[str, Any]]:
-    return [
-        {
-            "href": url_for("minutes.edit", day=facts.held_on, place=one.place),
-            "number": one.label,
-            "text": one.heading,
-            "current": one.id == current.id,
-            **asdict(mark_of(facts, one)),
-        }
-        for one in facts.paragraphs
-    ]
-
-
-def _neighbour(
-    facts: MinutesFacts, one: ParagraphFacts | None, word: str
-) -> tuple[str, str] | None:
-    if one is None:
-        return None
-    href = url_for("minutes.edit", day=facts.held_on, place=one.place)
-    return href, f"{word}: {one.label} {one.heading}"
-
-
-def _groups(table: PresenceTable, place: int) -> list[tuple[str, list[dict[str, str]]]]:
-    chair, serving = table.chair(place), table.serving(place)
-    rest = [person for person in table.present(place) if person not in table.servers(place, "")]
-    away = [p for p in table.attendees if p.seated and table.of(p, place) is Presence.AWAY]
-    groups = {
-        "Tjänstgör": [(one.person, _serves(one, chair, place)) for one in serving],
-        "Också närvarande": [(person, _note(person, table, place)) for person in rest],
-        "Frånvarande": [(person, _away(person, place)) for person in away],
-    }
-    for one in table.asked(place)[1:]:
-        groups[f"Frågan om {one}: {table.quorum(place, one).text}"] = _differing(table, place, one)
-    return [
-        (heading, [{"name": person.name, "note": note} for person, note in people])
-        for heading, people in groups.items()
-    ]
-
-
-def _differing(table: PresenceTable, place: int, question: str) -> list[tuple[Attendee, str]]:
-    """Return who serves in one question of a § and not in the rest of it, and the other way."""
-    usual, here = table.serving(place), table.serving(place, question)
-    leader = table.chair(place, question)
-    out = [one.person for one in usual if one.person not in table.servers(place, question)]
-    return [
-        *([(leader, "leder frågan")] if leader and leader != table.chair(place) else []),
-        *((one.person, _serves(one, None, place)) for one in here if one not in usual),
-        *((one, "jäv" if recused(one, place, question) else "deltar inte") for one in out),
-    ]
-
-
-def _serves(service: Service, chair: Attendee | None, place: int) -> str:
-    """Return "leder paragrafen", "för Anneli Nyhlén", "ledamot, prövat, ej jäv"."""
-    word = CAPACITY_WORDS[service.person.capacity]
-    if service.replaces:
-        word = f"för {service.replaces.name}"
-    if service.person == chair:
-        word = "leder paragrafen"
-    return f"{word}, prövat, ej jäv" if tried(service.person, place) else word
-
-
-def _away(person: Attendee, place: int) -> str:
-    word = CAPACITY_WORDS[person.capacity]
-    return f"{word}, jäv" if recused(person, place) else word
-
-
-def _note(person: Attendee, table: PresenceTable, place: int) -> str:
-    word = person.role
-    if person == table.secretary(place) and not person.takes_minutes:
-        word = f"{word}, för protokollet"
-    partly = table.of(person, place) is Presence.PARTLY
-    return f"{word}, del av paragrafen" if partly else word
-
-
 def _additions(facts: MinutesFacts, paragraph: ParagraphFacts) -> str:
     """Return the decision that names what was added, when the § on the agenda lacks it."""
     added = additions(facts.paragraphs)
@@ -285,15 +202,14 @@ def _additions(facts: MinutesFacts, paragraph: ParagraphFacts) -> str:
     return agenda_clause(added, facts.paragraphs)
 
 
-@routes.pages.route(f"{_PAGE}/ny", methods=GET_POST)
+@routes.pages.route(f"{routes.PAGE}/ny", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def add_paragraph(day: date) -> ViewResponse:
-    """Add a § for something that came up at the meeting."""
+    """Add a § for something that came up at the meeting; its form is the page's last row."""
     meeting, facts = routes.opened(day)
-    after = request.args.get("efter", type=int) or len(facts.paragraphs)
-    form = NewParagraphForm.of(facts, after)
+    form = NewParagraphForm.of(facts)
     if form.validate_on_submit() and (
-        made := form.run_for_result(
+        added := form.run_for_result(
             writing.add_paragraph,
             actor=require_actor(),
             meeting=meeting,
@@ -302,13 +218,13 @@ def add_paragraph(day: date) -> ViewResponse:
             after_id=form.after.data,
         )
     ):
-        return flash_and_redirect(
-            "Paragrafen är tillagd.", "minutes.edit", day=day, place=made.position
-        )
-    return form.render("meetings/minutes/editor_new.html", meeting=meeting)
+        return routes.back_to_paragraph("Paragrafen är tillagd.", day, added.position)
+    if form.is_submitted():
+        return render_sheet(_TEMPLATE, form, meeting, facts, None, refused_new_form=form)
+    return routes.see_other(routes.row_address(day, None, "ny-rubrik"))
 
 
-@routes.pages.post(f"{_PAGE}/tillagg")
+@routes.pages.post(f"{routes.PAGE}/tillagg")
 @requires(WRITE_MINUTES)
 def name_additions(day: date) -> ViewResponse:
     """Let the decision on the agenda name what was added at the meeting."""
@@ -318,7 +234,7 @@ def name_additions(day: date) -> ViewResponse:
         meeting,
     )
     sentence = "Tilläggen är inskrivna i beslutet om dagordningen."
-    return flash_and_redirect(sentence, "minutes.edit", day=day, place=row.position)
+    return routes.back_to_paragraph(sentence, day, row.position)
 
 
 @routes.pages.post(f"{routes.ONE}/flytta")
@@ -330,7 +246,7 @@ def move_paragraph(day: date, place: int) -> ViewResponse:
     step = -1 if request.form.get("do") == "up" else 1
     routes.do(writing.move_paragraph, meeting, paragraph_id=paragraph.id, step=step)
     now = queries.minutes_whole(db.session(), meeting.id).paragraph(paragraph.id)
-    return redirect_to("minutes.edit", day=day, place=now.place if now else place)
+    return routes.see_other(routes.row_address(day, now.place if now else place))
 
 
 @routes.pages.route(f"{routes.ONE}/ta-bort", methods=GET_POST)
@@ -341,13 +257,13 @@ def remove_paragraph(day: date, place: int) -> ViewResponse:
     named = "paragraph" in request.form  # another § may have taken its place meanwhile
     paragraph = routes.paragraph_sent(facts) if named else routes.paragraph_at(facts, place)
     if paragraph is None:
-        return flash_and_redirect(
-            "Paragrafen är redan borttagen.", "minutes.edit", day=day, place=1
-        )
+        return flash_and_redirect("Paragrafen är redan borttagen.", "minutes.edit", day=day)
     if request.method == "POST":
         routes.do(writing.remove_paragraph, meeting, paragraph_id=paragraph.id)
         sentence = f"Paragrafen ”{paragraph.heading}” är borttagen."
-        return flash_and_redirect(sentence, "minutes.edit", day=day, place=max(1, place - 1))
-    return render_template(
-        "meetings/minutes/editor_remove.html", meeting=meeting, paragraph=paragraph
+        return flash_and_redirect(
+            sentence, "minutes.edit", day=day, _anchor=f"rad-{max(1, place - 1)}"
+        )
+    return render_in_paragraph(
+        "meetings/minutes/editor_remove.html", Form(), meeting, facts, paragraph
     )

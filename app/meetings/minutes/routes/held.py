@@ -32,7 +32,7 @@ def record_held(day: date) -> ViewResponse:
         summons=build_sending(form.sent_on.data, form.method.data),
     ):
         message = "Sammanträdet är registrerat, och inget har skickats. Pricka av vilka som deltog."
-        return flash_and_redirect(message, "minutes.attendance", day=day)
+        return flash_and_redirect(message, "minutes.edit", day=day)
     obstacle = held.find_obstacle(db.session(), meeting)
     return form.render(
         "meetings/minutes/held.html",

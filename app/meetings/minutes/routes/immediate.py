@@ -22,7 +22,7 @@ from app.kernel.http.ui import long_date, short_date
 from app.kernel.http.web import ViewResponse, download, flash_and_redirect
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import Panel
-from app.meetings.minutes import policies, queries, services
+from app.meetings.minutes import policies, queries, routes, services
 from app.meetings.minutes.documents import signed_context
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.immediate import signers_at
@@ -196,7 +196,7 @@ def unlock_immediate(day: date, number: int) -> ViewResponse:
     form = UnlockParagraphForm(prefix="las-upp-")
     if form.run_on_submit(services.unlock_immediate, meeting=meeting, paragraph_id=one.id):
         sentence = f"{one.label} är upplåst. Lås den igen när den är ändrad."
-        return flash_and_redirect(sentence, "minutes.edit", day=day, place=one.place)
+        return routes.back_to_paragraph(sentence, day, one.place)
     return _page(meeting, facts, one, version, wrong=form)
 
 

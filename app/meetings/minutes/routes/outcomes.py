@@ -6,12 +6,13 @@ from collections.abc import Iterable, Sequence
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
-from flask import flash, render_template, request, url_for
+from flask import flash, request, url_for
 
 from app.association.register.domain import RecusalHint
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.web import GET_POST, ViewResponse
+from app.kernel.http.forms import Form
+from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.minutes import queries, routes, services
@@ -26,6 +27,7 @@ from app.meetings.minutes.domain.terms import Ruling
 from app.meetings.minutes.forms.attendance import LONG_GROUND, RecusalForm
 from app.meetings.minutes.forms.deliberating import AdjournmentForm, ElectionForm, OutcomeForm
 from app.meetings.minutes.policies import WRITE_MINUTES
+from app.meetings.minutes.routes.sheet import render_in_paragraph
 from app.meetings.minutes.services import changes, freezing, outcomes
 from app.meetings.minutes.services import session as session_services
 
@@ -41,7 +43,6 @@ def course_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, An
         "breaks": [
             (one.id, break_words(one)) for one in facts.breaks if one.place == paragraph.place
         ],
-        "form": AdjournmentForm(paragraph=paragraph.id),
         "quorum": facts.table.quorum(paragraph.place).reached,
         "election": election,
         "panels": services.paragraph_panels(db.session(), facts, paragraph, require_actor()),
@@ -65,11 +66,12 @@ def outcome(day: date, place: int) -> ViewResponse:
     if form.run_on_submit(outcomes.set_outcome, meeting=meeting, paragraph_id=one.id):
         sentence = f"Utfallet av {one.label} är angivet. Läs igenom beslutet."
         return routes.back_to_paragraph(sentence, day, one.place)
-    return form.render(
+    return render_in_paragraph(
         "meetings/minutes/outcome.html",
-        meeting=meeting,
-        paragraph=one,
-        back=routes.paragraph_address(day, one.place),
+        form,
+        meeting,
+        facts,
+        one,
         quorum=quorum,
         body_name=facts.body_name,
         returns=one.draft.ruling is not None,
@@ -93,10 +95,7 @@ def adjourn(day: date, place: int) -> ViewResponse:
     form = AdjournmentForm(paragraph=one.id)
     if form.run_on_submit(session_services.adjourn, meeting=meeting, paragraph_id=one.id):
         return routes.back_to_paragraph("Ajourneringen är antecknad.", day, one.place)
-    back = routes.paragraph_address(day, one.place)
-    return form.render(
-        "meetings/minutes/adjournment.html", meeting=meeting, paragraph=one, back=back
-    )
+    return render_in_paragraph("meetings/minutes/adjournment.html", form, meeting, facts, one)
 
 
 @routes.pages.post(f"{routes.ONE}/ajournering/<int:adjournment_id>/ta-bort")
@@ -138,10 +137,12 @@ def declare_immediate(day: date, place: int) -> ViewResponse:
     span = facts.span_of(numbered[0].place, one.place) if numbered else ""
     first = freezing.to_freeze_first(db.session(), facts) if numbered else []
     earlier = [each.sentence for each in first if each.code == "freeze.earlier_not_frozen"]
-    return render_template(
+    return render_in_paragraph(
         "meetings/minutes/declare_immediate.html",
-        meeting=meeting,
-        paragraph=one,
+        Form(),
+        meeting,
+        facts,
+        one,
         span=span,
         earlier=earlier,
     )
@@ -165,7 +166,7 @@ def election(day: date, place: int) -> ViewResponse:
             )
         if not form.summary_errors:
             return routes.back_to_paragraph("Valet är inskrivet i beslutet.", day, one.place)
-    return form.render("meetings/minutes/election.html", meeting=meeting, paragraph=one)
+    return render_in_paragraph("meetings/minutes/election.html", form, meeting, facts, one)
 
 
 @routes.pages.route("/<day:day>/narvaro/jav", methods=GET_POST)
@@ -240,16 +241,11 @@ def _recused(meeting: Meeting, form: RecusalForm, question: str) -> ViewResponse
 def _page(
     meeting: Meeting, facts: MinutesFacts, paragraph: ParagraphFacts | None, form: RecusalForm
 ) -> ViewResponse:
-    day = meeting.day
-    back = url_for("minutes.attendance", day=day)
-    if paragraph is not None:
-        back = routes.paragraph_address(day, paragraph.place)
-    return form.render(
-        "meetings/minutes/recusal.html",
-        meeting=meeting,
-        paragraph=paragraph,
-        recusals=[] if paragraph is None else _written(facts, paragraph.place),
-        back=back,
+    if paragraph is None:
+        return redirect_to("minutes.edit", day=meeting.day)
+    recusals = _written(facts, paragraph.place)
+    return render_in_paragraph(
+        "meetings/minutes/recusal.html", form, meeting, facts, paragraph, recusals=recusals
     )
 
 

@@ -7,7 +7,7 @@ from typing import Any
 from flask import url_for
 
 from app.meetings.minutes.domain.terms import MendedAt, Problem, Weight
-from app.meetings.minutes.routes import deliberating
+from app.meetings.minutes.routes import ACTS_ANCHOR, act_address, row_address
 
 COURSE = "arendets-gang"  # the section of the matter's course on the page of the §
 IMMEDIATE = "omedelbar"  # the section of an immediate attestation there
@@ -18,7 +18,7 @@ _PAGES = {
     MendedAt.DISTANCE: ("minutes.distance", "basis"),
     MendedAt.DUTIES: ("minutes.duties", "attesters"),
     MendedAt.CLOSING: ("minutes.close_meeting", "closed_at"),
-    MendedAt.NEW_PARAGRAPH: ("minutes.add_paragraph", "heading"),
+    MendedAt.NEW_PARAGRAPH: ("minutes.edit", "ny-rubrik"),
     MendedAt.MEETING: ("meetings.workspace", "innehall"),
 }
 ANCHORS = {
@@ -30,9 +30,10 @@ ANCHORS = {
     "no_attestation_place": "attestation_place",
     "no_attestation_time": "attestation_on",
     "no_decision": "clauses",
+    "empty": "background",
     "empty_clause": "clauses",
     "untouched": "clauses",
-    "earlier_not_frozen": "heading",
+    "earlier_not_frozen": "rader",
     "withdrawn_decides": "clauses",
     "immediate_differs": IMMEDIATE,
     "immediate_not_frozen": IMMEDIATE,
@@ -51,12 +52,10 @@ def place_of(day: date, problem: Problem) -> str:
     """Return the address where a problem is mended, with what takes focus there."""
     day = problem.held_on or day
     if problem.act:
-        return deliberating.act_address(day, problem.position, *problem.act)
+        return act_address(day, problem.position, *problem.act)
     anchor = problem.field or ANCHORS.get(problem.code.partition(".")[2])
     if problem.place is MendedAt.PARAGRAPH:  # most that is missing there is something that happened
-        return url_for(
-            "minutes.edit", day=day, place=problem.position, _anchor=anchor or deliberating.SECTION
-        )
+        return row_address(day, problem.position, anchor or ACTS_ANCHOR)
     endpoint, first = _PAGES[problem.place]
     person = f"person-{problem.attendee_id}" if problem.attendee_id else None
     return url_for(endpoint, day=day, _anchor=anchor or person or first)

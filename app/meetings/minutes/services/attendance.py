@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Container, Iterable, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -15,6 +15,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda.domain import ReplyAnswer
 from app.meetings.agenda.queries import ReplyRow
+from app.meetings.minutes.domain.attending import match_substitutes
 from app.meetings.minutes.domain.terms import SEATED, Capacity, ChangeKind, Mode
 from app.meetings.minutes.models import Attendance
 from app.meetings.minutes.queries import whole, writing
@@ -80,8 +81,8 @@ class RosterMark:
 
 def set_attendance(
     session: Session, *, actor: Actor | None, meeting: Meeting, marks: Iterable[RosterMark]
-) -> None:
-    """Mark the whole roster in one go; people without a mark stay as they are.
+) -> set[int]:
+    """Mark the roster in one go, and return the ids of those whose presence changed.
 
     Raises:
         DomainError: ``attendance.seat_taken``, ``attendance.only_substitutes``;
@@ -91,10 +92,28 @@ def set_attendance(
     rows = {row.id: row for row in writing.attendances_of(session, meeting.id)}
     known = [mark for mark in marks if mark.attendance_id in rows]
     _check_seats(rows, _all_marks(rows, known))
+    ticked = {m.attendance_id for m in known if m.present != rows[m.attendance_id].present}
     changed = [mark for mark in known if _apply(rows[mark.attendance_id], mark)]
     if changed:
         who = pluralize(len(changed), "en person", "personer")
         note_roster(session, actor, meeting, "attendance", f"ändrade närvaron för {who}")
+    return ticked
+
+
+def mark_presence(
+    session: Session, *, actor: Actor | None, meeting: Meeting, marks: Iterable[RosterMark]
+) -> None:
+    """Mark the roster, and let substitutes serve for those who turn out to be missing."""
+    seat_substitutes(
+        session, meeting, set_attendance(session, actor=actor, meeting=meeting, marks=marks)
+    )
+
+
+def seat_substitutes(session: Session, meeting: Meeting, changed_ids: Container[int]) -> None:
+    session.flush()
+    table = whole.minutes_whole(session, meeting.id).table
+    for substitute_id, regular_id in match_substitutes(table, changed_ids).items():
+        own_attendance(session, meeting, substitute_id).replaces_id = regular_id
 
 
 def _all_marks(rows: dict[int, Attendance], marks: Sequence[RosterMark]) -> list[RosterMark]:

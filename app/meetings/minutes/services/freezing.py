@@ -49,15 +49,15 @@ if TYPE_CHECKING:
 
 
 def missing(
-    session: Session, facts: MinutesFacts, only: ParagraphFacts | None = None
+    session: Session, facts: MinutesFacts, only: Sequence[ParagraphFacts] | None = None
 ) -> list[Problem]:
     """Return everything that is missing before the minutes can be frozen (rule K6).
 
-    The checks that ask other packages can be limited to ``only`` one §.
+    The checks that ask other packages can be limited to ``only`` some §§.
     """
     left_out = items_left_out(session, facts.meeting_id)
     immediate = whole_problems(facts, access.differing(session, facts))
-    effects = _effect_problems(session, facts, [only] if only else facts.paragraphs)
+    effects = _effect_problems(session, facts, facts.paragraphs if only is None else only)
     return [*freezing.freezing_problems(facts, left_out), *effects, *immediate]
 
 

@@ -165,7 +165,12 @@ def test_as_proposed_is_one_press(db_session, world, office):
     application = board.ready(db_session, world)
     meeting = board.opened(db_session, world, board.placed(db_session, world, application))
     sitting = Sitting(db_session, world, office, meeting, application.case_id)
-    assert office.get(sitting.editor).tree.find(".//button[@value='as_proposed']") is not None
+    assert (
+        office.get(sitting.editor, follow_redirects=True).tree.find(
+            ".//button[@value='as_proposed']"
+        )
+        is not None
+    )
 
     answer = sitting.save(do="as_proposed")
 
@@ -226,7 +231,7 @@ def test_the_clause_of_an_assignment_cannot_be_reworded_or_guessed(db_session, s
 
 def test_two_who_lower_different_amounts_never_get_both_cuts(world, sitting, as_user):
     colleague = as_user(world.administrator)
-    stale = colleague.get(sitting.editor).form(sitting.editor)
+    stale = colleague.get(sitting.editor, follow_redirects=True).form(sitting.editor)
     sitting.save(ruling_ore_2017_0="50 000")
 
     conflict = colleague.post(sitting.editor, data=stale | {"ruling_ore_2018_0": "50 000"})

@@ -48,7 +48,7 @@ def _form(**values):
 
 def test_the_clauses_are_shown_before_the_proposal_is_saved(office, db_session, application):
     address = f"/ansokningar/{application.id}/forslag"
-    page = office.get(address).text
+    page = office.get(address, follow_redirects=True).text
     assert "bevilja Medlefors folkhögskola medfinansiering" in page
     shown = office.post(
         address, data=_form(kind="reject", reasons="Insatsen ryms inte i ramen.", do="preview")
@@ -145,9 +145,9 @@ def test_two_who_write_the_proposal_see_both(office, db_session, world, applicat
 
 def test_the_official_letter_is_a_word_document(office, db_session, world, application):
     address = f"/ansokningar/{application.id}/forslag/tjansteskrivelse"
-    assert office.get(address).status_code == 422
+    assert office.get(address, follow_redirects=True).status_code == 422
     board.propose(db_session, world, application)
-    answer = office.get(address)
+    answer = office.get(address, follow_redirects=True)
     assert answer.data[:2] == b"PK"
     assert "tjansteskrivelse" in answer.headers["Content-Disposition"].lower()
 
@@ -158,7 +158,7 @@ def test_one_click_puts_it_on_the_agenda_with_brief_and_application(
     meeting = create_meeting(db_session, world)
     board.propose(db_session, world, application)
     address = f"/ansokningar/{application.id}/dagordning"
-    page = office.get(address).text
+    page = office.get(address, follow_redirects=True).text
     assert "Medlefors folkhögskola ansöker om 600\xa0000\xa0kr" in page
     office.post(
         address,
@@ -177,7 +177,7 @@ def test_one_click_puts_it_on_the_agenda_with_brief_and_application(
         if "Vägen vidare" in row
     )
     assert "bilaga 1, 2" in item
-    again = office.get(address).text
+    again = office.get(address, follow_redirects=True).text
     assert "Skriv om ärendet på dagordningen" in again
     office.post(f"{address}/ta-av")
     db_session.refresh(application)
@@ -186,12 +186,15 @@ def test_one_click_puts_it_on_the_agenda_with_brief_and_application(
 
 def test_the_agenda_page_says_what_is_missing(office, db_session, world, application):
     address = f"/ansokningar/{application.id}/dagordning"
-    assert "Förslaget saknas" in office.get(address).text
+    assert "Förslaget saknas" in office.get(address, follow_redirects=True).text
     board.propose(db_session, world, application)
-    assert "Inget sammanträde är planerat" in office.get(address).text
+    assert "Inget sammanträde är planerat" in office.get(address, follow_redirects=True).text
     application.state = ApplicationState.IN_PREPARATION
     db_session.flush()
-    assert address.replace("/dagordning", "/beredning/ny") in office.get(address).text
+    assert (
+        address.replace("/dagordning", "/beredning/ny")
+        in office.get(address, follow_redirects=True).text
+    )
 
 
 def test_item_and_minutes_show_the_application_and_who_may_be_recused(
@@ -210,7 +213,7 @@ def test_item_and_minutes_show_the_application_and_who_may_be_recused(
         if one.case_id == application.case_id
     )
     address = f"/sammantraden/{meeting.held_on}/protokoll/skriv/{place}"
-    editor = office.get(address)
+    editor = office.get(address, follow_redirects=True)
     assert "Vägen vidare, Medlefors folkhögskola" in editor.words
     form = editor.form(address)
     assert (form["ruling_verdict"], parse_ore(form["ruling_ore_2017_0"])) == ("adopt", 150_000_00)
@@ -261,12 +264,12 @@ def test_rule_a5_the_letter_tells_and_is_registered_and_mailed(
     board.decided(db_session, world, kind, application=application, **values)
     before = len(outbox())
     address = f"/ansokningar/{application.id}/beslutsmeddelande"
-    page = office.get(address).text
+    page = office.get(address, follow_redirects=True).text
     assert said in page
     assert ("Hur man överklagar" in page) == (kind is not DecisionKind.REFER_BACK)
     office.post(address, data={"version": "1"})  # of another text
     assert outbox()[before:] == []
-    office.post(address, data=office.get(address).form(address))
+    office.post(address, data=office.get(address, follow_redirects=True).form(address))
     (mail,) = outbox()[before:]
     assert mail.recipient == "fatima@medlefors.example"
     assert mail.attachments[0]["filename"].startswith("Beslutsmeddelande")
@@ -275,7 +278,7 @@ def test_rule_a5_the_letter_tells_and_is_registered_and_mailed(
     ).first()
     assert record.content.startswith("Beslutsmeddelande, den 24 februari 2017, §")
     assert office.get(f"{address}/word").data[:2] == b"PK"
-    assert "Registrerat" in office.get(address).text
+    assert "Registrerat" in office.get(address, follow_redirects=True).text
     assert office.post(address).status_code == 422
     db_session.refresh(application)
     rejected = kind is DecisionKind.REJECT
@@ -291,9 +294,9 @@ def test_rule_a5_who_is_refused_reads_where_and_until_when_to_appeal(
     )
     address = f"/ansokningar/{application.id}/beslutsmeddelande"
     until = "Sista dagen att överklaga det här beslutet är den 8 mars 2017."
-    assert "Sista dagen att överklaga" not in office.get(address).words
+    assert "Sista dagen att överklaga" not in office.get(address, follow_redirects=True).words
     board.announced(db_session, world, application)
-    words = office.get(address).words
+    words = office.get(address, follow_redirects=True).words
     assert until in words
     assert "Ingen e-postserver är inställd" in words
 
@@ -303,7 +306,7 @@ def test_rule_a5_who_is_refused_reads_where_and_until_when_to_appeal(
     (mail,) = outbox()[before:]
     assert "ha kommit in till förvaltningsrätten inom tre veckor" in mail.body
     assert until in mail.body
-    assert "och skickat till" not in office.get(address).words
+    assert "och skickat till" not in office.get(address, follow_redirects=True).words
 
 
 @pytest.mark.parametrize("reason", ["", "Det är ett beslutsnummer."])
@@ -313,7 +316,7 @@ def test_a_letter_with_what_looks_like_a_personnummer_is_attached_when_somebody_
     board.decided(db_session, world, DecisionKind.GRANT, application=application)
     application.name = "Stöd enligt 811228-9874"
     address = f"/ansokningar/{application.id}/beslutsmeddelande"
-    assert "Brevet skickas utan bilaga" in office.get(address).words
+    assert "Brevet skickas utan bilaga" in office.get(address, follow_redirects=True).words
 
     office.post(address, data={"do": "release", "release_reason": reason})
     before = len(outbox())
@@ -354,9 +357,11 @@ def test_the_workspace_shows_proposal_decision_and_agreement(
     office, db_session, world, application
 ):
     address = f"/ansokningar/{application.id}"
-    assert "Inget förslag till beslut är skrivet." in office.get(address).text
+    assert (
+        "Inget förslag till beslut är skrivet." in office.get(address, follow_redirects=True).text
+    )
     board.decided(db_session, world, application=application)
-    page = office.get(address).text
+    page = office.get(address, follow_redirects=True).text
     assert "Beslutsmeddelandet" in page
     assert "Överenskommelsen" in page
 
@@ -376,8 +381,10 @@ def test_two_who_lower_different_amounts_never_get_both_cuts(
 ):
     address = f"/ansokningar/{application.id}/forslag"
     amounts = {"kind": "grant_in_part", "ore_2017_0": "150 000", "ore_2018_0": "50 000"}
-    office.post(address, data=office.get(address).form() | amounts | {"do": "save"})
-    form = office.get(address).form() | {"do": "save"}
+    office.post(
+        address, data=office.get(address, follow_redirects=True).form() | amounts | {"do": "save"}
+    )
+    form = office.get(address, follow_redirects=True).form() | {"do": "save"}
     clock.move(minutes=1)
     office.post(address, data=form | {"ore_2017_0": "100 000"})
 
@@ -391,6 +398,6 @@ def test_two_who_lower_different_amounts_never_get_both_cuts(
     assert ("2017: 150 000" in mine, "2018: 10 000" in mine) == (True, True)
     assert ("2017: 100 000" in theirs, "2018: 50 000" in theirs) == (True, True)
     office.post(address, data=form_values(conflict.tree.findall(".//main//form")[choice]))
-    page = office.get(address)
+    page = office.get(address, follow_redirects=True)
     assert [parse_ore(page.value(f"ore_{year}_0")) for year in (2017, 2018)] == saved
     assert page.value("conditions") == "Rapport."

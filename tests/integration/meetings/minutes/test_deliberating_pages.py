@@ -32,8 +32,7 @@ def send(browser: HtmlClient, path: str, **values: Any) -> Page:
 
 
 def test_the_page_of_a_paragraph_leads_to_everything_that_can_happen(office: HtmlClient) -> None:
-    page = office.get(ONE)
-    assert "Här skriver du det som händer utöver beslutet." in page.words
+    page = office.get(ONE, follow_redirects=True)
     for path in ("yrkande", "proposition", "omrostning", "reservation", "yttrande", "deltar-inte"):
         assert f'href="{ONE}/{path}"' in page.text
         assert office.get(f"{ONE}/{path}").status_code == 200
@@ -52,8 +51,8 @@ def test_a_motion_is_written_shown_changed_moved_and_removed(
         "text": "beloppet halveras",
     }
     done = send(office, "yrkande", do="save", **values)
-    assert done.location.endswith("/skriv/6#hande")
-    page = office.get(ONE)
+    assert done.location.endswith("/skriv?oppen=6#hande")
+    page = office.get(ONE, follow_redirects=True)
     assert "Karin Wallmark yrkar bifall till förslaget." in page.words
     assert "Karin Wallmark och Göran Lidgren yrkar att beloppet halveras." in page.words
     assert "Det står inte att ordföranden ställde proposition på" in page.words
@@ -63,14 +62,17 @@ def test_a_motion_is_written_shown_changed_moved_and_removed(
     office.post(f"{ONE}/yrkande/{first}/flytta", data={"do": "down"})
     assert [motion.id for motion in happened(opened).motions] == [second, first]
     send(office, f"yrkande/{second}", withdrawn="y")
-    assert "återtar sitt gemensamma yrkande om ändring: beloppet halveras." in office.get(ONE).words
+    assert (
+        "återtar sitt gemensamma yrkande om ändring: beloppet halveras."
+        in office.get(ONE, follow_redirects=True).words
+    )
     page = office.get(f"{ONE}/yrkande/{first}")
-    assert "Ändra yrkandet" in page.heading
+    assert "Ändra yrkandet" in page.words
     gone = office.post(f"{ONE}/yrkande/{first}/ta-bort")
     assert gone.location.endswith("#hande")
     assert [motion.id for motion in happened(opened).motions] == [second]
     assert office.get(f"{ONE}/yrkande/{first}").status_code == 404
-    assert "tog bort ett yrkande" in office.get(ONE).words
+    assert "tog bort ett yrkande" in office.get(ONE, follow_redirects=True).words
 
 
 def test_what_is_wrong_is_told_beside_the_field_and_what_was_typed_stays(
@@ -135,13 +137,13 @@ def test_a_ballot_is_called_with_everybody_and_all_yes_works_without_script(
     assert "5 ja, 0 nej, 0 avstår, 0 utan röst" in page.words
     filled = page.form() | votes(opened, goran="nej", karin="avstår") | {"do": "save"}
     done = office.post(f"{ONE}/omrostning", data=filled)
-    assert done.location.endswith("/skriv/6#hande")
+    assert done.location.endswith("/skriv?oppen=6#hande")
     (ballot,) = happened(opened).ballots
     assert dict(ballot.votes)[opened.attendee("karin")] is Choice.ABSTAINS
-    words = office.get(ONE).words
+    words = office.get(ONE, follow_redirects=True).words
     assert "Resultat: 3 ja, 1 nej, 1 avstår. Styrelsen har därmed beslutat" in words
     page = office.get(f"{ONE}/omrostning/{ballot.id}")
-    assert "Ändra omröstningen" in page.heading
+    assert "Ändra omröstningen" in page.words
     assert page.form()[next(iter(votes(opened, goran="nej")))] == "nej"
 
 
@@ -169,7 +171,10 @@ def test_rule_f14_a_tie_asks_for_the_casting_vote(office: HtmlClient, opened: Se
     assert done.location.endswith(f"/omrostning/{row.id}#avgors")
     page = office.get(f"{ONE}/omrostning/{row.id}")
     assert "Röstetalet är lika, 2 mot 2. Ordföranden avgör." in page.words
-    assert "Omröstningen slutade lika. Ange ordförandens utslagsröst." in office.get(ONE).words
+    assert (
+        "Omröstningen slutade lika. Ange ordförandens utslagsröst."
+        in office.get(ONE, follow_redirects=True).words
+    )
     done = office.post(f"{ONE}/omrostning/{row.id}", data=page.form() | {"casting": "nej"})
     assert done.location.endswith("#hande")
     assert happened(opened).ballots[0].casting is Choice.NO
@@ -217,14 +222,17 @@ def test_rule_f14_an_election_asks_whom_the_lot_fell_on(
     page = office.get(f"{ONE}/omrostning/{row.id}")
     assert "Rösterna är lika för Karin Wallmark och Göran Lidgren. Lotten avgör." in page.words
     office.post(f"{ONE}/omrostning/{row.id}", data=page.form() | {"lot_fell_on": "Göran Lidgren"})
-    assert "genom lottning, som utfaller på Göran Lidgren." in office.get(ONE).words
-    assert "Valet sker genom öppen" not in office.get(ONE).words
+    assert (
+        "genom lottning, som utfaller på Göran Lidgren."
+        in office.get(ONE, follow_redirects=True).words
+    )
+    assert "Valet sker genom öppen" not in office.get(ONE, follow_redirects=True).words
     shown = office.get(f"{ONE}/omrostning?slag=oppet-val").form() | {
         "candidates-0-name": "Karin Wallmark",
         "candidates-0-votes": "3",
     }
     office.post(f"{ONE}/omrostning?slag=oppet-val", data=shown | {"do": "save"})
-    assert "Valet sker genom öppen omröstning." in office.get(ONE).words
+    assert "Valet sker genom öppen omröstning." in office.get(ONE, follow_redirects=True).words
 
 
 def test_rule_k2_a_dissent_is_for_ones_own_motion(office: HtmlClient, opened: SeedMeeting) -> None:
@@ -233,11 +241,13 @@ def test_rule_k2_a_dissent_is_for_ones_own_motion(office: HtmlClient, opened: Se
     motion = happened(opened).motions[0]
     values = {"person": karin, "motion": motion.id, "notified_at": "10:30"}
     assert send(office, "reservation", **values).status_code == 303
-    words = office.get(ONE).words
+    words = office.get(ONE, follow_redirects=True).words
     assert "reserverar sig mot beslutet till förmån för sitt eget yrkande." in words
     row = happened(opened).dissents[0]
     send(office, f"reservation/{row.id}", motivation="För dyrt.")
-    assert "Motivering till reservationen: För dyrt." in office.get(ONE).words
+    assert (
+        "Motivering till reservationen: För dyrt." in office.get(ONE, follow_redirects=True).words
+    )
     page = send(office, "reservation", person=karin, notified_at="10:30")
     assert "Personen har redan reserverat sig" in page.words
     page = send(office, "reservation", person=opened.attendee("helena"), notified_at="10:30")
@@ -272,7 +282,7 @@ def test_statements_and_who_takes_no_part(office: HtmlClient, opened: SeedMeetin
     send(office, "yttrande", person=helena, text="Bilaga 7", kind="particular")
     send(office, "yttrande", person=0, text="Frågan återkommer.", kind="note")
     send(office, "deltar-inte", people=[karin])
-    words = office.get(ONE).words
+    words = office.get(ONE, follow_redirects=True).words
     assert "Helena Rosvall lämnar ett särskilt yttrande, bilaga 7." in words
     assert "Protokollsanteckning: Frågan återkommer." in words
     assert "Karin Wallmark deltar inte i beslutet." in words
@@ -284,7 +294,10 @@ def test_statements_and_who_takes_no_part(office: HtmlClient, opened: SeedMeetin
     add_change(opened, "karin", ChangeKind.ABSENT, 62, last=62)
     opened.session.commit()
     assert office.get(f"{ONE}/deltar-inte").status_code == 200
-    assert "står som den som inte deltar i beslutet men tjänstgör inte" in office.get(ONE).words
+    assert (
+        "står som den som inte deltar i beslutet men tjänstgör inte"
+        in office.get(ONE, follow_redirects=True).words
+    )
 
 
 def test_who_takes_no_part_cannot_have_voted(office: HtmlClient, opened: SeedMeeting) -> None:
@@ -302,7 +315,7 @@ def test_the_form_follows_its_paragraph_when_the_order_has_changed(
     office.post(f"{ONE}/flytta", data={"do": "up"})
     form |= {"movers": [opened.attendee("karin")], "kind": "rejection"}
     done = office.post(f"{ONE}/yrkande", data=form)
-    assert done.location.endswith("/skriv/5#hande")
+    assert done.location.endswith("/skriv?oppen=5#hande")
     assert happened(opened, 5).motions
 
 

@@ -28,20 +28,15 @@ def form_of(page: Page, place: int) -> dict[str, Any]:
     return page.form(f"{WRITE}/{place}")
 
 
-def test_the_editor_begins_at_the_first_paragraph_that_is_not_done(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
-    assert "§ 57 (preliminärt)" in office.get(WRITE).words
-    page = office.get(f"{WRITE}/1")
-    page = office.post(f"{WRITE}/1", data={**form_of(page, 1), "do": "next"})
-    assert page.location.endswith("/protokoll/skriv/2")
-    assert "§ 58 (preliminärt)" in office.get(WRITE).words
+def test_the_address_that_a_paragraph_had_opens_it_on_the_page(office: HtmlClient) -> None:
+    assert office.get(f"{WRITE}/5").location == f"{WRITE}?oppen=5#rad-5"
+    assert office.get(f"{WRITE}/ny").location == f"{WRITE}#ny-rubrik"
 
 
 def test_a_paragraph_is_saved_and_the_next_one_comes(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    form = form_of(office.get(f"{WRITE}/5"), 5)
+    form = form_of(office.get(f"{WRITE}?oppen=5"), 5)
     form |= {
         "background": "Ny text med åäö",
         "clauses-0": "att godkänna budgeten",
@@ -52,19 +47,21 @@ def test_a_paragraph_is_saved_and_the_next_one_comes(
     }
     page = office.post(f"{WRITE}/5", data=form)
     assert page.status_code == 303
-    assert page.location.endswith("/6")
+    assert page.location.endswith("#rad-6")
     found = opened.facts.at(5)
     assert found.clauses == ("godkänna budgeten", "uppdra till kansliet att redigera")
     assert (found.background, found.dispatch_to) == ("Ny text med åäö", "Medlemmarna")
     assert not found.from_proposal
-    last = office.post(f"{WRITE}/14", data={**form_of(office.get(f"{WRITE}/14"), 14), "do": "next"})
-    assert last.location.endswith("/14")
+    last = office.post(
+        f"{WRITE}/14", data={**form_of(office.get(f"{WRITE}?oppen=14"), 14), "do": "next"}
+    )
+    assert last.location.endswith("#rad-14")
 
 
 def test_autosave_answers_with_time_and_version_and_keeps_the_mark_of_the_proposal(
     office: HtmlClient, opened: SeedMeeting, clock: Any
 ) -> None:
-    form = form_of(office.get(f"{WRITE}/6"), 6)
+    form = form_of(office.get(f"{WRITE}?oppen=6"), 6)
     first = office.post(f"{WRITE}/6", data=form | {"notes": "En anteckning"}, headers=JSON)
     assert first.json.keys() == {"saved_at", "version", "parts", "hidden"}
     assert (first.json["saved_at"], number_in(first.json)) == ("12.00", number_in(form) + 1)
@@ -81,15 +78,15 @@ def test_autosave_answers_with_time_and_version_and_keeps_the_mark_of_the_propos
 def test_saving_by_hand_says_that_the_proposal_has_been_read(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    page = office.get(f"{WRITE}/6")
+    page = office.get(f"{WRITE}?oppen=6")
     assert page.text.count("Från förslaget") == 3
     office.post(f"{WRITE}/6", data={**form_of(page, 6), "do": "save"})
     assert not opened.facts.at(6).from_proposal
-    assert "Från förslaget" not in office.get(f"{WRITE}/6").text
+    assert "Från förslaget" not in office.get(f"{WRITE}?oppen=6").text
 
 
 def test_what_is_not_changed_gets_no_new_version(office: HtmlClient, opened: SeedMeeting) -> None:
-    form = form_of(office.get(f"{WRITE}/6"), 6)
+    form = form_of(office.get(f"{WRITE}?oppen=6"), 6)
     for _ in range(2):
         answer = office.post(f"{WRITE}/6", data=form, headers=JSON)
         assert answer.json["version"] == form["version"]
@@ -99,7 +96,7 @@ def test_autosave_saves_what_is_right_and_tells_what_is_not(
     office: HtmlClient, opened: SeedMeeting, db_session: Session
 ) -> None:
     before = opened.facts.at(6).heading
-    form = form_of(office.get(f"{WRITE}/6"), 6) | {"heading": "", "background": "Ny text"}
+    form = form_of(office.get(f"{WRITE}?oppen=6"), 6) | {"heading": "", "background": "Ny text"}
     answer = office.post(f"{WRITE}/6", data=form, headers=JSON)
     assert answer.status_code == 200
     told = {"name": "heading", "label": "Rubrik", "text": "Skriv en rubrik för paragrafen."}
@@ -112,7 +109,7 @@ def test_autosave_saves_what_is_right_and_tells_what_is_not(
 
 
 def test_what_is_wrong_stays_on_the_page_when_somebody_saves(office: HtmlClient) -> None:
-    form = form_of(office.get(f"{WRITE}/6"), 6) | {"heading": ""}
+    form = form_of(office.get(f"{WRITE}?oppen=6"), 6) | {"heading": ""}
     page = office.post(f"{WRITE}/6", data=form | {"notes": "kvar"})
     assert page.status_code == 422
     assert page.value("notes") == "kvar"
@@ -121,7 +118,7 @@ def test_what_is_wrong_stays_on_the_page_when_somebody_saves(office: HtmlClient)
 def test_control_characters_are_shown_and_nothing_is_saved(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    form = form_of(office.get(f"{WRITE}/6"), 6)
+    form = form_of(office.get(f"{WRITE}?oppen=6"), 6)
     form |= {"background": "Klocka\x07 här", "clauses-0": "förlänga\x02tiden"}
     page = office.post(f"{WRITE}/6", data=form)
     assert page.status_code == 422
@@ -136,7 +133,7 @@ def test_two_people_who_save_the_same_paragraph_both_see_both_texts(
 ) -> None:
     other = new_client()
     sign_in(other, opened.user("ingrid"))
-    mine, theirs = (form_of(c.get(f"{WRITE}/6"), 6) for c in (office, other))
+    mine, theirs = (form_of(c.get(f"{WRITE}?oppen=6"), 6) for c in (office, other))
     kept = theirs | {"background": "Ordförandens text", "clauses-3": "ordförandens sats"}
     assert other.post(f"{WRITE}/6", data=kept).status_code == 303
     lost = mine | {"background": "Kansliets text", "notes": "Bara min"}
@@ -152,14 +149,14 @@ def test_two_people_who_save_the_same_paragraph_both_see_both_texts(
     assert office.post(f"{WRITE}/6", data=settled).status_code == 303
     assert opened.facts.at(6).background == "Båda"
     assert opened.facts.at(6).notes == "Bara min"
-    events = office.get(f"{WRITE}/6").words.partition("Händelser i paragrafen")[2]
+    events = office.get(f"{WRITE}?oppen=6").words.partition("Händelser i paragrafen")[2]
     assert "Så här stod det innan" in events
     assert "Ordförandens text" in events
     assert opened.facts.at(6).clauses[3] == "ordförandens sats"
 
 
 def test_the_same_text_twice_is_no_conflict(office: HtmlClient, opened: SeedMeeting) -> None:
-    form = form_of(office.get(f"{WRITE}/6"), 6) | {"background": "Samma"}
+    form = form_of(office.get(f"{WRITE}?oppen=6"), 6) | {"background": "Samma"}
     for _ in range(2):
         assert office.post(f"{WRITE}/6", data=form).status_code == 303
 
@@ -167,7 +164,7 @@ def test_the_same_text_twice_is_no_conflict(office: HtmlClient, opened: SeedMeet
 def test_a_lapsed_login_keeps_what_was_written(
     client: HtmlClient, office: HtmlClient, new_client: Any, opened: SeedMeeting
 ) -> None:
-    form = form_of(office.get(f"{WRITE}/6"), 6) | {"background": "Halvvägs genom en mening"}
+    form = form_of(office.get(f"{WRITE}?oppen=6"), 6) | {"background": "Halvvägs genom en mening"}
     stranger = new_client()
     assert stranger.post(f"{WRITE}/6", data=form, headers=JSON).status_code == 401
     page = stranger.post(f"{WRITE}/6", data=form)
@@ -179,7 +176,7 @@ def test_a_lapsed_login_keeps_what_was_written(
 def test_rows_are_added_removed_and_moved_without_script(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    form = form_of(office.get(f"{WRITE}/6"), 6)
+    form = form_of(office.get(f"{WRITE}?oppen=6"), 6)
     page = office.post(f"{WRITE}/6", data=form | {"do": "add", "notes": "inte sparat än"})
     assert page.value("clauses-3") == ""
     assert page.value("notes") == "inte sparat än"
@@ -195,21 +192,21 @@ def test_rows_are_added_removed_and_moved_without_script(
 def test_the_form_follows_its_paragraph_when_the_order_has_changed(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    form = form_of(office.get(f"{WRITE}/6"), 6) | {"notes": "om förlängningen"}
+    form = form_of(office.get(f"{WRITE}?oppen=6"), 6) | {"notes": "om förlängningen"}
     page = office.post(f"{WRITE}/6/flytta", data={"do": "up"})
-    assert page.location.endswith("/5")
+    assert page.location.endswith("#rad-5")
     office.post(f"{WRITE}/6", data=form)
     assert opened.facts.at(5).notes == "om förlängningen"
     down = {"do": "down", "paragraph": form["paragraph"]}
-    assert office.post(f"{WRITE}/6/flytta", data=down).location.endswith("/6")
+    assert office.post(f"{WRITE}/6/flytta", data=down).location.endswith("#rad-6")
 
 
 def test_a_paragraph_that_somebody_has_removed_gives_back_what_was_written(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    form = form_of(office.get(f"{WRITE}/6"), 6) | {"background": "Det jag skrev"}
+    form = form_of(office.get(f"{WRITE}?oppen=6"), 6) | {"background": "Det jag skrev"}
     asked = office.get(f"{WRITE}/6/ta-bort").form()
-    assert office.post(f"{WRITE}/6/ta-bort", data=asked).location.endswith("/5")
+    assert office.post(f"{WRITE}/6/ta-bort", data=asked).location.endswith("#rad-5")
     again = office.post(f"{WRITE}/6/ta-bort", data=asked, follow_redirects=True)
     assert "redan borttagen" in again.words
     assert len(opened.facts.paragraphs) == 13
@@ -225,20 +222,20 @@ def test_a_paragraph_that_somebody_has_removed_gives_back_what_was_written(
 def test_an_item_that_came_up_is_added_where_it_belongs_and_named_in_the_agenda(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    page = office.get(f"{WRITE}/ny?efter=14")
+    page = office.get(WRITE)
     assert office.post(f"{WRITE}/ny", data={"heading": ""}).status_code == 422
-    form = page.form() | {"heading": "Studiebesök i Halmstad"}
+    form = page.form(f"{WRITE}/ny") | {"heading": "Studiebesök i Halmstad"}
     made = office.post(f"{WRITE}/ny", data=form)
-    assert made.location.endswith("/15")
-    agenda = office.get(f"{WRITE}/2")
+    assert made.location.endswith("#rad-15")
+    agenda = office.get(f"{WRITE}?oppen=2")
     assert "Skriv in tilläggen i beslutet" in agenda.words
-    assert office.post(f"{WRITE}/tillagg").location.endswith("/2")
+    assert office.post(f"{WRITE}/tillagg").location.endswith("#rad-2")
     (clause,) = opened.facts.at(2).clauses
     assert clause == (
         "godkänna dagordningen med tilläggen att ”Ansökan om medel till mötesplats för nyanlända” "
         "tas upp som eget ärende och att ”Studiebesök i Halmstad” tas upp under Övriga frågor"
     )
-    assert "Skriv in tilläggen i beslutet" not in office.get(f"{WRITE}/2").words
+    assert "Skriv in tilläggen i beslutet" not in office.get(f"{WRITE}?oppen=2").words
 
 
 def test_a_place_outside_the_minutes_is_not_found(office: HtmlClient) -> None:
@@ -251,13 +248,13 @@ def test_the_editor_shows_quorum_presence_annexes_and_what_is_told(
 ) -> None:
     made = seed_minutes_closed(db_session)
     sign_in(client, made.user("helena"))
-    page = client.get(f"{WRITE}/5")
+    page = client.get(f"{WRITE}?oppen=5")
     assert "5 av 5, beslutsför" in page.words
     assert "Östen Forsmark anländer kl. 10.15, före § 61." in page.words
     assert "Bilaga 2, Verksamhetsplan och budget 2017" in page.words
     assert "för Anneli Nyhlén" in page.words
     assert "Förslaget i kallelsen" in page.words
-    assert "strateg" in client.get(f"{WRITE}/7").words
+    assert "strateg" in client.get(f"{WRITE}?oppen=7").words
 
 
 def test_the_editor_costs_a_fixed_number_of_statements(
@@ -265,16 +262,16 @@ def test_the_editor_costs_a_fixed_number_of_statements(
 ) -> None:
     made = seed_minutes_closed(db_session)
     sign_in(client, made.user("helena"))
-    client.get(f"{WRITE}/5")
+    client.get(f"{WRITE}?oppen=5")
     with counting() as seen:
-        client.get(f"{WRITE}/5")
+        client.get(f"{WRITE}?oppen=5")
     assert len(seen) <= STATEMENTS, "\n".join(seen)
 
 
 def test_the_log_has_one_row_per_person_and_sitting(
     office: HtmlClient, opened: SeedMeeting, clock: Any
 ) -> None:
-    form = form_of(office.get(f"{WRITE}/6"), 6)
+    form = form_of(office.get(f"{WRITE}?oppen=6"), 6)
     for number in range(3):
         answer = office.post(f"{WRITE}/6", data=form | {"notes": f"rad {number}"}, headers=JSON)
         form["version"] = answer.json["version"]
@@ -297,7 +294,7 @@ def test_frozen_minutes_are_not_written(
         version=freezing.fingerprint(db_session, made.facts),
     )
     sign_in(client, made.user("helena"))
-    assert client.get(f"{WRITE}/6").status_code == 303
+    assert client.get(f"{WRITE}?oppen=6").status_code == 303
     assert client.get("/sammantraden/2016-11-18/narvaro").status_code == 303
     data = {"paragraph": row.id, "version": row.version, "heading": "Ny", "kind": "decision"}
     answer = client.post(f"{WRITE}/6", data=data, headers=JSON)

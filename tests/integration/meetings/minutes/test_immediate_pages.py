@@ -24,7 +24,7 @@ def test_rule_imm_the_office_reads_the_paragraph_and_freezes_it(
     meeting, one = immediately.declared(db_session, world)
     page = page_of(db_session, meeting)
     office = as_user(world.director)
-    editor = office.get(f"{DAY}/protokoll/skriv/{one.place}")
+    editor = office.get(f"{DAY}/protokoll/skriv?oppen={one.place}")
     assert "Lås paragrafen för justering" in editor.text
 
     shown = office.get(page)
@@ -39,7 +39,7 @@ def test_rule_imm_the_office_reads_the_paragraph_and_freezes_it(
     assert len(statements) <= 24
     assert "Låst för justering" in shown.text
     assert world.chair.person.name in shown.text
-    editor = office.get(f"{DAY}/protokoll/skriv/{one.place}")
+    editor = office.get(f"{DAY}/protokoll/skriv?oppen={one.place}")
     assert "kan inte ändras medan den är låst" in editor.text
     assert 'name="background"' not in editor.text
     assert office.get(f"{page}.docx").status_code == 200

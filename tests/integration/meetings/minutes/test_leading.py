@@ -213,7 +213,7 @@ def test_the_chair_is_asked_why_a_matter_is_referred_back(chair, opened):
     move(opened, MotionKind.REFERRAL_BACK)
     why = chair.post(PAGE, data=chair.get(PAGE).form(PAGE) | {"do": "no"}).location
 
-    assert "varför ärendet återremitteras" in chair.get(EDITOR).words
+    assert "varför ärendet återremitteras" in chair.get(EDITOR, follow_redirects=True).words
     chair.post(why, data=chair.get(why).form() | {"reason": "för nya datum"})
     assert "Återremitterat" in chair.get(WALL).words
     assert opened.facts.at(6).clauses == ("återremittera ärendet för nya datum",)
@@ -249,7 +249,7 @@ def test_what_the_secretary_wrote_stays_and_is_shown_when_the_finding_is_taken_b
     press(chair, f"go:{opened.paragraph(62)}")
     press(chair, "yes")
     typed = {"clauses-0": "bevilja 400 000 kr", "clauses-1": "", "clauses-2": ""}
-    chair.post(EDITOR, data=chair.get(EDITOR).form(EDITOR) | typed)
+    chair.post(EDITOR, data=chair.get(EDITOR, follow_redirects=True).form(EDITOR) | typed)
 
     assert "som det lyder nu att bevilja 400 000 kr" in press(chair, "undo").words
     assert opened.facts.at(6).clauses == ("bevilja 400 000 kr",)

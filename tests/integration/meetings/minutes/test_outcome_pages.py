@@ -55,8 +55,8 @@ def test_tabling_until_a_coming_meeting_is_chosen_in_a_list(db_session, world, m
     db_session.commit()
     place = about(db_session, meeting).place
     page = send(office, f"{WRITE}/{place}/utfall", outcome="tabled", meeting="2017-02-24")
-    assert page.location.endswith(f"/{place}")
-    page = office.get(f"{WRITE}/{place}")
+    assert page.location.endswith(f"#rad-{place}")
+    page = office.get(f"{WRITE}?oppen={place}")
     assert "Ärendet bordläggs till sammanträdet den 24 februari 2017." in page.words
     assert "bordlägga ärendet till sammanträdet den 24 februari 2017" in page.text
     again = office.get(f"{WRITE}/{place}/utfall")
@@ -101,7 +101,7 @@ def test_a_tabled_point_leaves_the_others_and_comes_back_in_the_form(
     )
     assert (
         "En del av ärendet bordläggs till den 1 mars 2017."
-        in office.get(f"{WRITE}/{one.place}").words
+        in office.get(f"{WRITE}?oppen={one.place}").words
     )
 
 
@@ -137,7 +137,7 @@ def test_rule_f13_without_quorum_the_page_offers_what_is_allowed(
     radios = [one for one in page.tree.iter("input") if one.get("name") == "outcome"]
     offered = {radio.get("value") for radio in radios}
     assert offered == {"none", "tabled", "noted"}
-    assert "Justera omedelbart" not in office.get(f"{WRITE}/{place}").words
+    assert "Justera omedelbart" not in office.get(f"{WRITE}?oppen={place}").words
     page = send(office, f"{WRITE}/{place}/omedelbart")
     assert page.status_code == 422
     assert "kan inte justeras omedelbart" in page.words
@@ -154,22 +154,23 @@ def test_the_form_knows_its_paragraph_when_the_order_changes_meanwhile(
     db_session.commit()
     office.post(f"{WRITE}/{one.place}/utfall", data=form)
     assert about(db_session, meeting, "Förstudie").outcome is Outcome.NOTED
-    page = office.get(f"{WRITE}/{one.place - 1}")
+    page = office.get(f"{WRITE}?oppen={one.place - 1}")
     assert "Ärende 6 på dagordningen behandlas före ärende 5." in page.words
 
 
 def test_an_adjournment_is_noted_from_the_paragraph_and_removed_again(db_session, meeting, office):
     place = about(db_session, meeting).place
     here = f"{WRITE}/{place}/ajournering"
-    form = office.get(f"{WRITE}/{place}").form(here)
+    assert f'href="{here}"' in office.get(f"{WRITE}?oppen={place}").text
+    form = office.get(here).form()
     page = office.post(here, data=form | {"starts_at": "11.30", "ends_at": "12.30"})
     assert page.status_code == 303
-    page = office.get(f"{WRITE}/{place}")
+    page = office.get(f"{WRITE}?oppen={place}")
     assert "Sammanträdet ajourneras kl. 11.30–12.30." in page.words
     [one] = cycle.facts(db_session, meeting).breaks
     remove = f"{here}/{one.id}/ta-bort"
     assert office.post(remove, data=page.form(remove)).status_code == 303
-    assert "ajourneras kl." not in office.get(f"{WRITE}/{place}").words
+    assert "ajourneras kl." not in office.get(f"{WRITE}?oppen={place}").words
 
 
 def test_an_adjournment_outside_the_meeting_is_refused_with_a_sentence(db_session, meeting, office):
@@ -184,9 +185,9 @@ def test_an_adjournment_outside_the_meeting_is_refused_with_a_sentence(db_sessio
 def test_doors_are_closed_and_opened_from_the_paragraph(db_session, meeting, office):
     place = about(db_session, meeting).place
     here = f"{WRITE}/{place}/dorrar"
-    page = office.get(f"{WRITE}/{place}")
+    page = office.get(f"{WRITE}?oppen={place}")
     office.post(here, data=page.form(here))
-    page = office.get(f"{WRITE}/{place}")
+    page = office.get(f"{WRITE}?oppen={place}")
     assert "Ärendet behandlas inom stängda dörrar." in page.words
     office.post(here, data=page.form(here))
     assert not about(db_session, meeting).behind_closed_doors
@@ -199,11 +200,10 @@ def test_rule_imm_the_page_says_which_numbers_are_given_before_it_does(db_sessio
     assert "Numren på §§ 1–5 ligger fast från nu." in page.words
     for _ in range(2):  # the second press does not undo the first
         assert office.post(here, data=page.form()).status_code == 303
-    page = office.get(f"{WRITE}/{place}")
+    page = office.get(f"{WRITE}?oppen={place}")
     assert "Paragrafen justeras omedelbart." in page.words
-    assert "§ 5 (preliminärt)" not in page.words
     assert f"{WRITE}/{place}/flytta" not in page.text
-    page = office.get(f"{WRITE}/{place + 1}")
+    page = office.get(f"{WRITE}?oppen={place + 1}")
     assert page.form(f"{WRITE}/{place + 1}/flytta")["do"] == "down"
 
     page = office.get(here)
@@ -224,7 +224,7 @@ def test_an_election_is_composed_and_added_to_the_decision(db_session, world, me
     )
     db_session.commit()
     place = about(db_session, meeting, "Val av vice").place
-    assert "Skriv in valet" in office.get(f"{WRITE}/{place}").words
+    assert "Skriv in valet" in office.get(f"{WRITE}?oppen={place}").words
     page = send(office, f"{WRITE}/{place}/val", people="", office="")
     assert page.status_code == 422
     assert "Skriv namnet på den som utses." in page.words

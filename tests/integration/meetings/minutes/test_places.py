@@ -88,10 +88,10 @@ def test_rule_num_the_earlier_minutes_that_should_be_frozen_first_are_a_click_aw
     db_session.commit()
     office = as_user(world.director)
     page = office.get(f"/sammantraden/{meeting.held_on}/las")
-    links = re.findall(r'href="/sammantraden/([-0-9]+)/protokoll/skriv/1#heading"', page.text)
+    links = re.findall(r'href="/sammantraden/([-0-9]+)/protokoll/skriv\?oppen=1#rader"', page.text)
 
     assert links == ["2016-09-08", str(cycle.HELD)]
-    assert takes_focus(office.get(f"/sammantraden/{links[0]}/protokoll/skriv/1"), "heading")
+    assert takes_focus(office.get(f"/sammantraden/{links[0]}/protokoll/skriv?oppen=1"), "rader")
 
 
 def test_an_earlier_meeting_that_was_never_held_is_pointed_out(db_session, world, as_user):
@@ -141,7 +141,7 @@ def test_rule_k6_the_editor_and_the_freezing_page_lead_to_every_place(
 
     assert {one.weight for one in found} == set(Weight)
     assert len(links) >= 3
-    for path in (f"{DAY}/protokoll/skriv/1", f"{DAY}/las"):
+    for path in (f"{DAY}/protokoll/skriv?oppen=1", f"{DAY}/las"):
         page = office.get(path)
         assert {link for link in links if f'href="{link}"' not in page.text} == set(), path
     for link in links:
@@ -155,11 +155,11 @@ def test_rule_k6_what_must_be_there_and_what_is_only_pointed_out_stand_apart(
     spoiled(db_session, world)
     office = as_user(world.director)
 
-    for path in (f"{DAY}/protokoll/skriv/1", f"{DAY}/las"):
+    for path in (f"{DAY}/protokoll/skriv?oppen=1", f"{DAY}/las"):
         words = office.get(path).words
         assert "Det här kan du se över" in words
         assert "Ingen är utsedd att justera." in words
-    assert "Inget saknas" not in office.get(f"{DAY}/protokoll/skriv/1").words
+    assert "Inget saknas" not in office.get(f"{DAY}/protokoll/skriv?oppen=1").words
 
 
 def test_a_signer_who_does_not_write_sees_nothing_of_what_is_missing(db_session, world, as_user):

@@ -26,7 +26,7 @@ def test_the_usual_questions_are_offered_and_one_choice_is_enough(
 ) -> None:
     send(office, "proposition", finding=move_referral_and_rejection(office, opened))
     send(office, "proposition", finding=APPROVED)
-    words = office.get(ONE).words
+    words = office.get(ONE, follow_redirects=True).words
     assert "Ordföranden ställer först proposition på återremiss mot avgörande i dag" in words
     assert "därefter proposition på bifall respektive avslag och finner att styrelsen" in words
     put = happened(opened).propositions[1]

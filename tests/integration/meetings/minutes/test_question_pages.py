@@ -51,7 +51,7 @@ def test_one_submit_recuses_from_one_question_and_lets_a_substitute_serve_there(
     assert "Göran Lidgren" not in names(opened, WAY)
     assert "Ulla Marklén" in names(opened, WAY)
 
-    page = office.get(f"{EDITOR}/{AT}").text
+    page = office.get(f"{EDITOR}?oppen={AT}").text
     assert "Kommunallagen säger vem som får delta i ett ärende" in page
     assert f"Göran Lidgren anmäler jäv i frågan om {WAY} och lämnar sammanträdet" in page
     assert "Ulla Marklén tjänstgör i frågan." in page
@@ -80,7 +80,7 @@ def test_who_takes_no_part_in_one_decision_says_in_which(
     assert office.post(address, data={**aside, "question": WAY}).status_code == 303
     minutes = office.get(f"{DAY}/protokoll").text
     assert f"Karin Wallmark deltar inte i beslutet i frågan om {WAY}." in minutes
-    assert f'href="{address}"' in office.get(f"{EDITOR}/{AT}").text
+    assert f'href="{address}"' in office.get(f"{EDITOR}?oppen={AT}").text
 
 
 def test_the_same_question_in_other_letters_is_one(office: HtmlClient, opened: SeedMeeting) -> None:
@@ -98,11 +98,11 @@ def test_a_ballot_on_the_question_is_held_among_those_who_take_part_in_it(
     office.post(f"{DAY}/narvaro/jav", data=recused(opened))
     page = office.get(f"{EDITOR}/{AT}/omrostning")
     assert "Paragrafen i övrigt" in page.text
-    assert "Ulla Marklén" not in page.text
+    assert "Ulla Marklén" not in page.open_row
 
     asked = office.get(f"{EDITOR}/{AT}/omrostning", query_string={"fraga": WAY})
-    assert "Ulla Marklén" in asked.text
-    assert "Göran Lidgren" not in asked.text
+    assert "Ulla Marklén" in asked.open_row
+    assert "Göran Lidgren" not in asked.open_row
     values = {
         **{name: value for name, value in asked.form().items() if "votes" in name},
         "paragraph": opened.paragraph(64),

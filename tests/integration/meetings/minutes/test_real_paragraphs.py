@@ -130,7 +130,7 @@ class Secretary:
         assert answer.location == LEAD
 
     def save(self, typed=None, **request):
-        form = self.browser.get(self.editor).form(self.editor)
+        form = self.browser.get(self.editor, follow_redirects=True).form(self.editor)
         return self.browser.post(self.editor, data=form | (typed or {}), **request)
 
     def list_problems(self):
@@ -169,7 +169,10 @@ def test_351_a_referral_with_a_list_wins_a_vote_where_yes_means_referral(secreta
     secretary.dissent(KENT, mover=KENT)
     secretary.dissent(BO, mover=KENT)
     for page in (secretary.editor, LEAD, f"{DAY}/motet/vagg"):
-        assert "återremittera ärendet för att<br>a) räkna" in secretary.browser.get(page).text
+        assert (
+            "återremittera ärendet för att<br>a) räkna"
+            in secretary.browser.get(page, follow_redirects=True).text
+        )
 
     lines = secretary.lock()
 
@@ -324,7 +327,7 @@ def test_a_proposal_changed_after_the_summons_is_shown_and_printed_as_changed(
     cycle.begin(db_session, world, meeting)
     secretary = Secretary(db_session, world, meeting, as_user(world.director))
 
-    editor = secretary.browser.get(secretary.editor).words
+    editor = secretary.browser.get(secretary.editor, follow_redirects=True).words
     assert f"I kallelsen: att {PLAN}" in editor
     assert "Vid sammanträdet: att skrota planen" in editor
     for page in (LEAD, f"{DAY}/motet/vagg"):
@@ -376,7 +379,7 @@ def test_correcting_a_motion_that_won_corrects_the_proposition_and_the_decision(
     secretary.submit(f"yrkande/{motion.id}", {"text": "avsätta 350 000 kr"}, movers=MIA)
 
     assert secretary.paragraph.clauses == (PLAN, "avsätta 350 000 kr", STAFF, PREMISES)
-    words = secretary.browser.get(secretary.editor).words
+    words = secretary.browser.get(secretary.editor, follow_redirects=True).words
     assert "finner att styrelsen bifaller Mia Brolins ändringsyrkande" in words
     assert "Ann Edvalls" not in words
 

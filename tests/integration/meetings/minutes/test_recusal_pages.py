@@ -52,7 +52,7 @@ def test_one_submit_makes_the_recusal_and_lets_the_substitute_serve_rule_k12_sub
     assert "Ulla Marklén (Arbetsförmedlingen), närmast i tur" in page.words
     data = form | {"ground_kind": "party", "ground": "", "substitute": opened.attendee("ulla")}
     answer = client.post(PAGE, data=data)
-    assert answer.headers["Location"] == f"{EDITOR}/8"
+    assert answer.headers["Location"] == f"{EDITOR}?oppen=8#rad-8"
     facts = opened.facts
     assert told(facts, 64) == [
         (
@@ -62,9 +62,9 @@ def test_one_submit_makes_the_recusal_and_lets_the_substitute_serve_rule_k12_sub
     ]
     assert facts.table.quorum(8).serving == 5
     assert told(facts, 65) == []
-    page = client.get(f"{EDITOR}/8")
+    page = client.get(f"{EDITOR}?oppen=8")
     assert "Göran Lidgren Jäv" in page.words
-    assert "ledamot, jäv" in page.words
+    assert "Göran Lidgren jäv" in page.words
 
 
 def test_whom_the_board_finds_not_recused_keeps_the_seat_and_it_is_printed_rule_k12(
@@ -81,9 +81,9 @@ def test_whom_the_board_finds_not_recused_keeps_the_seat_and_it_is_printed_rule_
         )
     ]
     assert facts.table.quorum(8).serving == 5
-    page = client.get(f"{EDITOR}/8")
+    page = client.get(f"{EDITOR}?oppen=8")
     assert "Göran Lidgren Prövat, ej jäv" in page.words
-    assert "ledamot, prövat, ej jäv" in page.words
+    assert "prövat, ej jäv" in page.words
 
 
 @pytest.mark.parametrize(
@@ -151,7 +151,7 @@ def test_rule_att_the_vice_chair_leads_when_the_chair_is_recused_and_the_office_
     page = client.post(PAGE, data=filled(opened, "osten", 64), follow_redirects=True)
     assert "Ingen leder § 64" in page.words
     add_change(opened, "karin", ChangeKind.CHAIRING, 64, last=64)
-    page = client.get(f"{EDITOR}/8")
+    page = client.get(f"{EDITOR}?oppen=8")
     assert "Karin Wallmark inträder som ordförande under § 64" in page.words
 
 

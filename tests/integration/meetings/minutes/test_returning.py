@@ -30,7 +30,9 @@ def test_every_page_that_meeting_mode_leads_to_leads_back(office: HtmlClient) ->
         page = office.get(link)
         cancel = next(a for a in page.tree.iter("a") if (a.text or "").strip() == "Avbryt")
         assert cancel.attrib["href"] == ROOM, link
-        assert 'href="/sammantraden/2016-11-18/motet"' not in office.get(link.split("?")[0]).text
+        plain = office.get(link.split("?")[0])
+        cancel = next(a for a in plain.tree.iter("a") if (a.text or "").strip() == "Avbryt")
+        assert cancel.attrib["href"] == f"{DAY}/protokoll/skriv?oppen=1#rad-1", link
 
 
 def test_what_is_saved_leads_back_to_meeting_mode(office: HtmlClient, opened: SeedMeeting) -> None:
@@ -61,7 +63,9 @@ def test_removing_leads_back_too(office: HtmlClient, opened: SeedMeeting) -> Non
     motion = {"movers": [opened.attendee("karin")], "kind": "approval"}
     send(office, address, do="save", **motion)
     found = next(
-        link for link in office.get(ONE).tree.iter("a") if "/yrkande/" in link.get("href", "")
+        link
+        for link in office.get(ONE, follow_redirects=True).tree.iter("a")
+        if "/yrkande/" in link.get("href", "")
     )
     page = office.get(f"{found.attrib['href']}?fran=motet")
     removal = next(

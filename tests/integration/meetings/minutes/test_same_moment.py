@@ -29,7 +29,8 @@ def test_both_texts_are_there_whoever_was_first(client, new_client, sign_in, db_
 
     for number in range(ROUNDS):
         forms = {
-            words: browser.get(WRITE).form(WRITE) | {"background": f"{words} {number}"}
+            words: browser.get(WRITE, follow_redirects=True).form(WRITE)
+            | {"background": f"{words} {number}"}
             for words, browser in browsers.items()
         }
         db_session.commit()

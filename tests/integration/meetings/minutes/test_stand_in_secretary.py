@@ -59,7 +59,7 @@ def test_whoever_is_entered_as_secretary_finds_and_writes_the_minutes(
     name_secretary(db_session, world, meeting, row)
 
     assert f"{PAGE}/protokoll/skriv" in browser.get("/oversikt/att-gora").text
-    page = browser.get(f"{PAGE}/protokoll/skriv/6")
+    page = browser.get(f"{PAGE}/protokoll/skriv?oppen=6")
     form = page.form(f"{PAGE}/protokoll/skriv/6") | {"background": "Skrivet av en vikarie"}
     browser.post(f"{PAGE}/protokoll/skriv/6", data=form)
     assert cycle.facts(db_session, meeting).at(6).background == "Skrivet av en vikarie"
@@ -84,8 +84,8 @@ def test_a_secretary_of_some_paragraphs_writes_too_and_no_other_meeting(
     cycle.drafted(db_session, world, date(2016, 12, 9))
     db_session.commit()
     browser = as_user(stand_in)
-    assert browser.get(f"{PAGE}/protokoll/skriv/3").status_code == 200
-    assert browser.get("/sammantraden/2016-12-09/protokoll/skriv/3").status_code == 403
+    assert browser.get(f"{PAGE}/protokoll/skriv?oppen=3").status_code == 200
+    assert browser.get("/sammantraden/2016-12-09/protokoll/skriv?oppen=3").status_code == 403
 
 
 def test_every_page_of_writing_asks_whose_minutes_they_are(

@@ -16,7 +16,7 @@ PAGE = f"{WRITE}/6"
 @pytest.fixture
 def older(office: HtmlClient, opened: SeedMeeting) -> dict[str, Any]:
     """The form of a page that was opened before another one saved background and decision."""
-    form = form_of(office.get(PAGE), 6)
+    form = form_of(office.get(PAGE, follow_redirects=True), 6)
     office.post(PAGE, data=form | {"background": "Deras", "clauses-0": "avslå"})
     return form
 
@@ -47,7 +47,9 @@ def test_taking_their_text_saves_the_rest_of_mine(office, opened, older):
 
 def test_what_is_saved_while_both_texts_are_read_is_asked_about_too(office, opened, older):
     page = office.post(PAGE, data=older | {"background": "Min"})
-    office.post(PAGE, data=form_of(office.get(PAGE), 6) | {"background": "Deras nya"})
+    office.post(
+        PAGE, data=form_of(office.get(PAGE, follow_redirects=True), 6) | {"background": "Deras nya"}
+    )
     assert "Deras nya" in office.post(PAGE, data=page.form()).words
 
 

@@ -20,7 +20,7 @@ def written(db_session, world):
 
 
 def write(browser, **values):
-    page = browser.get(f"{DAY}/protokoll/skriv/2")
+    page = browser.get(f"{DAY}/protokoll/skriv?oppen=2")
     data = {**page.form(), "background": TYPED, **values}
     return browser.post(f"{DAY}/protokoll/skriv/2", data=data)
 
@@ -72,7 +72,7 @@ def test_text_that_comes_when_the_minutes_are_locked_is_kept_and_shown(
     db_session, world, written, as_user
 ):
     office = as_user(world.director)
-    page = office.get(f"{DAY}/protokoll/skriv/2")
+    page = office.get(f"{DAY}/protokoll/skriv?oppen=2")
     freezing.freeze(db_session, actor=None, meeting=written)
 
     late = office.post(f"{DAY}/protokoll/skriv/2", data={**page.form(), "background": TYPED})

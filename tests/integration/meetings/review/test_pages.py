@@ -173,7 +173,7 @@ def test_rule_unl_a_signer_sends_the_minutes_back_and_the_secretary_sees_why(
     office = as_user(world.director)
     assert "Kent Arvidsson har skickat tillbaka protokollet" in office.get(page).text
     assert "Kent Arvidsson skickade tillbaka det" in office.get("/oversikt").text
-    written = office.get("/sammantraden/2016-11-18/protokoll/skriv/5").text
+    written = office.get("/sammantraden/2016-11-18/protokoll/skriv?oppen=5").text
     assert "Klockslaget stämmer inte." in written
     assert "Bo Almqvist, " in written
     workspace = office.get("/sammantraden/2016-11-18").text

@@ -1,0 +1,63 @@
+"""What one press can say about a § that nobody has written in."""
+
+from enum import StrEnum
+
+from app.meetings.agenda.domain import StandingPart
+from app.meetings.minutes.domain.facts import (
+    ASKS_FOR_DECISION,
+    NOTHING,
+    MinutesFacts,
+    ParagraphFacts,
+)
+from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.domain.wall import mark_of
+
+NO_OTHER_QUESTIONS = "Inga övriga frågor anmäls."
+
+
+class Shortcut(StrEnum):
+    AS_PROPOSED = "as_proposed"
+    NO_QUESTIONS = "no_questions"
+    NOTED = "noted"
+    AS_WRITTEN = "as_written"
+
+
+def is_untouched(paragraph: ParagraphFacts) -> bool:
+    """Tell whether the decision is as the agenda left it, with no motion or vote about it."""
+    return (
+        paragraph.from_proposal
+        and paragraph.deliberation == NOTHING
+        and paragraph.outcome is Outcome.NONE
+        and paragraph.clauses == paragraph.proposal
+    )
+
+
+def is_decided_as_proposed(paragraph: ParagraphFacts) -> bool:
+    return (
+        paragraph.outcome is Outcome.DECIDED
+        and bool(paragraph.proposal)
+        and paragraph.clauses == paragraph.proposal
+    )
+
+
+def find_shortcut(facts: MinutesFacts, paragraph: ParagraphFacts) -> Shortcut | None:
+    if not is_untouched(paragraph) or mark_of(facts, paragraph).state != "draft":
+        return None
+    if paragraph.proposal:
+        return Shortcut.AS_PROPOSED
+    if paragraph.kind in ASKS_FOR_DECISION:
+        return None
+    if paragraph.background or paragraph.notes:
+        return Shortcut.AS_WRITTEN
+    is_other_questions = paragraph.standing is StandingPart.OTHER_QUESTIONS
+    return Shortcut.NO_QUESTIONS if is_other_questions else Shortcut.NOTED
+
+
+def may_take_back(paragraph: ParagraphFacts) -> bool:
+    """Tell whether the § holds an outcome that one press could have given it, and nothing more."""
+    is_noted = paragraph.outcome is Outcome.NOTED and not paragraph.proposal
+    return (
+        (is_noted or is_decided_as_proposed(paragraph))
+        and paragraph.deliberation == NOTHING
+        and paragraph.immediate_version is None
+    )

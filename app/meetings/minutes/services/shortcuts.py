@@ -1,0 +1,98 @@
+"""Finishing a § with one press, and taking that press back."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterable
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain import shortcuts
+from app.meetings.minutes.domain.shortcuts import Shortcut
+from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.services import outcomes
+from app.meetings.minutes.services.access import note, writable
+from app.meetings.minutes.services.decisions import open_decision
+from app.meetings.minutes.services.session import set_duties
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+
+def apply_shortcut(
+    session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, shortcut: Shortcut
+) -> None:
+    """Do what the button said, if the § is still as it was when the button was shown.
+
+    Raises:
+        DomainError: ``minutes.shortcut_outdated``; ``minutes.not_open``.
+    """
+    row, facts, paragraph = open_decision(session, meeting, paragraph_id)
+    if shortcuts.find_shortcut(facts, paragraph) is not shortcut:
+        raise DomainError("minutes.shortcut_outdated", label=paragraph.label)
+    if shortcut is Shortcut.AS_PROPOSED:
+        outcomes.approve(session, actor=actor, meeting=meeting, paragraph_id=paragraph_id)
+    elif shortcut is Shortcut.NOTED:
+        outcomes.set_outcome(
+            session, actor=actor, meeting=meeting, paragraph_id=paragraph_id, outcome=Outcome.NOTED
+        )
+    else:
+        if shortcut is Shortcut.NO_QUESTIONS:
+            row.background = shortcuts.NO_OTHER_QUESTIONS
+        row.from_proposal = False
+        note(session, actor, row, "saved", f"skrev i paragrafen ”{row.heading}”")
+
+
+def apply_shortcuts(
+    session: Session, *, actor: Actor, meeting: Meeting, paragraph_ids: Container[int]
+) -> list[int]:
+    """Finish those of the §§ that one press still can, and return their ids."""
+    writable(session, meeting)
+    facts = queries.minutes_whole(session, meeting.id)
+    finished = []
+    for paragraph in facts.paragraphs:
+        shortcut = shortcuts.find_shortcut(facts, paragraph)
+        if shortcut and paragraph.id in paragraph_ids:
+            apply_shortcut(
+                session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, shortcut=shortcut
+            )
+            finished.append(paragraph.id)
+    return finished
+
+
+def take_back(
+    session: Session, *, actor: Actor, meeting: Meeting, paragraph_ids: Iterable[int]
+) -> None:
+    """Let the §§ wait for a decision again. One that has been written in since is left alone."""
+    writable(session, meeting)
+    facts = queries.minutes_whole(session, meeting.id)
+    for paragraph in filter(None, map(facts.paragraph, paragraph_ids)):
+        if shortcuts.may_take_back(paragraph):
+            outcomes.undo_finding(session, actor=actor, meeting=meeting, paragraph_id=paragraph.id)
+            queries.paragraph(session, paragraph.id).from_proposal = True
+
+
+def choose_attesters(
+    session: Session, *, actor: Actor, meeting: Meeting, attester_ids: Iterable[int]
+) -> None:
+    """Name the attesters; the § where they are elected follows.
+
+    Raises:
+        DomainError: as :func:`set_duties`.
+    """
+    writable(session, meeting)
+    facts = queries.minutes_whole(session, meeting.id)
+    set_duties(
+        session,
+        actor=actor,
+        meeting=meeting,
+        chair_id=facts.chair.id if facts.chair else None,
+        secretary_id=facts.secretary.id if facts.secretary else None,
+        attester_ids=attester_ids,
+        attestation_place=facts.attestation_place,
+        attestation_on=facts.attestation_on,
+        attestation_time=facts.attestation_time,
+    )
