@@ -29,4 +29,4 @@ def open_item(client, path):
 
 def item_form(client, path):
     """Return what the open row would send to the item's address."""
-    return open_item(client, path).form(path)
+    return open_item(client, path).form(f"{path}#arende-{path.rpartition('/')[2]}")
