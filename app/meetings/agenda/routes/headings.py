@@ -24,14 +24,16 @@ def add_headings(day: date) -> web.ViewResponse:
     """Add an item for each line. After several, the page offers to undo them."""
     meeting, form = meeting_for(day, PLAN_MEETINGS), forms.NewHeadingsForm()
     under = sheet.is_under_other_questions()
-    added = form.validate_on_submit() and form.run_for_result(
+    if not form.validate_on_submit():
+        return sheet.render_sheet(meeting, new_form=form)
+    added = form.run_for_result(
         headings.add_headings,
         actor=require_actor(),
         meeting=meeting,
         headings=form.lines,
         subordinate=under,
     )
-    if not added:
+    if added is None:
         return sheet.render_sheet(meeting, new_form=form)
     if added.items:
         flash(f"{pluralize(len(added.items), 'Ett ärende', 'ärenden')} har lagts till.", "unseen")
