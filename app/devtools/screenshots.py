@@ -35,7 +35,7 @@ WIDTH, HEIGHT = 1280, 900
 PICTURES = (
     ("overview", "helena", "/oversikt"),
     ("workspace", "helena", f"/sammantraden/{(TODAY + timedelta(days=9)).date()}"),
-    ("editor", "helena", f"/sammantraden/{TODAY.date()}/protokoll/skriv/5"),
+    ("editor", "helena", f"/sammantraden/{TODAY.date()}/protokoll/skriv?oppen=5"),
     ("decisions", "", "/beslut"),
 )
 _BROWSERS = ("chromium", "chromium-browser", "google-chrome")
@@ -101,11 +101,11 @@ def _take(address: str) -> None:
 
 
 def _write(page: Page) -> None:
-    """Take the first §§ as they were proposed, so that the list shows what is done."""
-    page.goto(f"/sammantraden/{TODAY.date()}/protokoll/skriv/1")
-    for _ in range(4):
+    """Take the first §§ as they were proposed, so that the page shows what is done."""
+    page.goto(f"/sammantraden/{TODAY.date()}/protokoll/skriv")
+    for _ in range(2):
         with page.expect_navigation():
-            page.get_by_role("button", name="Spara och gå till nästa").click()
+            page.get_by_role("button", name="Enligt förslaget").first.click()
 
 
 def _log_in(page: Page, key: str) -> None:

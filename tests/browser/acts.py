@@ -31,6 +31,15 @@ _ALIVE = """patience => new Promise((alive, fail) => {
   ask()
 })"""
 
+# The agenda and the minutes swap in what they fetch (rows.js); another page has no mark either.
+_MARK_PAGE = """() => {
+  window.turning = true
+  document.addEventListener('klubba:swapped', () => { window.turning = false })
+}"""
+_HAS_TURNED = "() => !window.turning && !document.querySelector('[data-rows-page][aria-busy]')"
+_UNFOLD = "document.querySelector('.entry-open .entry-more')?.setAttribute('open', '')"
+_ROW_PAGES = re.compile(r"/(dagordning|protokoll/skriv|narvaro/jav)\b")
+
 OVERVIEW = re.compile(r"^(Mån|Tis|Ons|Tors|Fre|Lör|Sön)dag \d")  # the day is its heading
 
 
@@ -65,11 +74,26 @@ class Visitor:
     def arrive(self, heading: str | re.Pattern[str] = "") -> None:
         """See that the page has the heading, and look at it."""
         self.page.wait_for_load_state()  # costs nothing, where asking too early costs a second try
+        if self._swaps:
+            self.page.wait_for_function(_HAS_TURNED)
         if heading:
-            expect(self.page.get_by_role("heading", level=1)).to_contain_text(heading)
+            headings = self.page.locator("h1, .entry-task > h3").filter(has_text=heading)
+            expect(headings.first, f"no heading {heading!r} at {self.page.url}").to_be_visible()
         if self.scripted:
             self.page.evaluate(_ALIVE, browser.PATIENCE)
         self.look(self.page)
+        if "/protokoll/skriv" in self.page.url:
+            self.page.evaluate(_UNFOLD)
+
+    @property
+    def _swaps(self) -> bool:
+        return self.scripted and _ROW_PAGES.search(self.page.url) is not None
+
+    def open_paragraph(self, words: str) -> None:
+        """Open the § of the minutes that has these words in its number or heading."""
+        if not self.page.locator(".entry-open h2", has_text=words).count():
+            self.link(re.compile(f"^Öppna .*{re.escape(words)}"))
+        expect(self.page.locator(".entry-open h2").first).to_contain_text(words)
 
     def link(self, name: str | re.Pattern[str], heading: str | re.Pattern[str] = "") -> None:
         """Follow the first link with these words in the page's main part."""
@@ -108,8 +132,13 @@ class Visitor:
     @contextmanager
     def turning(self, heading: str | re.Pattern[str] = "") -> Iterator[None]:
         """Wait for the page that comes of what is done inside, until it answers to keys."""
-        with self.page.expect_navigation():
+        if self._swaps:
+            self.page.evaluate(_MARK_PAGE)
             yield
+            self.page.wait_for_function(_HAS_TURNED)
+        else:
+            with self.page.expect_navigation():
+                yield
         self.arrive(heading)
 
     def fill(self, label: str, text: str) -> None:
@@ -119,11 +148,17 @@ class Visitor:
     def field(self, label: str) -> Locator:
         """Return the field with this label, whether it is marked as optional or not."""
         exactly = re.compile(rf"^{re.escape(label)}( \(valfritt\))?$")
-        return self.page.get_by_role("main").get_by_label(exactly)
+        return self._writing_area().get_by_label(exactly)
+
+    def _writing_area(self) -> Locator:
+        """Return the open § if there is one, since the side of the minutes repeats the names."""
+        opened = self.page.locator(".page-minutes .entry-open")
+        is_in_minutes = _ROW_PAGES.search(self.page.url) and opened.count()
+        return opened if is_in_minutes else self.page.get_by_role("main")
 
     def choose(self, label: str) -> None:
         """Mark a radio button or a checkbox."""
-        self.page.get_by_role("main").get_by_label(label, exact=True).check()
+        self._writing_area().get_by_label(label, exact=True).check()
 
     def select(self, label: str, option: str | re.Pattern[str]) -> None:
         """Choose from a list the first option that holds these words."""
@@ -216,6 +251,7 @@ def clauses(visitor: Visitor, texts: Iterable[str]) -> None:
 def remove_clause(visitor: Visitor, number: int) -> None:
     """Take away one att-sats."""
     page = visitor.page
+    page.get_by_role("textbox", name=f"Att-sats {number}", exact=True).focus()
     button = page.get_by_role("button", name=f"Ta bort att-sats {number}", exact=True)
     if visitor.scripted:
         button.click()

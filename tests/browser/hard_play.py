@@ -83,8 +83,7 @@ def give_duties(maj: Visitor) -> None:
 def open_paragraph(maj: Visitor, heading: str) -> None:
     """Open the § about something in the editor, by the list of §§."""
     maj.goto(WRITE, "Protokoll")
-    maj.link(re.compile(re.escape(heading)), "Protokoll")
-    expect(maj.page.get_by_role("article").get_by_role("heading", level=2)).to_have_text(heading)
+    maj.open_paragraph(heading)
 
 
 def save(maj: Visitor) -> None:
@@ -137,7 +136,7 @@ def recuse(
     substitute: str = "",
 ) -> None:
     """Write down a matter of recusal from the page of the §."""
-    maj.link("Anteckna jäv vid paragrafen", "Anteckna jäv")
+    maj.link(re.compile("^Jäv$"), "Anteckna jäv")
     maj.select("Vem gäller det?", name)
     maj.choose(ground)
     if raised_by:
@@ -228,7 +227,7 @@ def move(
 
 def put(maj: Visitor, asked: str, found: str) -> None:
     """Write in how the chair put the question."""
-    maj.link(re.compile("^(Ny p|P)roposition$"), "Skriv in en proposition")
+    maj.link(re.compile("^Proposition$"), "Skriv in en proposition")
     maj.choose(f"Proposition på {asked}: {found}.")
     maj.press(re.compile("^Spara propositionen$"), AT_PARAGRAPH)
 
@@ -264,41 +263,34 @@ def vote(
 def application(maj: Visitor) -> None:
     """Two ballots; in the second a yes is for rejection. One abstains, one takes no part."""
     open_paragraph(maj, APPLICATION)
-    unfold(maj)
-    maj.link("Nytt yrkande", "Skriv in ett yrkande")
+    maj.link(re.compile("^Yrkande$"), "Skriv in ett yrkande")
     move(maj, "Återremiss", "Ann Edvall", reason="budgeten ska förtydligas", more=True)
     move(maj, "Avslag", "Kent Arvidsson", more=False)
     maj.link("Deltar inte i beslutet", "Deltar inte i beslutet")
     maj.choose("Mia Brolin")
     maj.press("Spara markeringen", "Protokoll")
     put(maj, "återremiss mot avgörande i dag", "ärendet ska avgöras i dag")
-    maj.link("Ny omröstning", "Skriv in en omröstning")
+    maj.link(re.compile("^Omröstning$"), "Skriv in en omröstning")
     maj.told("Deltar inte i beslutet: Mia Brolin.")
     vote(maj, "att avgöra ärendet i dag", "att återremittera ärendet", no=("Ann",))
     put(maj, "bifall respektive avslag", "styrelsen avslår förslaget")
-    maj.link("Ny omröstning", "Skriv in en omröstning")
+    maj.link(re.compile("^Omröstning$"), "Skriv in en omröstning")
     labels = ("avslag på ansökan", "bifall till ansökan")
     sides = ("att avslå förslaget", "att bifalla förslaget")
     vote(maj, *sides, no=("Mats",), abstains=("Ann",), labels=labels)
     clause = "motivera avslaget med att insatsen inte bygger på ett gemensamt behov"
     acts.clauses(maj, [clause])
     confirm(maj)
-    maj.link("Nytt yttrande eller anteckning", "Skriv in ett yttrande")
+    maj.link("Yttrande eller anteckning", "Skriv in ett yttrande")
     maj.select("Av", "Ann Edvall")
     maj.fill("Text", "Jag hade velat se en fördjupad beredning innan styrelsen tog ställning.")
     maj.press(re.compile("^Spara yttrandet$"), "Protokoll")
 
 
-def unfold(maj: Visitor) -> None:
-    """Open the section of what happened, which is closed while it is empty."""
-    maj.page.get_by_text("Yrkanden, omröstning och reservationer", exact=True).click()
-
-
 def election(maj: Visitor) -> None:
     """Slips, equal votes, and the lot."""
     open_paragraph(maj, ELECTION)
-    unfold(maj)
-    maj.link("Ny omröstning", "Skriv in en omröstning")
+    maj.link(re.compile("^Omröstning$"), "Skriv in en omröstning")
     maj.link("Val med slutna sedlar", "Skriv in en omröstning")
     for row, name in enumerate(("Kent Arvidsson", "Mia Brolin")):
         maj.field("Kandidat").nth(row).fill(name)

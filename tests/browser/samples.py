@@ -383,6 +383,7 @@ WITH_A_QUESTION = {
     "meetings.index": ("?ar=2016", "?ar=1999"),
     "registry.index": ("?text=finns+inte", "?state=late"),
     "meetings.agenda": ("?under=ovriga",),
+    "minutes.edit": ("?oppen=1", "?oppen=4", "?oppen=5"),
     "minutes.ballot": ("?slag=sluten", "?slag=val"),
 }
 

@@ -22,6 +22,9 @@ from app.devtools import bench
 from app.devtools.bench import BenchRow, figures, years
 from app.devtools.demo.people import load_association
 from app.kernel.core import clock
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.queries import meeting_on
+from app.meetings.minutes.services.session import begin_minutes
 from app.site.search import services as search
 
 Call = Callable[[], object]
@@ -42,6 +45,10 @@ AGENDA_ITEMS = 40
 AGENDA = (
     f"agenda on one page: {AGENDA_ITEMS} items, one of them open",
     f"/sammantraden/{bench.LARGE_MEETING}/dagordning?oppen=10",
+)
+MINUTES = (
+    f"minutes on one page: {AGENDA_ITEMS} items, one of them open",
+    f"/sammantraden/{bench.LARGE_MEETING}/protokoll/skriv?oppen=10",
 )
 PAPERS = (
     "papers of a meeting on one page: 25 items, 60 annexes",
@@ -85,11 +92,22 @@ def measure(folder: Path) -> Iterator[BenchRow]:
     for page in (page for one in (WORKSPACE, PAPERS) for page in _measured(*one, large)):
         note = f"{page.note}; budget {STATEMENT_BUDGET} statements"
         yield BenchRow(page.what, page.floor_ms, page.own_ms, PAGE_BUDGET, note)
-    [page] = _measured(*AGENDA, _association(folder / "agenda", AGENDA_ITEMS))
-    yield BenchRow(page.what, page.floor_ms, page.own_ms, PAGE_BUDGET, page.note)
+    yield from measure_writing(folder)
     both = [_after(folder / str(count), count) for count in (1, YEARS)]
     for what, path in (*LISTS, *SEARCHES):
         yield _list(YEARS, *_measured(what, path, *both))
+
+
+def measure_writing(folder: Path) -> Iterator[BenchRow]:
+    """Measure a long agenda, then open its meeting and measure the minutes."""
+    app, client = _association(folder / "writing", AGENDA_ITEMS)
+    pages = _measured(*AGENDA, (app, client))
+    with bench.filling(app) as writing:
+        meeting = meeting_on(writing, bench.LARGE_MEETING)
+        meeting.state = MeetingState.IN_SESSION
+        begin_minutes(writing, meeting, None)
+    for page in (*pages, *_measured(*MINUTES, (app, client))):
+        yield BenchRow(page.what, page.floor_ms, page.own_ms, PAGE_BUDGET, page.note)
 
 
 def measure_years(folder: Path) -> Iterator[BenchRow]:

@@ -295,19 +295,16 @@ def hold(helena):
     helena.come_back("helena")
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.link("Öppna sammanträdet", "Öppna sammanträdet")
-    helena.press("Öppna sammanträdet", "Närvaro")
-    helena.link("Ändra uppdrag och tider", "Uppdrag och tider")
-    helena.choose("Karin Wallmark")
-    helena.fill("Justeringens plats", "kansliet")
-    helena.fill("Justeringens dag", "2017-03-02")
-    helena.fill("Justeringens tid", "10:00")
-    helena.press("Spara uppdrag och tider", "Närvaro")
-    helena.link("Skriv protokollet", "Protokoll")
+    helena.press("Öppna sammanträdet", "Protokoll")
+    with helena.turning():
+        helena.select("Justerare", "Karin Wallmark")
+        if not helena.scripted:
+            helena.page.get_by_role("button", name="Spara justeraren").click()
 
 
 def decide(helena):
     """The office states what the board decided, and the § says it."""
-    helena.link(re.compile(NAME))
+    helena.open_paragraph(NAME)
     helena.fill("Villkor", "Insatsen redovisar två gånger om året.")
     helena.press(re.compile("^Spara$"))
     expect(helena.page.locator("[data-part=decision]")).to_contain_text(
@@ -318,9 +315,7 @@ def decide(helena):
 
 def read_every_paragraph(helena):
     helena.goto(f"/sammantraden/{DAY}/protokoll/skriv", "Protokoll")
-    count = helena.page.get_by_role("navigation", name="Paragrafer").get_by_role("link").count()
-    for number in range(count):
-        helena.press("Spara" if number == count - 1 else "Spara och gå till nästa")
+    helena.press("Allt enligt förslagen")
 
 
 def close_and_lock(helena):

@@ -100,12 +100,12 @@ def the_secretary_corrects(helena):
     helena.goto("/oversikt")
     helena.told(re.compile("Rolf Hedqvist skickade tillbaka"))
     helena.goto(f"/sammantraden/{DAY}/protokoll/skriv", "Protokoll")
-    helena.link(re.compile("^§ 62"))
+    helena.open_paragraph("§ 62")
     helena.told(ASKED)
     with helena.turning():
         helena.page.get_by_role("button", name=re.compile("^Markera som avslutad")).click()
     helena.goto(f"/sammantraden/{DAY}/protokoll/skriv", "Protokoll")
-    helena.link(re.compile("^§ 63"))
+    helena.open_paragraph("§ 63")
     helena.fill("Anteckningar efter beslutet", ADDED)
     expect(helena.page.get_by_text(acts.SAVED).first).to_be_visible()
 

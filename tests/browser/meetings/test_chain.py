@@ -136,7 +136,8 @@ def hold(helena):
     helena.come_back("helena")
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.link("Öppna sammanträdet", "Öppna sammanträdet")
-    helena.press("Öppna sammanträdet", "Närvaro")
+    helena.press("Öppna sammanträdet", "Protokoll")
+    helena.link("Gäster, distans och tjänstgöring", "Närvaro")
     mark(helena, "Anneli Nyhlén", present=False)
     mark(helena, "Rolf Hedqvist", present=True)
     helena.page.get_by_label("Rolf Hedqvist tjänstgör för").select_option(label="Anneli Nyhlén")
@@ -163,12 +164,10 @@ def mark(helena, name, *, present):
 
 def write_minutes(helena, *, scripts):
     helena.link("Skriv protokollet", "Protokoll")
-    for _ in range(13):
-        paragraph = helena.page.get_by_role("article").get_by_role("heading", level=2).inner_text()
-        if paragraph == SUS:
-            decide(helena, scripts=scripts)
-        last = paragraph == seed_summons.ITEMS[-1].heading
-        helena.press("Spara" if last else "Spara och gå till nästa")
+    helena.open_paragraph(SUS)
+    decide(helena, scripts=scripts)
+    helena.press(re.compile("^Klar, gå till"))
+    helena.press("Allt enligt förslagen")
     add_other_question(helena)
 
 
@@ -180,14 +179,12 @@ def decide(helena, *, scripts):
 
 
 def add_other_question(helena):
-    helena.link(re.compile("Övriga frågor"))
-    helena.link("Lägg till en paragraf", "Lägg till en paragraf")
-    helena.fill("Rubrik", CONFERENCE)
-    helena.choose("Information")
+    helena.page.get_by_label("Rubrik för en ny paragraf").fill(CONFERENCE)
+    helena.page.get_by_label("Vad den nya paragrafen gäller").select_option(label="Information")
     helena.press("Lägg till paragrafen", "Protokoll")
     acts.clauses(helena, ["anteckna informationen till protokollet"])
     helena.press("Spara")
-    helena.link(re.compile("Godkännande av dagordning"))
+    helena.open_paragraph("Godkännande av dagordning")
     helena.press("Skriv in tilläggen i beslutet")
     expect(helena.page.get_by_role("textbox", name="Att-sats 1", exact=True)).to_have_value(
         re.compile(CONFERENCE)
@@ -199,7 +196,7 @@ def two_write_the_same(house, helena):
     jonas = house.visitor("jonas")
     for visitor in (jonas, helena):
         visitor.goto(f"/sammantraden/{DAY}/protokoll/skriv", "Protokoll")
-        visitor.link(re.compile("Informationsärenden"))
+        visitor.open_paragraph("Informationsärenden")
     jonas.fill("Anteckningar efter beslutet", "Frågan om webbplatsen tas upp igen i maj.")
     jonas.press("Spara")
     if house.scripts:  # autosave leads to the page that shows both texts
@@ -213,7 +210,7 @@ def two_write_the_same(house, helena):
     expect(mine).to_have_value("Styrelsen tackar för informationen.")
     mine.fill("Styrelsen tackar för informationen. Frågan om webbplatsen tas upp igen i maj.")
     helena.press("Spara min text", "Protokoll")
-    helena.link(re.compile("Informationsärenden"))
+    helena.open_paragraph("Informationsärenden")
     expect(helena.field("Anteckningar efter beslutet")).to_have_value(
         "Styrelsen tackar för informationen. Frågan om webbplatsen tas upp igen i maj."
     )

@@ -179,7 +179,7 @@ def test_a_member_with_a_tablet_or_a_telephone_from_the_letter_to_the_big_screen
     clock.stop(MORNING)
     maj = come_in(house, "Maj")
     maj.goto(hard_play.ATTENDANCE, "Öppna sammanträdet")
-    maj.press("Öppna sammanträdet", "Närvaro")
+    maj.press("Öppna sammanträdet", "Protokoll")
     goes_on_after_login(member, hard_play.MEETING, login(app, name).email)
     follows(member, maj, name)
 

@@ -63,23 +63,34 @@ def test_the_keys_lead_through_the_paragraphs_and_save(writing: Any, app: Any, a
     page = writing()
     page.goto(f"{WRITE}/6")
     axe(page)
-    first = page.get_by_label("Att-sats 1")
+    opened = page.locator(".entry-open h2").first
+    first = page.get_by_role("textbox", name="Att-sats 1")
     first.fill("förlänga tiden med ett år")
     expect(page.locator("[data-save-state]").first).to_have_text(SAVED)
     assert clauses(app, 6)[0] == "förlänga tiden med ett år"
-    first.press("Control+Enter")
-    expect(page).to_have_url(f"{page.url.split('/sammantraden')[0]}{WRITE}/7")
-    expect(
-        page.locator("html.js-ready")
-    ).to_be_attached()  # keys do nothing before the scripts have started
-    page.keyboard.press("Alt+ArrowDown")
-    expect(page.locator(".paragraph-number")).to_contain_text("§ 64")
+    for key, number in (("Control+Enter", 63), ("Alt+ArrowDown", 64), ("Alt+ArrowUp", 63)):
+        page.keyboard.press(key)
+        expect(opened).to_contain_text(f"§ {number}")
+        expect(opened).to_be_focused()
+        expect(opened).to_be_in_viewport()
+
+
+def test_one_key_takes_each_proposal_and_ticks_are_saved_as_they_are_made(writing: Any) -> None:
+    page = writing()
+    page.goto(WRITE)
     expect(page.locator("html.js-ready")).to_be_attached()
-    page.keyboard.press("Alt+ArrowUp")
-    expect(page.locator(".paragraph-number")).to_contain_text("§ 63")
-    page.goto(f"{WRITE}/14")
-    page.mouse.wheel(0, 400)  # the list stays while the § is scrolled
-    expect(page.locator("[data-paragraphs] [aria-current]")).to_be_in_viewport()
+    page.get_by_role("button", name="Enligt förslaget, § 58").focus()
+    page.keyboard.press("Enter")
+    expect(page.get_by_role("button", name="Enligt förslaget, § 59")).to_be_focused()
+    page.get_by_role("button", name="Ångra § 58").click()
+    expect(page.get_by_role("button", name="Enligt förslaget, § 58")).to_be_focused()
+
+    sara = page.get_by_role("checkbox", name="Sara Öhlund")
+    for _ in range(3):  # faster than the server answers
+        sara.press("Space")
+    expect(page.locator("[aria-busy]")).to_have_count(0)
+    page.reload()
+    expect(sara).to_be_checked()
 
 
 def test_rows_of_the_decision_are_added_moved_and_removed(writing: Any, app: Any) -> None:
@@ -88,6 +99,7 @@ def test_rows_of_the_decision_are_added_moved_and_removed(writing: Any, app: Any
     page.get_by_role("button", name="Lägg till en att-sats").click()
     page.get_by_label("Att-sats 4").fill("uppdra till kansliet att meddela insatserna")
     page.get_by_role("button", name="Flytta upp att-sats 4").click()
+    page.get_by_role("textbox", name="Att-sats 1").click()
     page.get_by_role("button", name="Ta bort att-sats 1").click()
     page.get_by_role("button", name="Spara", exact=True).click()
     expect(page.get_by_text("§ 62 är sparad.")).to_be_visible()
@@ -118,8 +130,8 @@ def test_a_paragraph_is_written_without_script(writing: Any, app: Any) -> None:
     page.goto(f"{WRITE}/6")
     page.get_by_role("button", name="Lägg till en att-sats").click()
     page.get_by_label("Att-sats 4").fill("underrätta insatserna")
-    page.get_by_role("button", name="Spara och gå till nästa").click()
-    expect(page.locator(".paragraph-number")).to_contain_text("§ 63")
+    page.get_by_role("button", name="Klar, gå till § 63").click()
+    expect(page.locator(".entry-open h2").first).to_contain_text("§ 63")
     assert clauses(app, 6)[3] == "underrätta insatserna"
 
 
@@ -128,6 +140,6 @@ def test_every_page_of_attendance_is_accessible(writing: Any, axe: Any) -> None:
     for path in ("narvaro", "narvaro/uppdrag", "narvaro/ny", "narvaro/1", "narvaro/avsluta"):
         page.goto(f"{PAGE}/{path}")
         axe(page)
-    for path in ("1", "4", "ny", "6/ta-bort"):
+    for path in ("4", "ny", "6/ta-bort", "6/kom-eller-gick"):
         page.goto(f"{WRITE}/{path}")
         axe(page)

@@ -141,7 +141,8 @@ def hold(helena, day):
     helena.come_back("helena")
     helena.goto(f"/sammantraden/{day}", "Styrelsen")
     helena.link("Öppna sammanträdet", "Öppna sammanträdet")
-    helena.press("Öppna sammanträdet", "Närvaro")
+    helena.press("Öppna sammanträdet", "Protokoll")
+    helena.link("Gäster, distans och tjänstgöring", "Närvaro")
     helena.link("Ändra uppdrag och tider", "Uppdrag och tider")
     helena.choose("Karin Wallmark")
     helena.fill("Justeringens plats", "kansliet")
@@ -149,9 +150,7 @@ def hold(helena, day):
     helena.fill("Justeringens tid", "13:00")
     helena.press("Spara uppdrag och tider", "Närvaro")
     helena.link("Skriv protokollet", "Protokoll")
-    while helena.page.get_by_role("button", name="Spara och gå till nästa").count():
-        helena.press("Spara och gå till nästa")
-    helena.press("Spara")
+    helena.press("Allt enligt förslagen")
 
 
 def close(helena):

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from datetime import date
 from typing import TYPE_CHECKING
 
-from flask import jsonify, render_template, request
+from flask import flash, jsonify, render_template, request
 from sqlalchemy.orm import Session
 
 from app.association.register import services as register
@@ -140,6 +140,8 @@ def save(day: date, place: int) -> ViewResponse:
             form, version=row.version_id, **decisions.autosave_parts(meeting, row.id)
         )
     if row is not None:
+        if act == "save":
+            flash(f"{paragraph.label} är sparad.", "success")
         return routes.see_other(_next_address(facts, paragraph, moves_on=moves_on))
     if wants_json():
         return autosave_failed(form)
