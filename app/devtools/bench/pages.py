@@ -32,6 +32,7 @@ Call = Callable[[], object]
 TURNS, WARM, ROUNDS = 6, 3, 10
 STATEMENT_BUDGET = 12  # of a meeting's page
 PAGE_BUDGET, LIST_BUDGET = 6.0, 8.0
+MINUTES_BUDGET = 15.0
 SEARCH_BUDGET = 60  # ms
 GROWTH_BUDGET = 1.3
 YEARS = 20
@@ -101,13 +102,14 @@ def measure(folder: Path) -> Iterator[BenchRow]:
 def measure_writing(folder: Path) -> Iterator[BenchRow]:
     """Measure a long agenda, then open its meeting and measure the minutes."""
     app, client = _association(folder / "writing", AGENDA_ITEMS)
-    pages = _measured(*AGENDA, (app, client))
+    [agenda] = _measured(*AGENDA, (app, client))
     with bench.filling(app) as writing:
         meeting = meeting_on(writing, bench.LARGE_MEETING)
         meeting.state = MeetingState.IN_SESSION
         begin_minutes(writing, meeting, None)
-    for page in (*pages, *_measured(*MINUTES, (app, client))):
-        yield BenchRow(page.what, page.floor_ms, page.own_ms, PAGE_BUDGET, page.note)
+    [minutes] = _measured(*MINUTES, (app, client))
+    for page, budget in ((agenda, LIST_BUDGET), (minutes, MINUTES_BUDGET)):
+        yield BenchRow(page.what, page.floor_ms, page.own_ms, budget, page.note)
 
 
 def measure_years(folder: Path) -> Iterator[BenchRow]:

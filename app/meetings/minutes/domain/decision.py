@@ -13,7 +13,12 @@ from app.kernel.text.cleaning import split_att_clauses
 from app.meetings.minutes.domain import ballots, endings, motions, questions
 from app.meetings.minutes.domain.drafts import RULING_KEY, Draft, DraftClause, Postponement
 from app.meetings.minutes.domain.endings import Ending
-from app.meetings.minutes.domain.facts import MinutesFacts, MotionFacts, ParagraphFacts
+from app.meetings.minutes.domain.facts import (
+    MinutesFacts,
+    MotionFacts,
+    ParagraphFacts,
+    cached_by_paragraph,
+)
 from app.meetings.minutes.domain.questions import Standing
 from app.meetings.minutes.domain.terms import ClauseSource, MotionKind, Outcome
 
@@ -109,6 +114,7 @@ class _Parts:
         return [*self.leading, *(clause for part in self.clauses.values() for clause in part)]
 
 
+@cached_by_paragraph
 def decide(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision:
     """Compute what a § decides. It follows the winner of each question (rules K3, DEC)."""
     draft, standing = paragraph.draft, questions.find_standing(facts, paragraph)

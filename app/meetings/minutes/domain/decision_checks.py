@@ -12,6 +12,7 @@ from app.meetings.minutes.domain.facts import (
     MotionFacts,
     ParagraphFacts,
     Thing,
+    cached_by_paragraph,
 )
 from app.meetings.minutes.domain.options import MAIN_QUESTION, PROPOSAL, TODAY
 from app.meetings.minutes.domain.questions import Answer
@@ -86,8 +87,16 @@ def decision_problems(
     facts: MinutesFacts, paragraph: ParagraphFacts, *, even_if_locked: bool = False
 ) -> Iterator[Problem]:
     """Yield where the decision and the questions disagree, or cannot be known to agree."""
-    if paragraph.immediate_version is not None and not even_if_locked:
-        return
+    if paragraph.immediate_version is None or even_if_locked:
+        yield from _list_decision_problems(facts, paragraph)
+
+
+@cached_by_paragraph
+def _list_decision_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> tuple[Problem, ...]:
+    return tuple(_find_decision_problems(facts, paragraph))
+
+
+def _find_decision_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
     decision = decide(facts, paragraph)
     stored = (paragraph.clauses, paragraph.ruling)
     if paragraph.stored_draft and stored != (decision.texts, decision.ruling):

@@ -6,12 +6,12 @@ People are told by the ids of their rows in the roster (``Attendee.id``).
 """
 
 import re
-from collections.abc import Container, Iterable
+from collections.abc import Callable, Container, Iterable
 from dataclasses import dataclass, field
 from datetime import date, time
 from enum import StrEnum
-from functools import cached_property
-from typing import Any, ClassVar
+from functools import cached_property, wraps
+from typing import Any, ClassVar, TypeVar, cast
 
 from app.association.organisation.domain import Charter
 from app.association.register.domain.rulings import MatterRuling
@@ -214,7 +214,7 @@ class ImmediateFacts:
     attested_on: date | None = None  # the day of the last signature, when everybody has signed
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class ParagraphFacts:
     """One § as it stands, with what the agenda had for it."""
 
@@ -255,7 +255,7 @@ class ParagraphFacts:
     proposed_ruling: MatterRuling | None = None
     summoned_proposal: tuple[str, ...] | None = None  # when the proposal was changed after it
 
-    @property
+    @cached_property
     def draft(self) -> Draft:
         ending = Ending(self.outcome, self.outcome_reason, self.tabled_until)
         return self.stored_draft or draft_from_text(
@@ -329,6 +329,16 @@ class MinutesFacts:
         """Return who was there and who served at every §."""
         return presence_table(self.attendees, len(self.paragraphs), self.seats)
 
+    @cached_property
+    def computed(self) -> dict[tuple[object, int], Any]:
+        """Return the results that ``cached_by_paragraph`` keeps."""
+        return {}
+
+    @cached_property
+    def is_in_agenda_order(self) -> bool:
+        positions = [p.agenda_position for p in self.paragraphs if p.agenda_position is not None]
+        return positions == sorted(set(positions))
+
     @property
     def planned(self) -> Hours:
         """Return the hours as they were planned."""
@@ -401,3 +411,24 @@ class MinutesFacts:
         """Return "§§ 57–63, 65–70" for some places."""
         numbers = {self.at(place).number for place in places}
         return terms.runs_label(self.pattern, terms.runs(numbers), self.held_on.year)
+
+
+_T = TypeVar("_T")
+
+
+def cached_by_paragraph(
+    compute: Callable[[MinutesFacts, ParagraphFacts], _T],
+) -> Callable[[MinutesFacts, ParagraphFacts], _T]:
+    """Compute something about a § once for these facts. A changed copy of the § is not cached."""
+
+    @wraps(compute)
+    def cached(facts: MinutesFacts, paragraph: ParagraphFacts) -> _T:
+        own = facts.paragraphs[paragraph.place - 1 : paragraph.place]
+        if not own or own[0] is not paragraph:
+            return compute(facts, paragraph)
+        key = (compute, paragraph.place)
+        if key not in facts.computed:
+            facts.computed[key] = compute(facts, paragraph)
+        return cast("_T", facts.computed[key])
+
+    return cached

@@ -131,6 +131,8 @@ def sittings(facts: MinutesFacts) -> str:
 
 def _order(facts: MinutesFacts, place: int) -> Iterator[str]:
     """Tell of an item that was taken up before or after its turn on the agenda."""
+    if facts.is_in_agenda_order:
+        return
     one = facts.at(place)
     summoned = [p for p in facts.paragraphs if p.agenda_position is not None and not p.added]
     in_turn = _in_turn(summoned)

@@ -12,7 +12,12 @@ from app.meetings.minutes.domain.acts import deliberation_problems
 from app.meetings.minutes.domain.ballots import introduction, result
 from app.meetings.minutes.domain.decision import decide, is_settled
 from app.meetings.minutes.domain.decision_checks import confirmation_problems, decision_problems
-from app.meetings.minutes.domain.facts import ASKS_FOR_DECISION, MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.facts import (
+    ASKS_FOR_DECISION,
+    MinutesFacts,
+    ParagraphFacts,
+    cached_by_paragraph,
+)
 from app.meetings.minutes.domain.motions import motion_sentences
 from app.meetings.minutes.domain.presence import Quorum, recused_in_part
 from app.meetings.minutes.domain.roster import out_at
@@ -143,6 +148,7 @@ class Mark:
     word: str
 
 
+@cached_by_paragraph
 def mark_of(facts: MinutesFacts, paragraph: ParagraphFacts) -> Mark:
     """Return what a § still needs, the most pressing thing first."""
     if frozen := paragraph.immediate_version:  # by itself, so nothing is missing (rule IMM)
