@@ -34,6 +34,7 @@ def test_every_column_that_names_a_person_is_in_the_copy_or_has_a_reason(app):
         ("attendance", "replaces_id"),
         ("per_capsulam_voter", "replaces_id"),
         ("dispatch", "recipient"),
+        ("entry_link", "email"),
         ("opinion_link", "email"),
         ("review_comment", "signer_id"),
         ("signing_request", "started_by_id"),

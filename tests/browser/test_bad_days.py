@@ -293,7 +293,7 @@ def test_nobody_attests_twice(open_house, clock):
     other.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")
     for page, after in ((ingrid, "Protokoll från den"), (other, "Justering av protokollet")):
         page.confirm()
-        page.press(re.compile("^Godkänn protokollet §"), after)
+        page.press(re.compile("^Justera protokollet §"), after)
 
     other.told("Ingrid Sandahl har redan justerat protokollet.")
     other.told("1 av 3 har justerat protokollet")
@@ -308,7 +308,7 @@ def test_the_wrong_password_attests_nothing(open_house, clock):
     ingrid.confirm()
     ingrid.fill("Ditt lösenord", "fel lösenord")
 
-    ingrid.press(re.compile("^Godkänn protokollet §"), "Justering av protokollet")
+    ingrid.press(re.compile("^Justera protokollet §"), "Justering av protokollet")
 
     ingrid.told("0 av 3 har justerat protokollet")
     ingrid.told(re.compile("[Ll]ösenordet"))

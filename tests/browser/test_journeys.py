@@ -20,7 +20,7 @@ from tests.browser import acts
 from tests.browser.meetings.test_reading import PAGE, READY, board_with_papers, eventually, login
 from tests.browser.test_every_page import browser_of
 from tests.factories import cycle
-from tests.factories.people import PASSWORD, create_world
+from tests.factories.people import create_world
 from tests.support import demonstration as loaded
 
 PAPERS = "/sammantraden/2037-02-20"
@@ -101,26 +101,16 @@ def frozen(session: Session) -> None:
     cycle.frozen(session, create_world(session))
 
 
-def test_the_first_signature_of_all_is_five_pages_and_ends_at_the_minutes(
-    walker: Any, clock: Any
-) -> None:
+def test_the_first_signature_of_all_is_three_pages_and_ends_at_the_minutes(walker: Any) -> None:
     page, way = walker(frozen, "Kent")
     page.goto(f"/sammantraden/{cycle.HELD}/justering")
     expect(page.get_by_role("heading", level=1)).to_contain_text("Justering av protokollet")
-    page.get_by_label("Ditt lösenord", exact=True).fill(PASSWORD)
-    page.get_by_role("button", name="Lägg till en kodapp").click()
-    secret = page.locator(".secret-key code").inner_text().replace(" ", "")
-    give_code(page, secret)
-    page.get_by_role("button", name="Lägg till kodappen").click()
-    page.get_by_role("link", name="Jag har sparat koderna").click()
-    expect(page.get_by_role("heading", name=re.compile("^Justera §"))).to_be_in_viewport()
-    page.get_by_label("Ditt lösenord", exact=True).fill(PASSWORD)
-    clock.move(minutes=1)  # the same code is not taken twice
-    give_code(page, secret)
-    page.get_by_role("button", name=re.compile("^Godkänn protokollet")).click()
-    expect(page.get_by_role("heading", level=1)).to_contain_text("Protokoll från den")
+    give_code(page, page.locator(".secret-key code").inner_text().replace(" ", ""))
+    page.get_by_role("button", name=re.compile("^Justera protokollet")).click()
     expect(page.get_by_text("Du har justerat protokollet.")).to_be_visible()
-    assert len(way.pages) <= 5, way.pages
+    page.get_by_role("link", name="Jag har sparat koderna").click()
+    expect(page.get_by_role("heading", level=1)).to_contain_text("Protokoll från den")
+    assert len(way.pages) <= 3, way.pages
 
 
 def give_code(page: Page, secret: str) -> None:

@@ -27,6 +27,7 @@ CODE_DIGITS = 6
 CODE_DRIFT = 1  # steps that the telephone's clock may be wrong by, either way
 RECOVERY_CODES = 10
 CHALLENGE_LIFE = timedelta(minutes=5)
+FRESH_LOGIN = timedelta(minutes=30)  # a first signature does not ask for the password again
 PENDING_LIFE = timedelta(minutes=10)  # from the right password to the second factor
 
 
@@ -127,6 +128,10 @@ SENTENCES = {
     ),
     "accounts.passkey_taken": "Passnyckeln är redan tillagd.",
     "accounts.passkey_unnamed": "Ge passnyckeln ett namn, så att du känner igen den.",
+    "accounts.has_second_factor": (
+        "Du har redan tvåstegsinloggning. Bekräfta med lösenordet och den kodapp eller passnyckel "
+        "som du har."
+    ),
     "accounts.totp_exists": "Du har redan en kodapp. Ta bort den innan du lägger till en ny.",
     "accounts.factor_unreadable": (
         "Kodappen kan inte kontrolleras längre, eftersom installationens hemliga nyckel har bytts. "
@@ -146,6 +151,7 @@ SENTENCES = {
 _SHOWN_BY = {
     "password": "med lösenordet angivet på nytt",
     "password_totp": "med lösenord och engångskod",
+    "login_totp": "med lösenord vid inloggningen och engångskod",
     "password_passkey": "med lösenord och passnyckel",
 }
 _HELPED = {

@@ -75,6 +75,22 @@ class Invitation(Base):
     user: Mapped[User] = relationship()
 
 
+class EntryLink(Base):
+    """The link in one e-mail to a person without a login; it creates one and leads to a page."""
+
+    __tablename__ = "entry_link"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
+    email: Mapped[str]  # correcting a wrong address ends the links that went to it
+    token_hash: Mapped[str] = mapped_column(unique=True)
+    target: Mapped[str]  # a path
+    created_at: Mapped[datetime]
+    expires_at: Mapped[datetime]
+
+    person: Mapped[Person] = relationship()
+
+
 class LoginSession(Base):
     """One signed-in browser; revoked at logout, at a new password, or by the person elsewhere."""
 

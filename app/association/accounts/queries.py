@@ -77,6 +77,8 @@ class OpenSession:
     user_id: int
     person_id: int
     name: str
+    email: str
+    created_at: datetime
     last_seen_at: datetime
     limited: bool = False
 
@@ -191,6 +193,8 @@ def _behind(*, token_hash: str, opened: datetime, seen: datetime) -> Statement:
             LoginSession.user_id,
             User.person_id,
             Person.name.label("name"),
+            User.email,
+            LoginSession.created_at,
             LoginSession.last_seen_at,
             LoginSession.limited,
         )

@@ -5,7 +5,7 @@ from flask_login import LoginManager
 
 from app.association.accounts import cli, routes, services
 from app.association.accounts.domain import OWN_ACCOUNT, SENTENCES
-from app.association.accounts.routes import account, people
+from app.association.accounts.routes import account, entry_links, people
 from app.association.accounts.services import sessions, strong
 from app.kernel.core import errors
 from app.kernel.health import conditions
@@ -21,6 +21,7 @@ def init_app(app: Flask) -> None:
     manager.session_protection = None
     manager.user_loader(routes.load_signed_in)
     app.register_blueprint(routes.pages)
+    app.register_blueprint(entry_links.pages)
     app.before_request(routes.ask_for_second_factor)
     app.cli.add_command(cli.accounts)
     worker.periodic_tasks.subscribe(sessions.tidy)

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.accounts.services import entry_links
 from app.association.organisation import domain
 from app.association.organisation import queries as organisation
 from app.kernel.core import clock, settings
+from app.kernel.core.actor import Actor
 from app.kernel.http import ui
 from app.kernel.mail import outbox
 from app.meetings.agenda import queries as agenda_queries
@@ -41,11 +43,11 @@ _FROZEN = """{letter.what} från {letter.meeting} är låst och väntar på att 
 
 {when}
 {changed}
-Läs, kommentera och justera här:
+Läs och justera här:
 {letter.link}
 
-Ser du något fel? Skriv en kommentar vid paragrafen, eller skicka tillbaka protokollet så rättar \
-sekreteraren det."""
+Ser du något fel? Välj ”Något är fel” längst ned på sidan. Där kan du kommentera en paragraf eller \
+skicka tillbaka protokollet till sekreteraren."""
 
 _REMINDER = """{letter.what} från {letter.meeting} väntar på din justering. {when}
 
@@ -163,11 +165,22 @@ def build_letter(session: Session, version: MinutesVersion, path: str = PATH) ->
     )
 
 
-def queue_to_signers(session: Session, version: MinutesVersion) -> None:
+def add_way_in(session: Session, letter: Letter, actor: Actor | None, person_id: int) -> Letter:
+    """Return the letter with one signer's own link to the page where the version is signed."""
+    version = letter.version
+    target = SIGN_PATH.format(day=agenda_queries.meeting(session, version.meeting_id).day.slug)
+    if version.paragraph_id is not None:
+        target += f"/paragraf/{version.data['paragrafer'][0]['tal']}"
+    link = entry_links.issue_link(session, actor=actor, person_id=person_id, target=target)
+    return replace(letter, link=link)
+
+
+def queue_to_signers(session: Session, actor: Actor | None, version: MinutesVersion) -> None:
     """Write to everybody who is to sign a version that was just frozen, where they have mail."""
     session.flush()
     letter, addresses = build_letter(session, version), queries.addresses(session, version.id)
     spans = signed_for(version.data)
     for signer, own in zip(version.signers, spans, strict=True):
         if email := addresses[signer.person_id]:
-            queue_frozen(session, letter, (signer.name, email), own)
+            personal = add_way_in(session, letter, actor, signer.person_id)
+            queue_frozen(session, personal, (signer.name, email), own)

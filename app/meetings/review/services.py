@@ -247,7 +247,7 @@ def _remind(session: Session, signer: WaitingSigner, today: date) -> None:
             minutes_version_id=version.id, person_id=signer.person_id, sent_on=today
         )
     )
-    path = notifications.PATH if version.paragraph_id else notifications.SIGN_PATH
-    letter = notifications.build_letter(session, version, path)
+    letter = notifications.build_letter(session, version)
+    letter = notifications.add_way_in(session, letter, None, signer.person_id)
     notifications.remind(session, letter, (signer.name, signer.email))
     _note(session, None, version.meeting, "reminded", f"påminde {signer.name} om justeringen")

@@ -8,6 +8,7 @@ from flask_wtf.file import FileField, FileRequired
 from wtforms import BooleanField, HiddenField
 from wtforms.validators import InputRequired
 
+from app.association.accounts.forms import NewAppForm
 from app.kernel.http.forms import DateField, Form, LongTextField, MultiCheckboxField, ReauthForm
 
 if TYPE_CHECKING:
@@ -26,6 +27,12 @@ class UnlockForm(Form):
 
 class ApproveForm(ReauthForm):
     """Sign in the tool, showing again who one is, about the bytes that the page shows."""
+
+    sha256 = HiddenField()
+
+
+class FirstApproveForm(NewAppForm):
+    """Sign in the tool for the first time, and add an authenticator app with the same code."""
 
     sha256 = HiddenField()
 

@@ -7,6 +7,7 @@ from functools import partial
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
+from app.association.accounts.services.entry_links import issue_link
 from app.association.organisation.queries import get_association, seats_at
 from app.association.organisation.services import name_of
 from app.association.reminders.services import Awaited, ReminderLetter
@@ -22,16 +23,23 @@ _DAYS_TO_ANSWER = timedelta(days=90)  # a fullmäktige meets seldom, and not in 
 
 
 def to_sign(session: Session, found: YearDocument, board: Iterable[Signatory]) -> ReminderLetter:
-    """Return the letter that asks for signatures."""
+    """Return the letter that asks for signatures, and issue each signer's way in."""
+    people = [accounts.person(session, one.person_id) for one in board]
+    target = f"{found.path}/skriv-under"
     return ReminderLetter(
-        [(one.name, accounts.person(session, one.person_id).email) for one in board],
+        [(person.name, person.email) for person in people],
         f"Skriv under: {found.title}",
         f"Styrelsen har fastställt årsredovisningen för {found.year}. "
-        "Läs den och skriv under inom en vecka:\n\n"
-        f"{absolute_url(f'{found.path}/skriv-under')}\n\n"
-        "Du behöver ditt lösenord och din kodapp eller passnyckel. Har du ingen inloggning, eller "
-        "vill du hellre skriva under på papper, hör du av dig till kansliet.",
+        "Du behöver ditt lösenord och en kodapp eller passnyckel för att skriva under. "
+        "Vill du hellre skriva under på papper hör du av dig till kansliet.\n\n"
+        "Läs den och skriv under inom en vecka:",
         "du är ordinarie ledamot i styrelsen",
+        personal={
+            person.email.lower(): issue_link(
+                session, actor=None, person_id=person.id, target=target
+            )
+            for person in people
+        },
     )
 
 

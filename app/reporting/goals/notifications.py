@@ -4,6 +4,7 @@ from collections.abc import Sequence
 
 from sqlalchemy.orm import Session
 
+from app.association.accounts.services.entry_links import issue_link
 from app.association.organisation import queries as organisation
 from app.association.reminders.services import ReminderLetter, queue_letter
 from app.kernel.core import clock, settings
@@ -13,8 +14,7 @@ from app.reporting.goals.models import GoodExample
 _ASKED = """{name} ber dig läsa ett gott exempel till det sociala bokslutet för {year}. Det får \
 inte visas förrän någon som inte har skrivit det har svarat på frågan: kan någon kännas igen?
 
-Läs och svara här:
-{link}"""
+Läs och svara här:"""
 
 _RETURNED = """{name} har läst ditt goda exempel för {year} och tror att någon kan kännas igen.
 
@@ -22,17 +22,28 @@ Läs kommentaren och skriv om exemplet här:
 {link}"""
 
 
+def _path(example: GoodExample) -> str:
+    return f"/mal/{example.year}/goda-exempel/{example.id}"
+
+
 def _text(words: str, actor: Actor, example: GoodExample) -> str:
-    link = settings.absolute_url(f"/mal/{example.year}/goda-exempel/{example.id}")
+    link = settings.absolute_url(_path(example))
     return words.format(name=actor.name, year=example.year, link=link)
 
 
 def mail_asked(
-    session: Session, actor: Actor, example: GoodExample, asked: Sequence[tuple[str, str]]
+    session: Session, actor: Actor, example: GoodExample, readers: Sequence[organisation.SeatRow]
 ) -> None:
-    """Ask those who may be the second reader, each a name and an address."""
+    """Ask those who may be the second reader."""
     text, why = _text(_ASKED, actor, example), "kansliet har bett dig läsa exemplet"
-    queue_letter(session, ReminderLetter(asked, "Läs ett gott exempel", text, why), example)
+    links = {
+        seat.email.lower(): issue_link(
+            session, actor=actor, person_id=seat.person_id, target=_path(example)
+        )
+        for seat in readers
+    }
+    people = [(seat.name, seat.email) for seat in readers]
+    queue_letter(session, ReminderLetter(people, "Läs ett gott exempel", text, why, links), example)
 
 
 def mail_returned(session: Session, actor: Actor, example: GoodExample) -> None:

@@ -100,6 +100,7 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
             {"email": "Loggar in med", "created_at": "Tillagd", "closed_at": "Stängd"},
         ),
         Held("invitation", "user_id", {"created_at": "Inbjudan", "consumed_at": "Använd"}),
+        Held("entry_link", "person_id", {"created_at": "Länk för att skapa konto"}),
         Held("totp", "user_id", {"created_at": "Kodapp tillagd"}),
         Held(
             "passkey",

@@ -344,7 +344,7 @@ def attest(house, helena):
 def sign(signer):
     signer.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")
     signer.confirm()
-    signer.press(re.compile("^Godkänn protokollet §"), "Protokoll från den")
+    signer.press(re.compile("^Justera protokollet §"), "Protokoll från den")
 
 
 def write_the_letter(helena):

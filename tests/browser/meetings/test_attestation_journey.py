@@ -120,7 +120,7 @@ def the_chair_sees_what_changed(ingrid):
 def sign(visitor):
     visitor.goto(f"/sammantraden/{DAY}/justering", ATTESTATION)
     visitor.confirm()
-    visitor.press(re.compile("^Godkänn protokollet"), "Protokoll från den 18 november 2016")
+    visitor.press(re.compile("^Justera protokollet"), "Protokoll från den 18 november 2016")
 
 
 def the_sealed_pdf(app, helena):

@@ -281,7 +281,7 @@ def attest(house, helena):
 
 def sign(signer):
     signer.confirm()
-    signer.press(re.compile("^Godkänn protokollet §"), "Protokoll från den 24 februari 2017")
+    signer.press(re.compile("^Justera protokollet §"), "Protokoll från den 24 februari 2017")
 
 
 def post_on_the_wall(helena):

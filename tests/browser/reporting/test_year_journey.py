@@ -134,7 +134,7 @@ def decide(house, helena, clock, title, day):
     for signer in (house.visitor("ingrid"), house.visitor("karin"), helena):
         signer.goto(f"/sammantraden/{day}/justering", "Justering av protokollet")
         signer.confirm()
-        signer.press(re.compile("^Godkänn protokollet §"))
+        signer.press(re.compile("^Justera protokollet §"))
 
 
 def hold(helena, day):

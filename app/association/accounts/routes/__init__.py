@@ -106,6 +106,7 @@ def load_signed_in(token: str) -> SessionUser | None:
     if now - found.last_seen_at >= SEEN_EVERY:
         _mark_seen(found.id)
     flask.g.limited_login = found.limited
+    flask.g.login = found
     return SessionUser(token, Actor(found.user_id, found.person_id, found.name, seats, coming))
 
 
@@ -170,10 +171,10 @@ def login_post() -> ViewResponse:
     code = _try_login(form)
     if code:
         return render_template("association/accounts/login.html", form=form), code
-    return _onward(request.args.get("next"))
+    return continue_login(request.args.get("next"))
 
 
-def _onward(target: str | None) -> ViewResponse:
+def continue_login(target: str | None) -> ViewResponse:
     """Go to the second step when the login waits for it, else where the person was going."""
     if _PENDING in flask.session:
         return redirect_to("accounts.second_step", next=local_target(target, HOME))
@@ -355,7 +356,7 @@ def use_invitation_post(token: str) -> ViewResponse:
         start_session(signed)
         waits = _PENDING in flask.session
         flash(f"Lösenordet är sparat{'' if waits else ' och du är inloggad'}.", "success")
-        return _onward(request.args.get("next"))
+        return continue_login(request.args.get("next"))
     return _invitation_page(token, form)
 
 
@@ -366,4 +367,7 @@ def _invitation_page(token: str, form: InvitationForm) -> ViewResponse:
         return render_template(
             "association/accounts/invitation_lapsed.html", reason=format_error(error)
         ), 410
-    return form.render("association/accounts/invitation.html", invited=invitation.user)
+    user = invitation.user
+    return form.render(
+        "association/accounts/invitation.html", name=user.person.name, email=user.email
+    )

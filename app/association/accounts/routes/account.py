@@ -9,6 +9,7 @@ from app.association.accounts import domain, queries
 from app.association.accounts.domain import Purpose
 from app.association.accounts.forms import AppCodeForm, AppPasswordForm, PasskeyForm, PasswordForm
 from app.association.accounts.routes import as_json, go, pages
+from app.association.accounts.routes.new_app import describe_key
 from app.association.accounts.services import factors, passkeys, sessions
 from app.association.organisation import queries as organisation
 from app.kernel.core import clock
@@ -125,19 +126,8 @@ def confirm_totp() -> ViewResponse:
 
 
 def _totp_page(form: AppCodeForm) -> ViewResponse:
-    import segno  # noqa: PLC0415 -- only here, and it takes memory
-
-    session, actor = db.session(), require_actor()
-    secret = factors.waiting_secret(session, actor=actor)
-    email = queries.user(session, actor.user_id).email
-    address = domain.key_address(secret, issuer=queries.sender_name(session), email=email)
-    picture = segno.make(address, error="l").svg_data_uri(scale=5, border=3, light="#fff")
-    return form.render(
-        "association/accounts/totp_confirm.html",
-        picture=picture,
-        address=address,
-        secret=domain.in_groups(secret),
-    )
+    secret = factors.waiting_secret(db.session(), actor=require_actor())
+    return form.render("association/accounts/totp_confirm.html", key=describe_key(secret))
 
 
 def _added(told: str, codes: list[str]) -> ViewResponse:

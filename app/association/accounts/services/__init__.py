@@ -5,11 +5,11 @@ from collections.abc import Callable, Sequence
 from dataclasses import asdict, dataclass
 from datetime import timedelta
 
-from sqlalchemy import delete, exists, select
+from sqlalchemy import delete, exists, select, update
 from sqlalchemy.orm import Session
 
 from app.association.accounts import domain, notifications, queries
-from app.association.accounts.models import Invitation, Person, User
+from app.association.accounts.models import EntryLink, Invitation, Person, User
 from app.association.accounts.services import strong
 from app.association.accounts.services.sessions import (
     SecondStep,
@@ -262,9 +262,14 @@ def create_first_login(session: Session, *, facts: PersonFacts, password: str) -
     Raises:
         DomainError: no e-mail address (field ``email``) or a weak password.
     """
-    person = create_person(session, actor=None, facts=facts)
-    user = _login_for(session, person, facts.email, None)
+    return set_first_password(session, create_person(session, actor=None, facts=facts), password)
+
+
+def set_first_password(session: Session, person: Person, password: str) -> User:
+    """Give a person who has no password a login with this one; waiting invitations end."""
+    user = person.user or _login_for(session, person, person.email, None)
     user.password_hash = strong.hash_new(password, person, user.email)
+    _void_links(session, user)
     return user
 
 
@@ -281,6 +286,10 @@ def close_user(session: Session, *, actor: Actor, person_id: int) -> None:
     if user.id == actor.user_id:
         raise DomainError("accounts.cannot_close_own")
     user.closed_at = clock.now()
+    # A login that is opened again has no password, and old e-mails must not get to choose one.
+    session.execute(
+        update(EntryLink).filter_by(person_id=person.id).values(expires_at=user.closed_at)
+    )
     revoke_all(session, user.id)
     note(session, actor, person, "close_user", f"stängde inloggningen för {person.name}")
 

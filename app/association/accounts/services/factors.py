@@ -23,9 +23,12 @@ def begin_totp(session: Session, *, actor: Actor, password: str) -> None:
     found = queries.second_factors(session, user.id)
     if found.app_ready:
         raise DomainError("accounts.totp_exists")
-    session.execute(delete(Totp).where(Totp.user_id == user.id))
-    made = Totp(user_id=user.id, secret=strong.hidden(strong.new_secret()), created_at=clock.now())
-    session.add(made)
+    _store_secret(session, user.id, strong.new_secret())
+
+
+def _store_secret(session: Session, user_id: int, secret: str) -> None:
+    session.execute(delete(Totp).where(Totp.user_id == user_id))
+    session.add(Totp(user_id=user_id, secret=strong.hidden(secret), created_at=clock.now()))
     session.flush()
 
 
@@ -52,6 +55,27 @@ def confirm_totp(session: Session, *, actor: Actor, code: str) -> list[str]:
     totp.confirmed_at = clock.now()
     _log(session, actor, "add_totp", "lade till en kodapp för tvåstegsinloggning")
     return _enrolled(session, actor)
+
+
+def enrol_and_confirm(
+    session: Session, *, actor: Actor, secret: str, code: str, password: str | None
+) -> tuple[str, list[str]]:
+    """Add a first authenticator app, and let its first code confirm a signature too.
+
+    ``password`` is None when the caller has checked that the login is fresh. Returns the
+    signature's assurance and the new recovery codes.
+
+    Raises:
+        DomainError: ``accounts.has_second_factor``; the password or the code is wrong.
+    """
+    if queries.has_second_factor(session, actor.user_id):
+        raise DomainError("accounts.has_second_factor")
+    if password is not None:
+        strong.confirm_password(session, actor=actor, password=password)
+    _store_secret(session, actor.user_id, secret)
+    codes = confirm_totp(session, actor=actor, code=code)
+    how = "login_totp" if password is None else "password_totp"
+    return strong.build_assurance(session, queries.user(session, actor.user_id), how), codes
 
 
 def add_passkey(

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries
+from app.association.accounts.domain import fold_email
 from app.association.accounts.queries import LoginState
 from app.kernel.core.settings import has_public_address, settings
 
@@ -28,10 +29,12 @@ def check_before_send(
     person_ids: Iterable[int] = (),
     *,
     with_own_link: Container[int] = (),
+    with_entry_links: bool = False,
     names_by_address: Mapping[str, str] | None = None,
 ) -> SendCheck:
     """Check a send to these people; those ``with_own_link`` need no login.
 
+    ``with_entry_links`` says that the e-mail's link comes from ``entry_links.issue_link``.
     ``names_by_address`` are further recipients who need a login but are known only by address.
     """
     recipient_ids = set(person_ids)
@@ -43,6 +46,12 @@ def check_before_send(
         if address.casefold() not in active
     )
     recipients = [person for person in people if person.id in recipient_ids]
+    logins = {person.login_email for person in people}
+
+    def gets_entry_link(person: queries.PersonRow) -> bool:
+        is_free = person.login is LoginState.NONE and fold_email(person.email) not in logins
+        return with_entry_links and (is_free or person.login is LoginState.INVITED)
+
     return SendCheck(
         has_mail_server=bool(settings().smtp_host),
         has_public_address=has_public_address(),
@@ -53,6 +62,7 @@ def check_before_send(
             if person.email
             and person.login is not LoginState.ACTIVE
             and person.id not in with_own_link
+            and not gets_entry_link(person)
         )
         + strangers,
     )

@@ -262,7 +262,11 @@ def confirm_strongly(
     if len(domain.clean_code(code)) == _RECOVERY_LENGTH and not assertion:
         raise DomainError("accounts.recovery_only_login", field="code")
     how = second_factor(session, user, code, assertion, bound_to=bound_to)
-    return domain.assurance(f"password_{how}", _help(session, user, domain.HELP_ACTIONS))
+    return build_assurance(session, user, f"password_{how}")
+
+
+def build_assurance(session: Session, user: User, how: str) -> str:
+    return domain.assurance(how, _help(session, user, domain.HELP_ACTIONS))
 
 
 def with_help_noted(session: Session, actor: Actor, sentence: str) -> str:

@@ -256,7 +256,9 @@ def _page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
             {"name": one.name, "note": terms.SIGNER_WORDS[one.role]} for one in signers(facts)
         ],
         dates=dates_of(facts),
-        send_check=check_before_send(session, (signer.person_id for signer in signers(facts))),
+        send_check=check_before_send(
+            session, (signer.person_id for signer in signers(facts)), with_entry_links=True
+        ),
     )
 
 

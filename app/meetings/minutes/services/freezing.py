@@ -161,7 +161,7 @@ def freeze(
         event=MeetingEvent.FREEZE,
         sentence=f"låste protokollet {facts.span}",
     )
-    review_notifications.queue_to_signers(session, made)
+    review_notifications.queue_to_signers(session, actor, made)
     return made
 
 
@@ -366,7 +366,7 @@ def freeze_immediate(
     sentence = f"låste {one.label} för omedelbar justering, version {made.number}"
     access.note(session, actor, paragraph, "frozen_at_once", sentence, sha256=made.sha256)
     _register(session, actor, facts.case_id, made, f"Omedelbart justerad {one.label}, låst")
-    review_notifications.queue_to_signers(session, made)
+    review_notifications.queue_to_signers(session, actor, made)
     return made
 
 

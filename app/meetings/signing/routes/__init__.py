@@ -5,10 +5,11 @@ from __future__ import annotations
 from datetime import date
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from flask import Blueprint, abort, flash, render_template, request
+from flask import Blueprint, abort, flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
+from app.association.accounts.routes import new_app
 from app.association.accounts.services.send_check import check_before_send
 from app.documents.files import queries as files
 from app.documents.sealing import queries as sealing
@@ -41,7 +42,14 @@ from app.meetings.minutes.policies import (
 )
 from app.meetings.review import routes as review_routes
 from app.meetings.signing import domain, queries, services
-from app.meetings.signing.forms import ApproveForm, PaperForm, ReplaceForm, SignedForm, UnlockForm
+from app.meetings.signing.forms import (
+    ApproveForm,
+    FirstApproveForm,
+    PaperForm,
+    ReplaceForm,
+    SignedForm,
+    UnlockForm,
+)
 from app.meetings.signing.services import ways
 
 if TYPE_CHECKING:
@@ -147,7 +155,9 @@ def page(version: MinutesVersion, refused: Form | None = None) -> ViewResponse:
         rows=(rows := _rows(version)),
         own=next((row["spans"] for row in rows if row["person_id"] == actor.person_id), ""),
         waiting=waiting,
-        send_check=check_before_send(session, (signer.person_id for signer in waiting))
+        send_check=check_before_send(
+            session, (signer.person_id for signer in waiting), with_entry_links=True
+        )
         if asks
         else None,
         dates=minutes.attestation(session, meeting.id),
@@ -196,12 +206,20 @@ def _own(version: MinutesVersion, refused: Form | None) -> dict[str, Any]:
     session, actor = db.session(), require_actor()
     if not version.waits_for(actor.person_id):
         return {"sign": None}
-    form = ApproveForm.submitted_or_blank(refused)
+    has = accounts.second_factors(session, actor.user_id)
+    form: ApproveForm | FirstApproveForm
+    if has.enrolled:
+        form = ApproveForm.submitted_or_blank(refused)
+    elif isinstance(refused, FirstApproveForm):
+        form = refused
+    else:
+        form = FirstApproveForm(formdata=None, has_fresh_login=new_app.has_fresh_login())
     form.sha256.data = version.sha256  # the bytes that this page shows
     review_routes.record_signer_reading(session, version, actor)
     return {
         "sign": form,
-        "has": accounts.second_factors(session, actor.user_id),
+        "has": has,
+        "key": None if has.enrolled else new_app.describe_key(new_app.offer_secret()),
         "said": review_routes.list_own_comments(session, version, actor),
         "since": review_routes.link_to_changes(session, version, actor),
         "d": signed_context(version),
@@ -254,6 +272,32 @@ def approve(day: date, number: int | None = None) -> ViewResponse:
         what = "protokollet" if number is None else "paragrafen"
         return flash_and_redirect(
             f"Du har justerat {what}.", _signed_text(version), **where(day, number)
+        )
+    return page(frozen_version(day, number), form)
+
+
+@both("/forsta", methods=["POST"])
+@requires(ATTEST_MINUTES)
+def approve_first(day: date, number: int | None = None) -> ViewResponse:
+    """Sign with an authenticator app that is added at the same time; show the recovery codes."""
+    version = frozen_version(day, number)
+    authorize(ATTEST_MINUTES, version)
+    form = FirstApproveForm(has_fresh_login=new_app.has_fresh_login())
+    if form.validate_on_submit() and (
+        codes := form.run_for_result(
+            services.sign_with_new_app,
+            actor=require_actor(),
+            version_id=version.id,
+            secret=new_app.offer_secret(),
+            **form.service_kwargs,
+        )
+    ):
+        new_app.forget_secret()
+        return render_template(
+            "association/accounts/recovery_codes.html",
+            told=f"Du har justerat {'protokollet' if number is None else 'paragrafen'}.",
+            codes=codes,
+            onward=url_for(_signed_text(version), **where(day, number)),
         )
     return page(frozen_version(day, number), form)
 

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.accounts.services.factors import enrol_and_confirm
 from app.association.accounts.services.strong import confirm_strongly
 from app.documents.files import queries as files
 from app.documents.files import services as file_services
@@ -165,13 +166,46 @@ def sign_in_tool(
             ``signing.sent_to_service``.
         NotFound: when there is no such version.
     """
+    version = _open_for_signer(session, actor, version_id)
+    bytes_ = version.file_version.sha256
+    assurance = confirm_strongly(session, actor=actor, bound_to=bytes_, **strong)
+    return _record_own(session, actor, version, sha256, assurance)
+
+
+def sign_with_new_app(
+    session: Session,
+    *,
+    actor: Actor,
+    version_id: int,
+    sha256: str,
+    secret: str,
+    code: str,
+    password: str | None = None,
+) -> list[str]:
+    """Add the signer's first authenticator app and sign with its code; both or neither.
+
+    Returns the new recovery codes. Raises what :func:`sign_in_tool` and ``enrol_and_confirm`` do.
+    """
+    version = _open_for_signer(session, actor, version_id)
+    assurance, codes = enrol_and_confirm(
+        session, actor=actor, secret=secret, code=code, password=password
+    )
+    _record_own(session, actor, version, sha256, assurance)
+    return codes
+
+
+def _open_for_signer(session: Session, actor: Actor, version_id: int) -> MinutesVersion:
     version = minutes_services.open_version(session, version_id)
     refuse_while_sent(session, version.id)
     # Before the code is looked at: a second tab is told of the signature, not of a used code.
     minutes_services.own_signer(actor, version, actor.person_id)
-    bytes_ = version.file_version.sha256
-    assurance = confirm_strongly(session, actor=actor, bound_to=bytes_, **strong)
-    [made] = record(
+    return version
+
+
+def _record_own(
+    session: Session, actor: Actor, version: MinutesVersion, sha256: str, assurance: str
+) -> Attestation:
+    [attestation] = record(
         session,
         actor=actor,
         version_id=version.id,
@@ -179,7 +213,7 @@ def sign_in_tool(
         method=AttestationMethod.IN_TOOL,
         proven=Proven({actor.person_id: clock.today()}, assurance),
     )
-    return made
+    return attestation
 
 
 def register_paper(

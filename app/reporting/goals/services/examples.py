@@ -65,7 +65,7 @@ def ask(session: Session, *, actor: Actor, example: GoodExample, chair: bool = F
     whom = "ordföranden" if chair else "en kollega"
     _advance(session, actor, example, Event.ASK, f"bad {whom} läsa exemplet")
     example.asks_chair = chair
-    notifications.mail_asked(session, actor, example, [(one.name, one.email) for one in readers])
+    notifications.mail_asked(session, actor, example, readers)
 
 
 def answer(

@@ -77,14 +77,14 @@ def change(session, world, meeting, background):
 
 
 def test_rule_k7_every_signer_gets_a_letter_with_the_first_and_the_last_day(db_session, world):
-    _meeting, version = cycle.frozen(db_session, world)
+    cycle.frozen(db_session, world)
 
     sent = letters(db_session)
 
     assert {one.recipient for one in sent} == {user.person.email for user in cycle.signers(world)}
     assert "Första dag: 21 november 2016" in sent[0].body
     assert "Sista dag: 2 december 2016" in sent[0].body
-    assert f"/sammantraden/2016-11-18/granskning/{version.id}" in sent[0].body
+    assert "/sammantraden/2016-11-18/justering\n" in sent[0].body
     assert "ändrad sedan förra gången" not in sent[0].body
 
 

@@ -122,7 +122,7 @@ def test_a_signer_finds_the_task_reads_and_signs_with_the_password(
     wrong = signer.post(f"{DAY}/justering", data={**form, "password": "fel lösenord helt"})
     done = signer.post(f"{DAY}/justering", data=form)
 
-    assert "Lägg till en kodapp" in without.words
+    assert set(without.form(f"{DAY}/justering/forsta")) >= {"code", "sha256"}
     assert "Förlängning av tre insatser" in without.words, (
         "the minutes are read where they are signed"
     )

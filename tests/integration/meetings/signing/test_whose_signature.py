@@ -56,5 +56,5 @@ def test_rule_att_each_signer_is_shown_the_paragraphs_that_the_signature_is_for(
 
     page = as_user(world.chair).get(f"{DAY}/justering").words
 
-    assert "Godkänn protokollet §§ 1–4, 6–8" in page
+    assert "Justera protokollet §§ 1–4, 6–8" in page
     assert "ordförande, §§ 1–4, 6–8" in page

@@ -10,7 +10,7 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.association.accounts.models import Person
+from app.association.accounts.models import EntryLink, Person
 from app.finance.books import queries as books
 from app.finance.books import services as bookkeeping
 from app.finance.books.domain import AccountChart
@@ -327,7 +327,8 @@ def test_rule_anon_an_example_is_shown_only_as_a_second_person_has_passed_it(
     late = answer(chair, "nej", "Det går bra.")
     assert ("har redan svarat" in late, "23-åring" in late) == (True, False)
     asked, returned = outbox()
-    assert (path in asked.body, path in returned.body) == (True, True)
+    link = db_session.scalars(select(EntryLink)).one()  # this chair has not chosen a password
+    assert (link.target, "/svara/konto/" in asked.body, path in returned.body) == (path, True, True)
     assert (asked.recipient != returned.recipient, "23-åring" in asked.body) == (True, False)
     assert "Skriv om ett gott exempel" in client.get("/oversikt").words
     assert "gott exempel" not in chair.get("/oversikt").words

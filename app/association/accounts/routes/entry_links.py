@@ -1,0 +1,48 @@
+"""The page behind the personal link of somebody who has no login yet."""
+
+from flask import Blueprint, Response, render_template, request
+
+from app.association.accounts.forms import InvitationForm
+from app.association.accounts.routes import continue_login, go, start_session
+from app.association.accounts.services import entry_links
+from app.kernel.core.errors import DomainError, format_error
+from app.kernel.database import db
+from app.kernel.http.authz import PUBLIC, requires
+from app.kernel.http.web import GET_POST, ViewResponse
+
+pages = Blueprint("entry_link", __name__, url_prefix=entry_links.PATH)
+
+
+@pages.after_request
+def _keep_address_private(response: Response) -> Response:
+    # Not "no-referrer": the CSRF check needs the origin.
+    response.headers["Referrer-Policy"] = "strict-origin"
+    response.headers["X-Robots-Tag"] = "noindex, nofollow"
+    return response
+
+
+@pages.route("/<token>", methods=GET_POST)
+@requires(PUBLIC)
+def enter(token: str) -> ViewResponse:
+    """A GET changes nothing, since mail scanners follow links."""
+    link = entry_links.find_link(db.session(), token)
+    if link is not None and link.person.user is not None and link.person.user.password_hash:
+        return go(link.target)  # which asks for the login like any other address
+    try:
+        link = entry_links.get_usable_link(db.session(), token)
+    except DomainError as error:
+        page = "association/accounts/invitation_lapsed.html"
+        return render_template(page, reason=format_error(error)), 410
+    form, person, target = InvitationForm(), link.person, link.target
+    if form.validate_on_submit() and (
+        login := form.run_for_result(
+            entry_links.use_link,
+            token=token,
+            password=form.password.data or "",
+            user_agent=request.user_agent.string,
+        )
+    ):
+        start_session(login)
+        return continue_login(target)
+    email = person.user.email if person.user else link.email
+    return form.render("association/accounts/invitation.html", name=person.name, email=email)

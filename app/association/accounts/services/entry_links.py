@@ -1,0 +1,99 @@
+"""The way in that an e-mail carries when it asks for something that needs a login.
+
+Somebody who has never chosen a password gets a personal link, chooses one there and goes straight
+on. Everybody else gets the page's own address. A link can only create a first password: it never
+signs anybody in to an existing login, and it never touches a second factor.
+"""
+
+import secrets
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.association.accounts import domain, queries, services
+from app.association.accounts.models import EntryLink, Person
+from app.association.accounts.services import sessions
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.settings import absolute_url
+
+PATH = "/svara/konto"  # the proxy keeps no log of addresses under /svara/ (docs/nginx.conf)
+_TOKEN_BYTES = 32  # the length that the outbox recognises and encrypts
+
+_FIRST_TIME = (
+    "{url}\n\nFörsta gången väljer du ett lösenord. Länken är personlig. Skicka den inte vidare."
+)
+
+
+def _may_create_login(session: Session, person: Person) -> bool:
+    if person.user is not None:
+        return person.user.password_hash is None and person.user.closed_at is None
+    return queries.user_by_email(session, person.email) is None
+
+
+def issue_link(session: Session, *, actor: Actor | None, person_id: int, target: str) -> str:
+    """Return the text that leads this person to the path ``target``, for an e-mail to them only."""
+    person = queries.person_entity(session, person_id)
+    if not person.email or not _may_create_login(session, person):
+        return absolute_url(target)
+    # Logged as an invitation, since an approval of a payment names who gave its author a login.
+    # An automatic reminder must not replace that name.
+    is_first = session.scalar(select(EntryLink.id).filter_by(person_id=person.id).limit(1)) is None
+    if actor is not None or is_first:
+        sentence = f"skickade {person.name} en länk för att skapa ett konto"
+        sessions.note(session, actor, person, "invite", sentence, email=person.email)
+    token, now = secrets.token_urlsafe(_TOKEN_BYTES), clock.now()
+    session.add(
+        EntryLink(
+            person_id=person.id,
+            email=domain.fold_email(person.email),
+            token_hash=domain.hash_token(token),
+            target=target,
+            created_at=now,
+            expires_at=now + domain.INVITATION_LIFE,
+        )
+    )
+    return _FIRST_TIME.format(url=absolute_url(f"{PATH}/{token}"))
+
+
+def find_link(session: Session, token: str) -> EntryLink | None:
+    return session.scalar(select(EntryLink).filter_by(token_hash=domain.hash_token(token)))
+
+
+def get_usable_link(session: Session, token: str) -> EntryLink:
+    """Return the link if it can still create a login.
+
+    Raises:
+        DomainError: ``accounts.invitation_unknown``, ``accounts.invitation_expired``.
+    """
+    link = find_link(session, token)
+    if (
+        link is None
+        or link.email != domain.fold_email(link.person.email)
+        or not _may_create_login(session, link.person)
+    ):
+        raise DomainError("accounts.invitation_unknown")
+    if link.expires_at <= clock.now():
+        raise DomainError("accounts.invitation_expired")
+    return link
+
+
+def use_link(
+    session: Session, *, token: str, password: str, user_agent: str
+) -> sessions.SignedInAs | sessions.SecondStep:
+    """Create the login with its first password, and sign in.
+
+    Raises:
+        DomainError: the link cannot be used, or the password is weak (field ``password``).
+    """
+    person = get_usable_link(session, token).person
+    # Of two simultaneous uses, the second must see the first one's password.
+    session.refresh(person, with_for_update=True)
+    if person.user is not None:
+        session.refresh(person.user)
+    get_usable_link(session, token)
+    user = services.set_first_password(session, person, password)
+    sentence = "valde ett lösenord med en länk i ett e-postmeddelande"
+    sessions.note(session, sessions.actor_of(user), user, "use_invitation", sentence)
+    return sessions.admit(session, user, user_agent=user_agent)
