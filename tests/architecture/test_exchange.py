@@ -30,6 +30,7 @@ ELSEWHERE = {
         "reply": "an answer to a summons that was sent from elsewhere",
         "required_notice": "the members that announce are those of the association that attested",
         "review_comment": "the round before the signatures is over when a meeting is moved",
+        "review_draft_request": "the chair was asked by e-mail from this installation",
         "review_mark": "the round before the signatures is over when a meeting is moved",
         "review_reading": "the round before the signatures is over when a meeting is moved",
         "review_refusal": "the round before the signatures is over when a meeting is moved",

@@ -8,6 +8,7 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.models import MinutesVersion
 
@@ -32,7 +33,14 @@ def _days(session: Session) -> Iterator[Values]:
         yield {"day": values["day"]}
 
 
+def _drafts(session: Session) -> Iterator[Values]:
+    days = select(Meeting.held_on).filter_by(state=MeetingState.MINUTES_DRAFTING)
+    for held_on in session.scalars(days.order_by(Meeting.held_on).limit(1)):
+        yield {"day": held_on}
+
+
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
+    "review.draft": _drafts,
     "review.newest": _days,
     "review.review": _versions,
 }

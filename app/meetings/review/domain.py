@@ -190,6 +190,14 @@ SENTENCES = {
         "Den här lydelsen granskas inte längre. Den är justerad eller upplåst, och sidan visar nu "
         "hur det ligger till."
     ),
+    "review.not_draft": "Protokollet är låst, så utkastet kan inte längre kommenteras.",
+    "review.no_chair": (
+        "Det finns ingen att skicka utkastet till. Ange i närvarolistan vem som var ordförande."
+    ),
+    "review.chair_without_email": (
+        "{name} har ingen e-postadress. Lägg till den under Förbundet, eller hämta utkastet som "
+        "Word."
+    ),
     "review.no_text": "Skriv en kommentar.",
     "review.no_such_paragraph": "Paragrafen finns inte i protokollet.",
     "review.not_signer": "Bara den som ska justera kan göra det här.",

@@ -45,8 +45,12 @@ class ReviewComment(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    minutes_version_id: Mapped[int] = mapped_column(ForeignKey(MinutesVersion.id))
+    meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"), index=True)
+    minutes_version_id: Mapped[int | None] = mapped_column(  # None: on the draft
+        ForeignKey(MinutesVersion.id)
+    )
     paragraph_id: Mapped[int | None] = mapped_column(ForeignKey(Paragraph.id), index=True)
+    paragraph_heading: Mapped[str] = mapped_column(default="")  # a draft's § can be removed
     person_id: Mapped[int] = mapped_column(ForeignKey(Person.id))
     signer_id: Mapped[int | None]  # the same person, where that person signs
     by_office: Mapped[bool]
@@ -56,12 +60,33 @@ class ReviewComment(Base):
     resolved_at: Mapped[datetime | None]
     resolved_by: Mapped[str] = mapped_column(default="")
 
-    version: Mapped[MinutesVersion] = relationship()
+    version: Mapped[MinutesVersion | None] = relationship()
+
+    @property
+    def version_label(self) -> str:
+        return f"version {self.version.number}" if self.version else "utkast"
 
     @property
     def open(self) -> bool:
         """Say whether nobody has seen to it yet."""
         return self.resolved_at is None
+
+
+class DraftRequest(Base):
+    """Somebody who led a meeting is asked to read its draft minutes; sending again restarts it."""
+
+    __tablename__ = "review_draft_request"
+    __table_args__ = (UniqueConstraint("meeting_id", "person_id"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey(Person.id))
+    sent_by_id: Mapped[int] = mapped_column(ForeignKey(Person.id))
+    sent_at: Mapped[datetime]
+    commented_at: Mapped[datetime | None]  # when the sender was told that there are comments
+    finished_at: Mapped[datetime | None]
+
+    person: Mapped[Person] = relationship(foreign_keys=[person_id], lazy="joined")
 
 
 class ReviewMark(Base):
@@ -128,7 +153,7 @@ class ReviewReminder(Base):
     sent_on: Mapped[date]
 
 
-append_only(ReviewComment, mutable=("resolved_at", "resolved_by"))
+append_only(ReviewComment, mutable=("resolved_at", "resolved_by", "paragraph_id"))
 append_only(ReviewRefusal)
 append_only(ReviewReading)
 append_only(ReviewReminder)

@@ -14,6 +14,7 @@ from app.kernel.core import clock, settings
 from app.kernel.core.actor import Actor
 from app.kernel.http import ui
 from app.kernel.mail import outbox
+from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.freezing import AttestationDates
@@ -21,10 +22,13 @@ from app.meetings.minutes.domain.terms import signed_for
 from app.meetings.review import queries
 
 if TYPE_CHECKING:
+    from app.association.accounts.queries import PersonRow
+    from app.meetings.agenda.models import Meeting
     from app.meetings.minutes.models import MinutesVersion
 
 PATH = "/sammantraden/{day}/granskning/{version}"
 SIGN_PATH = "/sammantraden/{day}/justering"
+DRAFT_PATH = "/sammantraden/{day}/granskning/utkast"
 WRITE_PATH = "/sammantraden/{day}/protokoll/skriv"
 
 _LETTER = """Hej {name}
@@ -68,6 +72,17 @@ Skäl: {reason}
 
 Kommentarerna står vid paragraferna där du skriver protokollet:
 {letter.link}"""
+
+_DRAFT = """{sender} ber dig läsa utkastet till protokoll från {meeting}, innan det låses för \
+justering. Du kan skriva en kommentar vid varje paragraf.
+
+Läs och kommentera här:
+{link}"""
+
+_DRAFT_ANSWER = """{news}
+
+Kommentarer visas vid paragraferna där du skriver protokollet:
+{link}"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -159,7 +174,7 @@ def build_letter(session: Session, version: MinutesVersion, path: str = PATH) ->
         version=version,
         association=organisation.get_association(session).name,
         what=f"{immediate} i protokollet" if immediate else "Protokollet",
-        meeting=f"sammanträdet den {ui.long_date(held.day)} ({domain.spoken(held.body.name)})",
+        meeting=_name_meeting(held),
         link=settings.absolute_url(path.format(day=held.day.slug, version=version.id)),
         dates=minutes.attestation(session, version.meeting_id),
     )
@@ -184,3 +199,58 @@ def queue_to_signers(session: Session, actor: Actor | None, version: MinutesVers
         if email := addresses[signer.person_id]:
             personal = add_way_in(session, letter, actor, signer.person_id)
             queue_frozen(session, personal, (signer.name, email), own)
+
+
+def _name_meeting(meeting: Meeting) -> str:
+    return f"sammanträdet den {ui.long_date(meeting.day)} ({domain.spoken(meeting.body.name)})"
+
+
+def _queue_about_draft(
+    session: Session, meeting: Meeting, person: PersonRow, heading: str, text: str, *, why: str
+) -> None:
+    if not person.email:
+        return
+    association = organisation.get_association(session).name
+    outbox.queue_mail(
+        session,
+        recipient=person.email,
+        heading=heading,
+        body=_LETTER.format(name=person.name, text=text, association=association, why=why),
+        subject_type=meeting.__tablename__,
+        subject_id=meeting.id,
+    )
+
+
+def queue_draft(session: Session, actor: Actor, meeting: Meeting, chair: PersonRow) -> None:
+    """Ask the chair to read the draft. The e-mail holds none of its text (rule O5)."""
+    target, name = DRAFT_PATH.format(day=meeting.day.slug), _name_meeting(meeting)
+    link = entry_links.issue_link(session, actor=actor, person_id=chair.id, target=target)
+    text = _DRAFT.format(sender=actor.name, meeting=name, link=link)
+    heading = f"Utkast till protokoll att läsa: {name}"
+    _queue_about_draft(session, meeting, chair, heading, text, why="du ledde sammanträdet.")
+
+
+def _queue_draft_answer(
+    session: Session, meeting: Meeting, sender: PersonRow, heading: str, news: str
+) -> None:
+    link = settings.absolute_url(WRITE_PATH.format(day=meeting.day.slug))
+    text = _DRAFT_ANSWER.format(news=news, link=link)
+    _queue_about_draft(session, meeting, sender, heading, text, why="du skickade utkastet.")
+
+
+def queue_draft_commented(
+    session: Session, chair: Actor, meeting: Meeting, sender: PersonRow
+) -> None:
+    heading = f"{chair.name} har kommenterat utkastet till protokoll"
+    _queue_draft_answer(
+        session, meeting, sender, heading, f"{heading} från {_name_meeting(meeting)}."
+    )
+
+
+def queue_draft_read(
+    session: Session, chair: Actor, meeting: Meeting, sender: PersonRow, comments: int
+) -> None:
+    heading = f"{chair.name} har läst klart utkastet till protokoll"
+    count = pluralize(comments, "en kommentar", "kommentarer") if comments else "inga kommentarer"
+    news = f"{heading} från {_name_meeting(meeting)}, och har {count}."
+    _queue_draft_answer(session, meeting, sender, heading, news)

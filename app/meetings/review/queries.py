@@ -11,6 +11,7 @@ from app.association.accounts.models import Person
 from app.kernel.database import db
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph, Signer
 from app.meetings.minutes.queries.frozen import of_signers, versions_of
 from app.meetings.review import models
@@ -29,7 +30,8 @@ class Commented(NamedTuple):
     """A meeting whose minutes have comments left to see to, and the newest version with any."""
 
     held_on: date
-    version_id: int
+    version_id: int | None  # None while all are on the draft
+    is_locked: bool
     comments: int
 
 
@@ -44,7 +46,26 @@ class Round(NamedTuple):
 
 def comments(session: Session, version: MinutesVersion) -> Sequence[models.ReviewComment]:
     """Return the comments on a version and on those before and after it, as they were written."""
+    if version.paragraph_id is None:
+        return comments_of_meeting(session, version.meeting_id)
     return _comments(session, versions_of(version.meeting_id, version.paragraph_id))
+
+
+def comments_of_meeting(session: Session, meeting_id: int) -> Sequence[models.ReviewComment]:
+    """Return the comments on the draft and on every version of the whole minutes."""
+    of_meeting = models.ReviewComment.meeting_id == meeting_id
+    return _comments(session, of_meeting & MinutesVersion.paragraph_id.is_(None))
+
+
+def open_comments_by_paragraph(
+    session: Session, meeting_id: int
+) -> dict[int | None, list[models.ReviewComment]]:
+    """Return a meeting's open comments by § id, in one statement; None is the front page."""
+    by_paragraph: dict[int | None, list[models.ReviewComment]] = {}
+    is_open = models.ReviewComment.resolved_at.is_(None)
+    for row in _comments(session, (models.ReviewComment.meeting_id == meeting_id) & is_open):
+        by_paragraph.setdefault(row.paragraph_id, []).append(row)
+    return by_paragraph
 
 
 def comments_at(session: Session, paragraph_id: int) -> Sequence[models.ReviewComment]:
@@ -53,12 +74,25 @@ def comments_at(session: Session, paragraph_id: int) -> Sequence[models.ReviewCo
 
 
 def _comments(session: Session, which: ColumnElement[bool]) -> Sequence[models.ReviewComment]:
-    asked = select(models.ReviewComment).join(models.ReviewComment.version).where(which)
+    statement = select(models.ReviewComment).outerjoin(models.ReviewComment.version).where(which)
     return session.scalars(
-        asked.options(contains_eager(models.ReviewComment.version)).order_by(
+        statement.options(contains_eager(models.ReviewComment.version)).order_by(
             models.ReviewComment.id
         )
     ).all()
+
+
+def list_draft_requests(session: Session, meeting_id: int) -> Sequence[models.DraftRequest]:
+    statement = select(models.DraftRequest).filter_by(meeting_id=meeting_id)
+    return session.scalars(statement.order_by(models.DraftRequest.id)).all()
+
+
+def find_draft_request(
+    session: Session, meeting_id: int, person_id: int
+) -> models.DraftRequest | None:
+    return session.scalar(
+        select(models.DraftRequest).filter_by(meeting_id=meeting_id, person_id=person_id)
+    )
 
 
 def comment(session: Session, comment_id: int) -> models.ReviewComment:
@@ -168,10 +202,11 @@ def unresolved(session: Session) -> list[Commented]:
         select(
             Meeting.day.label("held_on"),
             func.max(models.ReviewComment.minutes_version_id).label("version_id"),
+            Meeting.state.not_in(WRITING_STATES).label("is_locked"),
             func.count(models.ReviewComment.id).label("comments"),
         )
-        .join(MinutesVersion, MinutesVersion.id == models.ReviewComment.minutes_version_id)
-        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
+        .select_from(models.ReviewComment)
+        .join(Meeting, Meeting.id == models.ReviewComment.meeting_id)
         .where(
             models.ReviewComment.resolved_at.is_(None), models.ReviewComment.by_office.is_(False)
         )
@@ -205,11 +240,12 @@ def sent_back(session: Session) -> list[SentBack]:
 
 def round_of(session: Session, meeting_id: int, person_id: int = 0) -> Round | None:
     """Return how it stands with the whole minutes as frozen last, None before the first time."""
-    same_meeting = MinutesVersion.__table__.alias("same_meeting")
     left = (
         select(func.count(models.ReviewComment.id))
-        .join(same_meeting, same_meeting.c.id == models.ReviewComment.minutes_version_id)
-        .where(same_meeting.c.meeting_id == meeting_id, models.ReviewComment.resolved_at.is_(None))
+        .where(
+            models.ReviewComment.meeting_id == meeting_id,
+            models.ReviewComment.resolved_at.is_(None),
+        )
         .scalar_subquery()
     )
     own = exists().where(

@@ -9,6 +9,8 @@ from app.kernel.jobs import worker
 from app.meetings.agenda.services import workspace_panels
 from app.meetings.minutes import services as minutes
 from app.meetings.review import domain, routes, services
+from app.meetings.review.routes import drafts as draft_pages
+from app.meetings.review.services import drafts
 
 
 def init_app(app: Flask) -> None:
@@ -16,6 +18,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     minutes.unlocked.subscribe(services.queue_to_those_who_signed)
     minutes.paragraph_panels.subscribe(routes.comment_panel)
+    minutes.paragraph_leaving.subscribe(drafts.on_paragraph_removed)
     workspace_panels.subscribe(routes.review_panel)
     tasks.subscribe(routes.review_tasks)
     worker.periodic_tasks.subscribe(unless_hidden(services.remind))

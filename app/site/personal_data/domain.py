@@ -191,6 +191,8 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
             {"text": "Kommentar", "written_at": "Skriven"},
             _AT_PARAGRAPH,
         ),
+        Held("review_draft_request", "person_id", {"sent_at": "Fick utkastet"}, _MEETING),
+        Held("review_draft_request", "sent_by_id", {"sent_at": "Skickade utkastet"}, _MEETING),
         Held("review_refusal", "person_id", {"reason": "Skriver inte under"}, _MEETING),
         Held("review_reminder", "person_id", {"sent_on": "Påmind"}, _MEETING),
         Held("correction", "made_by_id", {"should_be": "Rättelse"}, _MEETING),

@@ -42,6 +42,7 @@ from app.meetings.minutes.queries.treatments import list_confirmations
 from app.meetings.minutes.routes.problems import listed as list_problems
 from app.meetings.minutes.services import access, attestation, freezing
 from app.meetings.minutes.services.writing import dismiss
+from app.meetings.review import queries as review
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -256,6 +257,10 @@ def _page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
             {"name": one.name, "note": terms.SIGNER_WORDS[one.role]} for one in signers(facts)
         ],
         dates=dates_of(facts),
+        draft_requests=review.list_draft_requests(session, meeting.id),
+        open_comments=sum(
+            map(len, review.open_comments_by_paragraph(session, meeting.id).values())
+        ),
         send_check=check_before_send(
             session, (signer.person_id for signer in signers(facts)), with_entry_links=True
         ),

@@ -82,6 +82,7 @@ def comment(
     label = _label(session, version, paragraph_id)
     signer = version.is_signer(actor.person_id)
     made = models.ReviewComment(
+        meeting_id=version.meeting_id,
         minutes_version_id=version.id,
         paragraph_id=paragraph_id,
         person_id=actor.person_id,

@@ -153,8 +153,7 @@ def _see_to(day: date, comment_id: int, act: Callable[..., Any], done: str) -> V
     if not require_actor().may(READ_MINUTES, meeting):
         raise NotFound
     authorize(WRITE_MINUTES, meeting)
-    version = queries.comment(session, comment_id).version
-    if version.meeting_id != meeting.id:
+    if queries.comment(session, comment_id).meeting_id != meeting.id:
         raise NotFound
     with db.transaction() as writing:
         found = act(writing, actor=require_actor(), comment_id=comment_id)
@@ -163,7 +162,11 @@ def _see_to(day: date, comment_id: int, act: Callable[..., Any], done: str) -> V
     one = facts.paragraph(found.paragraph_id or 0)
     if facts.writable and one is not None:
         return flash_and_redirect(done, "minutes.edit", day=meeting.day, place=one.place)
-    return _back(version, done, one.number if one else domain.FRONT)
+    place = one.number if one else domain.FRONT
+    if found.version is not None:
+        return _back(found.version, done, place)
+    endpoint = "review.draft" if facts.writable else "review.newest"
+    return flash_and_redirect(done, endpoint, day=meeting.day, _anchor=f"granska-{place}")
 
 
 def _version(day: date, version_id: int, needed: Permission) -> MinutesVersion:
@@ -224,6 +227,7 @@ def _page(
         paragraphs=[place for place in beside if place != domain.FRONT],
         beside_template="meetings/review/_beside.html",
         beside=beside,
+        comment_url=url_for("review.comment", day=version.meeting.day, version_id=version.id),
         changed=[one for one in beside.values() if one.changes],
         unresolved=[one for one in beside.values() if any(row.open for row in one.comments)],
         earlier=earlier,
@@ -331,18 +335,13 @@ def comment_panel(
     session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, _actor: Actor
 ) -> ParagraphPanel:
     """Return the comments that nobody has seen to, beside the § where it is written again."""
-    if not paragraph.numbered:
-        return ParagraphPanel()
     rows = [row for row in queries.comments_at(session, paragraph.id) if row.open]
     return ParagraphPanel(
         heading="Kommentarer",
         acts=tuple(
             PanelAct(
                 row.text,
-                (
-                    f"{row.written_by}, {ui.date_and_time(row.written_at)}, "
-                    f"version {row.version.number}"
-                ),
+                f"{row.written_by}, {ui.date_and_time(row.written_at)}, {row.version_label}",
                 "Markera som avslutad",
                 url_for("review.resolve", day=facts.held_on, comment_id=row.id),
             )
@@ -447,9 +446,13 @@ def _sent_back(one: queries.SentBack) -> Task:
 
 def _commented(one: queries.Commented) -> Task:
     many = pluralize(one.comments, "en kommentar", "kommentarer")
+    if one.version_id is not None:
+        href = url_for("review.review", day=one.held_on, version_id=one.version_id)
+    else:
+        href = url_for("review.newest" if one.is_locked else "review.draft", day=one.held_on)
     return Task(
         f"Läs {many} till protokollet från den {ui.long_date(one.held_on)}",
-        url_for("review.review", day=one.held_on, version_id=one.version_id),
+        href,
         rule="Markera som avslutad när det är gjort",
     )
 
