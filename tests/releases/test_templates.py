@@ -139,10 +139,16 @@ def test_a_folder_that_is_no_checkout_is_refused(shared_app, home: Path, checkou
                 "protokoll": ["franvarande"],
                 "publicerat_protokoll": ["franvarande"],
                 "beslutsmeddelande": ["andring"],
-                "overenskommelse": ["andring"],
+                "overenskommelse": ["forbund.orgnr", "forbund.postadress", "andring"],
             },
         ),
-        (2, {"rapport": ["omslag", "medlemmar", "omslagstext"]}),
+        (
+            2,
+            {
+                "overenskommelse": ["forbund.orgnr", "forbund.postadress"],
+                "rapport": ["omslag", "medlemmar", "omslagstext"],
+            },
+        ),
     ],
 )
 def test_check_passes_old_templates_and_names_what_they_omit(

@@ -12,7 +12,7 @@ from app.documents.kinds.fields import (
     prose,
 )
 from app.documents.kinds.kind import DEFAULT_STYLES, DocumentKind, Metadata
-from app.documents.word.vocabulary import Empty, Entry, Group, Rows
+from app.documents.word.vocabulary import Empty, Entry, Flag, Group, Rows
 
 TEXT_COLUMNS = (2, 3, 4)
 """Supported column counts for a table of answers. Wider tables are rendered as cards."""
@@ -415,8 +415,8 @@ OVERENSKOMMELSE = DocumentKind(
             "Den som driver insatsen.",
             {
                 "namn": expected("Organisationens namn."),
-                "orgnr": optional("Organisationsnummer."),
-                "adress": optional("Postadress."),
+                "orgnr": handwritten("Organisationsnummer, om ansökan har det."),
+                "adress": handwritten("Postadress, om ansökan har den."),
             },
         ),
         "insats": expected("Insatsens namn."),
@@ -427,6 +427,7 @@ OVERENSKOMMELSE = DocumentKind(
         ),
         "beviljat": expected("Beviljat belopp: ”600 000 kr”."),
         "beviljat_per_ar": Rows("Det beviljade beloppet per år.", BY_YEAR, Empty.GAP),
+        "budgeten_visar_aren": Flag("Sant när budgeten redan visar det beviljade beloppet per år."),
         "andring": prose("Vid en ändring: en tabell över vad som gällde och vad som ska gälla."),
         "forlanger": optional("Vilken överenskommelse den förlänger eller ändrar."),
         "mal": Rows(

@@ -18,6 +18,7 @@ OMEDELBAR_JUSTERING = DocumentKind(
         "inledning": expected("”§ 62 justeras omedelbart och för sig …”"),
         "beslutsforhet": expected("Beslutsförhet vid paragrafen: ”7 av 8, beslutsför”."),
         "javiga": people("De som var jäviga vid paragrafen."),
+        "kontrollsumma": meetings.SIGNED_FILE,
         "anslag": meetings.POSTING_PROOF,
     },
     required=(
@@ -30,6 +31,7 @@ OMEDELBAR_JUSTERING = DocumentKind(
     ),
     styles=meetings.PROTOKOLL.styles,
     signed_footer=True,
+    restating=("kontrollsumma",),
 )
 
 RATTELSE = DocumentKind(

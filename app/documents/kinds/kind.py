@@ -43,6 +43,8 @@ class DocumentKind:
     styles: tuple[str, ...] = DEFAULT_STYLES  # paragraph styles that the template has to have
     signed_footer: bool = False  # "Justering (sign)" and "Utdragsbestyrkande" in every footer
     about: Metadata = Metadata()
+    # Paths that only restate other fields, so that a template without them omits nothing.
+    restating: tuple[str, ...] = ()
 
     @cached_property
     def template(self) -> PurePosixPath:

@@ -77,6 +77,11 @@ PARAGRAPHS = Rows(
     Empty.GAP,
 )
 
+_DETAILS: Mapping[str, Entry] = {
+    "uppgifter": optional("Allt utom namnet på en rad: ”ledamot, Norsjö kommun, §§ 61–70”.")
+}
+SIGNED_FILE = optional("En mening med SHA-256 för den fil som alla har justerat.")
+
 MINUTES_FIELDS: Mapping[str, Entry] = {
     **COMMON_FIELDS,
     "sammantradesdatum": expected("”2016-11-18”."),
@@ -208,8 +213,16 @@ PROTOKOLL = DocumentKind(
     ),
     fields={
         **MINUTES_FIELDS,
-        "franvarande": people("Ledamöter som inte är med."),
-        "justeringens_plats_och_tid": expected("Var och när justeringen äger rum."),
+        "beslutande": people(
+            "Tjänstgörande, ordföranden först.", Empty.GAP, {**SERVING, **_DETAILS}
+        ),
+        "ej_tjanstgorande": people("Ersättare som inte tjänstgör.", more={**ATTENDED, **_DETAILS}),
+        "ovriga": people(
+            "Övriga som deltar.", more={"titel": optional("Titel."), **ATTENDED, **_DETAILS}
+        ),
+        "franvarande": people("Ledamöter som inte är med.", more=_DETAILS),
+        "kontrollsumma": SIGNED_FILE,
+        "justeringens_plats_och_tid": optional("Var och när justeringen äger rum, om det är sagt."),
         "justeras_senast": expected(
             "Sista dag för justering, 14 dagar efter sammanträdet (regel K7)."
         ),
@@ -224,6 +237,13 @@ PROTOKOLL = DocumentKind(
     ),
     styles=(*DEFAULT_STYLES, "Paragrafnummer", "Underskrift"),
     signed_footer=True,
+    restating=(
+        "kontrollsumma",
+        "beslutande.uppgifter",
+        "ej_tjanstgorande.uppgifter",
+        "ovriga.uppgifter",
+        "franvarande.uppgifter",
+    ),
 )
 
 PROTOKOLLSUTDRAG = DocumentKind(

@@ -51,6 +51,7 @@ def agreement_context(
         "beslutet": _decision(application) + (f" ({correction})" if correction else ""),
         "beviljat": money.format_kronor(sum(granted.values())),
         "beviljat_per_ar": format_amounts_by_year(granted) or [nothing_new],
+        "budgeten_visar_aren": bool(granted) and _sum_by_year(terms.budget) == dict(granted),
         "forlanger": _follows(session, application) + _moves(moved),
         "andring": format_comparison(table),
         "mal": []
@@ -128,6 +129,15 @@ def _budget_rows(budget: ApplicationBudget) -> list[dict[str, str]]:
             }
             for cost in costs
         ]
-        total = sum(cost.amounts[year] for cost in costs)
-        rows.append({"ar": "", "kostnad": f"Summa {year}", "belopp": money.format_kronor(total)})
+        if len(costs) != 1:
+            total = money.format_kronor(sum(cost.amounts[year] for cost in costs))
+            rows.append({"ar": "", "kostnad": f"Summa {year}", "belopp": total})
     return rows
+
+
+def _sum_by_year(budget: ApplicationBudget) -> dict[int, int]:
+    totals = {
+        int(year): sum(cost.amounts.get(year, 0) for cost in budget.costs)
+        for year in budget.periods
+    }
+    return {year: ore for year, ore in totals.items() if ore}

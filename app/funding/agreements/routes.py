@@ -9,6 +9,7 @@ from flask import render_template, request
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services.send_check import check_before_send
+from app.association.organisation.queries import charter
 from app.documents import kinds
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
@@ -82,6 +83,7 @@ def letter(found: Application, _: Access) -> ViewResponse:
             else None,
         ),
         recipients=recipients,
+        lacks_court=bool(context["overklagande"]) and not charter(session).appeal_court,
         granting=found.outcome in domain.GRANTED,
         agreement=queries.agreement(session, found.id),
         inside=inside,

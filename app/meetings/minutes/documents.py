@@ -29,8 +29,7 @@ def minutes_context(facts: MinutesFacts, association: Letterhead) -> Context:
         "sammantradesdatum": facts.hours.dates,
         "dnr": facts.case_number,
         "rubrik": f"Protokoll från {meeting}",
-        **_rosters(people),
-        "franvarande": _absent(people.absent),
+        **add_details({**_rosters(people), "franvarande": _absent(people.absent)}),
         "plats_och_tid": f"{facts.place}, {outcomes.sittings(facts)}",
         "justerare": join_words(person.name for person in facts.attesters),
         "justeringens_plats_och_tid": _attestation_words(facts),
@@ -118,12 +117,28 @@ def extract_context(
 
 
 def _attestation_words(facts: MinutesFacts) -> str:
-    """Return "Kansliet, måndagen den 28 november 2016 kl. 13.00", or the last day (rule K7)."""
+    """Return "Kansliet, måndagen den 28 november 2016 kl. 13.00", as far as it is agreed."""
     place, day, at = facts.attestation_place, facts.attestation_on, facts.attestation_time
-    when = f"senast den {format_day(dates_of(facts).last_day)}"
-    if day is not None:
-        when = f"{format_day(day, 'EEEE')}en den {format_day(day)}{sentences.at_words(at)}"
-    return capfirst(f"{place}, {when}" if place else when)
+    when = (
+        f"{format_day(day, 'EEEE')}en den {format_day(day)}{sentences.at_words(at)}" if day else ""
+    )
+    return capfirst(", ".join(filter(None, (place, when))))
+
+
+def add_details(context: Mapping[str, Any]) -> Context:
+    """Return the cover's lists of people, each person with all but the name on one line."""
+    return {
+        group: [{**person, "uppgifter": _join_details(person)} for person in context[group]]
+        for group in (*LISTS, "franvarande")
+        if group in context
+    }
+
+
+def _join_details(person: Mapping[str, str]) -> str:
+    role = person.get("titel") or person.get("roll", "")
+    if person.get("ersatter"):
+        role = f"{role} för {person['ersatter']}"
+    return ", ".join(filter(None, (role, person.get("organisation"), person.get("paragrafer"))))
 
 
 def _rosters(lists: roster.Roster) -> Context:
@@ -220,7 +235,9 @@ def _spans(numbers: Sequence[int], pattern: str, year: int) -> list[str]:
 
 def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
     charter = facts.charter
-    proposal = _proposal(one)
+    proposal = list_printed_proposal(one)
+    is_partial = one.summoned_proposal is None and len(proposal) < len(one.proposal)
+    proposal_lead = _DIFFERING_PART if is_partial else _lead(charter.proposal_words)
     return {
         "tal": one.number,
         "nummer": one.label,
@@ -230,7 +247,7 @@ def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
         "narvaro": opening_sentences(facts, one.place),
         "jav": list(roster.recusal_sentences(facts, one.place)),
         "bakgrund": parse_prose(one.background, marked=one.marked_up),
-        "forslag_inledning": _lead(charter.proposal_words) if proposal else "",
+        "forslag_inledning": proposal_lead if proposal else "",
         "forslag": proposal,
         **acts.deliberation_data(facts, one),
         "beslut_inledning": _lead(charter.decision_words) if one.clauses else "",
@@ -273,13 +290,19 @@ def composed_sentences(facts: MinutesFacts, place: int) -> list[str]:
     ]
 
 
-def _proposal(paragraph: ParagraphFacts) -> list[Value]:
-    """Return the summons' proposal where the decision became another; standing items have none."""
+_DIFFERING_PART = "Förslaget löd, i den del som skiljer sig från beslutet"
+
+
+def list_printed_proposal(paragraph: ParagraphFacts) -> list[Value]:
+    """Return the proposed att-satser that the decision does not repeat word for word.
+
+    Standing items print none. A proposal that was changed after the summons is printed whole.
+    """
     if paragraph.summoned_proposal is not None:
         return [*paragraph.summoned_proposal]
-    decided = paragraph.clauses[:-1] if paragraph.at_once else paragraph.clauses
-    is_shown = paragraph.clauses and paragraph.standing is StandingPart.NONE
-    return [*paragraph.proposal] if is_shown and decided != paragraph.proposal else []
+    if not paragraph.clauses or paragraph.standing is not StandingPart.NONE:
+        return []
+    return [clause for clause in paragraph.proposal if clause not in paragraph.clauses]
 
 
 def _lead(words: str) -> str:

@@ -7,7 +7,7 @@ from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
 from app.documents.word import Properties
-from app.meetings.minutes.documents import Context, signed_context
+from app.meetings.minutes.documents import Context, add_details, signed_context
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.signing.domain import how_signed, initials, sha256_groups
 
@@ -23,14 +23,19 @@ def attested_context(version: MinutesVersion) -> Context:
     footer = zip(context["signatarer"], signed, strict=True)
     return {
         **context,
+        **(add_details(context) if version.paragraph_id is None else {}),  # older locks lack them
+        "kontrollsumma": f"Alla har justerat samma fil: {_checksum(version.sha256)}",
         "underskrifter": [{**row, **_signature(one)} for row, one in pairs],
         "signatarer": [{**row, "initialer": _initials(row["namn"], one)} for row, one in footer],
     }
 
 
 def _signature(one: Attestation) -> dict[str, str]:
-    checksum = f"SHA-256 {' '.join(sha256_groups(one.sha256))}"
-    return {"justerat": how_signed(one), "kontrollsumma": checksum}
+    return {"justerat": how_signed(one), "kontrollsumma": _checksum(one.sha256)}
+
+
+def _checksum(sha256: str) -> str:
+    return f"SHA-256 {' '.join(sha256_groups(sha256))}"
 
 
 def _initials(name: str, one: Attestation) -> str:

@@ -345,6 +345,11 @@ class SetUpBoardForm(Form):
         limit=100,
         description="Namnet står i kallelser och protokoll.",
     )
+    appeal_court = LongTextField(
+        "Förvaltningsrätt som styrelsens beslut överklagas till",
+        limit=_ADDRESS,
+        description="Namn och postadress. Står i anslag och beslutsbrev, och kan anges senare.",
+    )
     next_paragraph = _Serial(
         "Styrelsens nästa § i år", Optional(), description="Slutade ni på § 56 skriver du 57."
     )

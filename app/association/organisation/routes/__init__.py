@@ -350,6 +350,7 @@ def _whole_answer() -> dict[str, Any]:
         ),
         "members": _answered(forms.SetUpMembersForm, "medlemmar").to_members(),
         "board_name": _answered(forms.SetUpBoardForm, "styrelsen").board_name.data,
+        "appeal_court": _answered(forms.SetUpBoardForm, "styrelsen").appeal_court.data or "",
         "next_numbers": _answered(forms.SetUpBoardForm, "styrelsen").to_numbers(),
         "director": _answered(forms.SetUpDirectorForm, "du").to_dataclass(
             PersonFacts, title="förbundschef"

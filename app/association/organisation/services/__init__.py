@@ -565,6 +565,7 @@ def set_up(
     director: PersonFacts,
     password: str,
     next_numbers: Mapping[Numbered, int] | None = None,
+    appeal_court: str = "",
 ) -> models.Association:
     """Make the association, its members, its board and the director's login, all or nothing.
 
@@ -584,6 +585,10 @@ def set_up(
     _note(session, actor, association, "set_up", f"lade upp {facts.name}")
     # Stored rather than the default, so that an upgrade opens no association's papers to links.
     session.merge(models.Setting(name="papers_by_link", value=True, changed_at=clock.now()))
+    if appeal_court:
+        session.merge(
+            models.Setting(name="appeal_court", value=appeal_court, changed_at=clock.now())
+        )
     for name, party_type in members:
         add_member(session, actor=actor, name=name, party_type=party_type)
     add_body(session, actor=actor, name=board_name, kind=domain.BodyKind.BOARD)

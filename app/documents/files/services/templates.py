@@ -104,6 +104,7 @@ def list_template_warnings(kind: DocumentKind) -> list[str]:
         f"fältet ”{path}” finns i standardmallen men saknas här och skrivs inte ut. "
         f"{kind.vocabulary.paths[path].help}"
         for path in list_omitted_fields(read_disk_template(kind), read_delivered_template(kind))
+        if path not in kind.restating
     ]
 
 

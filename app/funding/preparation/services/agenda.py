@@ -119,10 +119,12 @@ def application_paper(session: Session, application: Application) -> tuple[Matte
     """
     found = []
     for sent in application_queries.submissions(session, application.id)[:1]:
-        found.append(MatterPaper(f"Ansökan, {application.name}", sent.file_version_id))
-        if sent.form.start is Start.FILE:
+        is_cover = sent.form.start is Start.FILE
+        title = "Försättsblad till ansökan" if is_cover else "Ansökan"
+        found.append(MatterPaper(f"{title}, {application.name}", sent.file_version_id))
+        if is_cover:
             found += [
-                MatterPaper(f"{application.name}: {one.title}", one.file_version_id)
+                MatterPaper(f"{one.title}, {application.name}", one.file_version_id)
                 for one in application_queries.files_sent(session, sent)
             ]
     return tuple(found)

@@ -241,6 +241,7 @@ def dismiss_unsaved(day: date, number: int) -> ViewResponse:
 def _page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
     session = db.session()
     facts = queries.minutes_whole(session, meeting.id)
+    _association = organisation.get_association(session)  # held, so that it is loaded once
     problems = [*freezing.to_freeze_first(session, facts), *freezing.missing(session, facts)]
     problems += freezing.without_seat(session, facts)
     form.version.data = freezing.fingerprint(session, facts)
@@ -257,7 +258,6 @@ def _page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
             {"name": one.name, "note": terms.SIGNER_WORDS[one.role]} for one in signers(facts)
         ],
         dates=dates_of(facts),
-        draft_requests=review.list_draft_requests(session, meeting.id),
         open_comments=sum(
             map(len, review.open_comments_by_paragraph(session, meeting.id).values())
         ),

@@ -79,6 +79,8 @@ def _compared(
         # Releases 1 and 2 worded motions and questions otherwise; the signed words stand.
         signed = version.data["paragrafer"][0]
         kept = {name: signed[name] for name in _DELIBERATION if one.stored_draft is None}
+        if signed["forslag"] == list(one.proposal):  # and they printed the whole proposal
+            kept |= {name: signed[name] for name in ("forslag", "forslag_inledning")}
         now["paragrafer"][one.place - 1] |= kept
         if differences(version.data, now, one.place):
             as_then = named(facts, former_names(session, version.frozen_at))

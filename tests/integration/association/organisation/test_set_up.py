@@ -84,7 +84,11 @@ def test_one_thing_per_page_and_everything_is_made_at_the_end(
     for name, values, following in (
         ("forbundet", FACTS, "medlemmar"),
         ("medlemmar", MEMBERS, "styrelsen"),
-        ("styrelsen", {"board_name": "Förbundsstyrelsen", **NUMBERS}, "delar"),
+        (
+            "styrelsen",
+            {"board_name": "Förbundsstyrelsen", "appeal_court": "Umeå", **NUMBERS},
+            "delar",
+        ),
         ("delar", FEATURES, "du"),
         ("du", DIRECTOR, "kontrollera"),
     ):
@@ -98,6 +102,7 @@ def test_one_thing_per_page_and_everything_is_made_at_the_end(
     assert made.location == "/oversikt"
     assert client.get("/oversikt").status_code == 200
     assert queries.hidden_features(db_session) == {Feature.MONEY, Feature.YEAR}
+    assert queries.charter(db_session).appeal_court == "Umeå"
     group = queries.find_preparatory_group(db_session, date(2017, 2, 15))
     assert group.name == "Utvecklingsgruppen"
     steps = client.get("/oversikt").tree.xpath("//main//a/@href")

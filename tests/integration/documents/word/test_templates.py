@@ -308,7 +308,7 @@ def test_a_template_that_the_office_restyled_still_fills() -> None:
     for name in ("Body Text", "Att-sats", "Heading 2"):
         file.styles[name].font.name, file.styles[name].font.size = "Georgia", Pt(12)
     file.styles["Heading 1"].paragraph_format.alignment = WD_ALIGN_PARAGRAPH.CENTER
-    people = file.tables[1]._tbl
+    people = file.tables[0]._tbl
     people.getparent().append(people)  # the table of those who decide, last in the document
     people.addnext(file.element.body.sectPr)
     _split_every_token(file)

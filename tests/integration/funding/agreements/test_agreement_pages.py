@@ -3,12 +3,17 @@
 from __future__ import annotations
 
 import io
+from dataclasses import replace
 
 import pytest
 from sqlalchemy import select
 
 from app.association.accounts.models import Person
+from app.association.organisation.queries import charter as get_charter
+from app.association.organisation.services import change_settings
 from app.funding.agreements import queries
+from app.funding.agreements import services as agreement_services
+from app.funding.agreements.documents import agreement_context
 from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.services import terms_of, usual_terms
 from app.funding.applications.domain import ApplicationState, DecisionKind
@@ -121,6 +126,33 @@ def _signed(day: str) -> dict[str, object]:
         "signed_by": "on_paper",
         "file": (io.BytesIO(PDF), "undertecknad.pdf"),
     }
+
+
+def test_the_agreement_gives_the_yearly_amounts_once_when_the_budget_shows_them(
+    office, db_session, world, application
+):
+    board.decided(db_session, world, application=application)
+    _agreed(office, application)
+    terms = agreement_services.terms_of(queries.agreement(db_session, application.id))
+    granted = agreement_services.granted(db_session, application)
+
+    same = agreement_context(db_session, application, terms, granted, {})
+    other = agreement_context(db_session, application, terms, granted | {2017: 100}, {})
+
+    assert (same["budgeten_visar_aren"], other["budgeten_visar_aren"]) == (True, False)
+
+
+def test_the_letter_warns_until_the_court_is_named(office, db_session, world, application):
+    board.decided(db_session, world, application=application)
+    address = f"/ansokningar/{application.id}/beslutsmeddelande"
+    link = ".//main//a[@href='/forbundet/installningar#appeal_court']"
+
+    def warns(court):
+        charter = replace(get_charter(db_session), appeal_court=court)
+        change_settings(db_session, actor=None, charter=charter)
+        return office.get(address).tree.find(link) is not None
+
+    assert (warns(""), warns("Förvaltningsrätten i Umeå")) == (True, False)
 
 
 def test_an_agreement_that_does_not_add_up_is_saved_but_not_offered(

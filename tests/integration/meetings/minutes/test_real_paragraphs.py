@@ -30,6 +30,7 @@ PLAN, BUDGET, STAFF, PREMISES = POINTS = (
     "anställa en samordnare",
     "hyra en lokal",
 )
+DIFFERING = "Förslaget löd, i den del som skiljer sig från beslutet:"
 PROPOSED = ["Samordningsförbundet föreslås besluta:", *POINTS]
 DECIDES = "Samordningsförbundet beslutar:"
 BO, ANN, KENT, MIA, MATS = MEMBERS = (
@@ -209,7 +210,10 @@ def test_328_three_points_are_tabled_in_one_clause(secretary):
     secretary.submit("utfall", outcome="Bordläggs", part=[BUDGET, STAFF, PREMISES])
 
     assert secretary.lock() == [
-        *PROPOSED,
+        DIFFERING,
+        BUDGET,
+        STAFF,
+        PREMISES,
         DECIDES,
         PLAN,
         (

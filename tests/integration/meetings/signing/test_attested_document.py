@@ -22,7 +22,7 @@ from tests.factories import cycle
 def words(file_version):
     document = Document(BytesIO(files.read_content(file_version)))
     cells = [cell.text for table in document.tables for row in table.rows for cell in row.cells]
-    return "\n".join(cells)
+    return "\n".join([*cells, *(paragraph.text for paragraph in document.paragraphs)])
 
 
 def test_rule_att_nothing_is_made_before_the_last_one_has_signed(db_session, world):
@@ -44,7 +44,7 @@ def test_rule_att_the_document_tells_who_signed_when_how_and_which_bytes(db_sess
     text = words(made)
     sha = " ".join(version.sha256[at : at + 8] for at in range(0, 64, 8))
     assert text.count("Godkänt i Klubba 2016-11-21 kl. 14.00") == 3
-    assert text.count(f"SHA-256 {sha}") == 3
+    assert text.count(f"SHA-256 {sha}") == 1
     assert "Kontrollsumma" not in words(version.file_version)
     assert "SHA-256" not in words(version.file_version)
 

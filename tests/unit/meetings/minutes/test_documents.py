@@ -60,8 +60,8 @@ def test_the_heading_names_the_body_in_swedish(name, words):
 @pytest.mark.parametrize(
     ("values", "words"),
     [
-        ({}, "Senast den 2 december 2016"),
-        ({"attestation_place": "Kansliet"}, "Kansliet, senast den 2 december 2016"),
+        ({}, ""),
+        ({"attestation_place": "Kansliet"}, "Kansliet"),
         ({"attestation_on": date(2016, 11, 28)}, "Måndagen den 28 november 2016"),
         (
             {
@@ -175,3 +175,20 @@ def test_whoever_leaves_after_a_paragraph_is_told_of_after_its_text():
 
     assert row["narvaro"] == []
     assert row["anteckningar"] == ["Karin Wallmark lämnar sammanträdet kl. 14.00, efter § 57."]
+
+
+@pytest.mark.parametrize(
+    ("decided", "printed"),
+    [
+        (("bevilja", "följa upp"), []),
+        (("bevilja", "följa upp", "informera"), []),
+        (("bevilja", "följa upp i maj"), ["följa upp"]),
+        (("avslå",), ["bevilja", "följa upp"]),
+    ],
+)
+def test_only_the_proposed_clauses_that_the_decision_does_not_repeat_are_printed(decided, printed):
+    paragraphs = (paragraph(1, proposal=("bevilja", "följa upp"), clauses=decided),)
+
+    [row] = minutes_context(facts(paragraphs=paragraphs), HEAD)["paragrafer"]
+
+    assert (row["forslag"], row["beslut"]) == (printed, list(decided))
