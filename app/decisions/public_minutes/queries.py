@@ -36,7 +36,7 @@ PUBLISHED = "disclosure.published"
 """The action of the log row that says what was published, with its SHA-256."""
 _PROCEDURAL = (StandingPart.AGENDA, StandingPart.ATTESTERS, StandingPart.PREVIOUS_MINUTES)
 _TAKES_NOTE = (Outcome.NOTED, Outcome.FILED)
-_REPORTED = (ItemKind.INFORMATION, ItemKind.NOTIFICATION)
+_REPORTED = (ItemKind.INFORMATION, ItemKind.NOTIFICATION, ItemKind.GROUP_REPORT)
 
 
 class NewestRow(NamedTuple):

@@ -5,7 +5,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 
-from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select
+from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select, union
 from sqlalchemy.orm import Session, aliased, contains_eager, joinedload, selectinload
 
 from app.association.accounts.models import Person, User
@@ -144,6 +144,42 @@ def list_confidential_files(session: Session, checksums: Collection[str]) -> set
             .where(FileVersion.sha256.in_(checksums), _HAS_MARK)
         )
     )
+
+
+def list_latest_reports(session: Session, *, until: date) -> list[GroupMeeting]:
+    """Return each present group's latest meeting with a report, on or before a day."""
+    with_report = select(GroupMeeting).where(
+        GroupMeeting.file_version_id.is_not(None), GroupMeeting.held_on <= until
+    )
+    latest = (
+        session.scalar(
+            with_report.filter_by(body_id=body.id).order_by(GroupMeeting.held_on.desc()).limit(1)
+        )
+        for body in list_groups(session)
+    )
+    return [meeting for meeting in latest if meeting is not None]
+
+
+def list_report_provisions(session: Session, meeting: GroupMeeting) -> list[str]:
+    """Return the provisions on secrecy in the report's cases and in those that they extend."""
+    case_ids = set(
+        session.scalars(
+            select(Record.case_id)
+            .join(RecordFile, RecordFile.record_id == Record.id)
+            .where(RecordFile.file_version_id == meeting.file_version_id)
+        )
+    )
+    extending = select(Application).where(Application.case_id.in_(case_ids))
+    for application in session.scalars(extending).all():
+        earlier = application.extends
+        while earlier is not None:
+            case_ids.add(earlier.case_id or 0)
+            earlier = earlier.extends
+    provisions = union(
+        select(Case.confidentiality_provision).where(Case.id.in_(case_ids)),
+        select(Record.confidentiality_provision).where(Record.case_id.in_(case_ids)),
+    )
+    return sorted(filter(None, session.scalars(provisions)))
 
 
 def _of_day(day: date) -> ColumnElement[bool]:

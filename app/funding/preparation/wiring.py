@@ -16,7 +16,9 @@ from app.funding.preparation.routes import (
 from app.funding.preparation.services import agenda as agenda_services
 from app.funding.preparation.services import rounds as round_services
 from app.funding.preparation.services.matter import find_application_matter
+from app.funding.preparation.services.offers import offer_group_reports
 from app.kernel.core import errors
+from app.meetings.agenda.services import annex_offers
 
 
 def init_app(app: Flask) -> None:
@@ -26,3 +28,4 @@ def init_app(app: Flask) -> None:
     register.matter_of_case.subscribe(find_application_matter)
     register.matters_waiting.subscribe(agenda_services.waiting)
     register.recusal_hints.subscribe(round_services.board_hints)
+    annex_offers.subscribe(offer_group_reports)

@@ -19,6 +19,7 @@ from app.funding.preparation.forms import (
 )
 from app.funding.preparation.services import rounds as services
 from app.funding.preparation.services.briefs import brief, make_brief
+from app.funding.preparation.services.links import check_request
 from app.funding.preparation.services.opinions import may_see
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock
@@ -100,6 +101,7 @@ def prepare(application_id: int) -> ViewResponse:
             body.id: queries.seated_members(session, body_id=body.id, day=today) for body in groups
         },
         latest=queries.standing(session, application_id),
+        send_check=check_request(session, application, [body.id for body in groups]),
     )
 
 

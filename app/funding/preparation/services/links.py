@@ -3,18 +3,21 @@
 from __future__ import annotations
 
 import secrets
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
+from app.association.accounts import queries as accounts
 from app.association.accounts.domain import hash_token
+from app.association.accounts.services.send_check import SendCheck, check_before_send
 from app.association.organisation import queries as organisation
 from app.documents.screening import queries as screening
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import OpinionState
-from app.funding.applications.models import ApplicationFile, Opinion, Preparation
+from app.funding.applications.models import Application, ApplicationFile, Opinion, Preparation
 from app.funding.applications.notifications import link_to
 from app.funding.preparation import queries
 from app.funding.preparation.domain import Ground, LinkHolder
@@ -70,6 +73,19 @@ def issue_link(session: Session, round_: Preparation, seat: SeatRow) -> str:
         f"Läs ansökan och lämna yttrandet här, utan att logga in:\n{url}\n\n"
         "Länken är personlig. Skicka den inte vidare."
     )
+
+
+def check_request(session: Session, application: Application, body_ids: Sequence[int]) -> SendCheck:
+    """Check the request for opinions that these groups would get; see ``issue_link``."""
+    person_ids = {
+        seat.person_id
+        for seat in organisation.all_seats_at(session, clock.today())
+        if seat.body_id in body_ids and seat.member_organisation_id is not None
+    }
+    with_link: set[int] = set()
+    if person_ids and not queries.is_confidential(session, application):
+        with_link = {row.id for row in accounts.people(session) if row.closed_at is None}
+    return check_before_send(session, person_ids, with_own_link=with_link)
 
 
 def revoke_links(session: Session, round_: Preparation) -> None:

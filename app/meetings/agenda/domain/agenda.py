@@ -17,6 +17,7 @@ class ItemKind(StrEnum):
     INFORMATION = "information"
     NOTIFICATION = "notification"
     ELECTION = "election"
+    GROUP_REPORT = "group_report"  # information from a preparatory group, with its report
 
 
 KIND_WORDS = {
@@ -24,6 +25,7 @@ KIND_WORDS = {
     ItemKind.INFORMATION: "Information",
     ItemKind.NOTIFICATION: "Anmälan",
     ItemKind.ELECTION: "Val",
+    ItemKind.GROUP_REPORT: "Rapport från beredande grupp",
 }
 
 

@@ -16,8 +16,13 @@ from app.funding.applications.models import GroupMeeting
 from app.funding.preparation import queries
 from app.funding.preparation.domain import Ground
 from app.funding.preparation.services import opinions, rounds
+from app.funding.preparation.services.links import check_request
 from app.kernel.core.errors import DomainError, EditConflict, NotFound
 from app.kernel.database import audit_log
+from app.meetings.agenda import services as agenda_services
+from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.queries import agenda
+from tests.factories.meetings import create_meeting
 from tests.factories.people import create_body, create_world
 from tests.integration.funding.preparation.preparing_acts import (
     answer,
@@ -60,6 +65,12 @@ def save(db_session, world, meeting, **values):
         },
     )
     db_session.flush()
+
+
+def mark_confidential(application):
+    application.case.confidentiality_provision = "26 kap. 1 § OSL"
+    application.case.confidentiality_authority = "Förbundet"
+    application.case.confidentiality_marked_on = DAY
 
 
 def treated(db_session, world, meeting):
@@ -186,6 +197,40 @@ def test_a_later_report_is_a_new_version_of_the_same_document(db_session, world,
     second = opinions.make_report(db_session, actor=office(world), meeting_id=meeting.id)
 
     assert (second.document_id, second.number) == (first.document_id, 2)
+
+
+def test_the_latest_report_is_offered_to_the_item_of_that_kind_with_its_secrecy(
+    db_session, world, meeting
+):
+    application = treated(db_session, world, meeting)
+    save(db_session, world, meeting)
+    board_meeting = create_meeting(db_session, world)
+    by_heading, by_kind = board_meeting.items[:2]
+    by_heading.heading, by_kind.kind = "Rapport från LSG", ItemKind.GROUP_REPORT
+
+    def list_offers():
+        items = agenda.agenda(db_session, board_meeting.id, [])
+        offers = agenda_services.list_offers(db_session, board_meeting, items)
+        return [(offer.item_id, offer.file_version_id, offer.secrecy) for offer in offers]
+
+    assert list_offers() == []
+    report = opinions.make_report(db_session, actor=office(world), meeting_id=meeting.id)
+    assert list_offers() == [(by_kind.id, report.id, "")]
+    mark_confidential(application)
+    assert list_offers() == [(by_kind.id, report.id, "26 kap. 1 § OSL")]
+    assert queries.list_latest_reports(db_session, until=date(2017, 2, 9)) == []
+
+
+def test_members_without_a_login_are_locked_out_only_of_a_confidential_application(
+    db_session, world
+):
+    application = in_preparation(db_session, world)
+
+    ordinary = check_request(db_session, application, [world.group.id])
+    mark_confidential(application)
+    confidential = check_request(db_session, application, [world.group.id])
+
+    assert (len(ordinary.locked_out), len(confidential.locked_out)) == (0, 5)
 
 
 def test_a_meeting_without_matters_gets_a_case_of_its_own_once(db_session, world, meeting):

@@ -1,0 +1,29 @@
+"""Offers each preparatory group's latest report as an annex to the item that is about it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.funding.preparation import queries
+from app.meetings.agenda.domain import AnnexOffer, ItemKind
+from app.meetings.agenda.queries import ItemRow
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+
+def offer_group_reports(
+    session: Session, meeting: Meeting, items: Sequence[ItemRow]
+) -> list[AnnexOffer]:
+    """The report is not masked, so the annex inherits the marks of secrecy on its applications."""
+    item_ids = [item.id for item in items if item.kind is ItemKind.GROUP_REPORT]
+    offers = []
+    for report in queries.list_latest_reports(session, until=meeting.held_on) if item_ids else ():
+        title = f"Rapport från {report.body.name} {report.held_on.isoformat()}"
+        secrecy = ", ".join(queries.list_report_provisions(session, report))
+        file_version_id = report.file_version_id or 0
+        offers += [AnnexOffer(item_id, title, file_version_id, secrecy) for item_id in item_ids]
+    return offers
