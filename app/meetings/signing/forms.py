@@ -76,6 +76,12 @@ class PaperForm(_FileForm):
         self.person_ids.choices = {str(one.person_id): one.name for one in version.waiting}
         return self
 
+    def choose_everybody(self) -> None:
+        """Fill in what the button for everybody stands for; its page says that it is final."""
+        self.person_ids.raw_data = list(self.person_ids.choices)
+        self.person_ids.data = [int(person_id) for person_id in self.person_ids.choices]
+        self.checked.data = True
+
 
 class SignedForm(_FileForm):
     """The PDF that came back from a signing service."""

@@ -289,8 +289,7 @@ def post_on_the_wall(helena):
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.told(re.compile("^Anslaget är inte uppsatt på"))
     helena.link("Gå till anslagstavlan", "Anslag av protokollet")
-    for _ in range(3):
-        helena.press("Registrera att anslaget sitter uppe", "Anslag av protokollet")
+    helena.press("Registrera anslaget på alla tavlor", "Anslag av protokollet")
     helena.link("Läs beviset om anslag", "Bevis om anslag")
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.link("Se anslaget", "Anslag av protokollet")

@@ -7,7 +7,7 @@ from datetime import date, timedelta
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from flask import Blueprint, render_template, url_for
+from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 from wtforms import RadioField
 from wtforms.validators import InputRequired
@@ -79,6 +79,7 @@ class ShownForm(Form):
 pages = Blueprint("publication", __name__, url_prefix="/sammantraden/<day:day>/anslag")
 
 _ONE = "/<int:posting_id>"
+_ALL = "alla"  # in place of a board's id
 
 
 def _meeting(day: date, needed: Permission) -> tuple[Meeting, list[AttestedMinutes]]:
@@ -115,6 +116,22 @@ def put_up(day: date, board_id: int, paragraph_id: int | None = None) -> ViewRes
     return _do(day, form, name, act, "Anslaget är registrerat.")
 
 
+@pages.post("/alla/paragraf/<int:paragraph_id>")
+@pages.post("/alla")
+@requires(POST_NOTICES)
+def put_up_all(day: date, paragraph_id: int | None = None) -> ViewResponse:
+    """Register one day for all the boards that the page listed."""
+    name = _missing_name(_ALL, paragraph_id)
+    form = PostingForm(prefix=f"{name}-")
+    act = partial(
+        services.register_postings,
+        board_ids=db.or_404(request.form.getlist("board", type=int) or None),
+        posted_on=_day(form.posted_on),
+        paragraph_id=paragraph_id,
+    )
+    return _do(day, form, name, act, "Anslagen är registrerade.")
+
+
 @pages.post("/tavla/<int:board_id>/paragraf/<int:paragraph_id>/skicka")
 @pages.post("/tavla/<int:board_id>/skicka")
 @requires(POST_NOTICES)
@@ -127,7 +144,7 @@ def send_to_registrar(day: date, board_id: int, paragraph_id: int | None = None)
     return _do(day, Form(), f"skicka-{board_id}", act, message)
 
 
-def _missing_name(board_id: int, paragraph_id: int | None) -> str:
+def _missing_name(board_id: int | str, paragraph_id: int | None) -> str:
     return f"tavla-{board_id}" + (f"-paragraf-{paragraph_id}" if paragraph_id else "")
 
 
@@ -259,6 +276,7 @@ def _group(minutes: AttestedMinutes, forms: dict[str, Form]) -> dict[str, Any]:
             address: (message.created_at, outbox.get_status(message))
             for address, message in requests.items()
         },
+        "for_all": _form(forms, PostingForm, _missing_name(_ALL, paragraph_id)) if office else None,
         "minutes": minutes,
         "due": due,
         "late": clock.today() > due,

@@ -170,6 +170,27 @@ def register_posting(
     return made
 
 
+def register_postings(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting_id: int,
+    board_ids: Sequence[int],
+    posted_on: date,
+    paragraph_id: int | None = None,
+) -> None:
+    """Register the same day on several boards, all or none; raises as ``register_posting``."""
+    for board_id in board_ids:
+        register_posting(
+            session,
+            actor=actor,
+            meeting_id=meeting_id,
+            board_id=board_id,
+            posted_on=posted_on,
+            paragraph_id=paragraph_id,
+        )
+
+
 def post_anew(
     session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int, posted_on: date
 ) -> Posting:

@@ -162,6 +162,13 @@ class FreezeForm(forms.Form):
     without_left_out = BooleanField("Lås utan den text som Word-mallen utelämnar")
 
 
+class CloseAndFreezeForm(FreezeForm):
+    """Close the meeting and freeze its minutes."""
+
+    closed_at = forms.TimeField("Sammanträdet avslutades kl.", "Skriv när sammanträdet avslutades.")
+    closed_on = forms.DateField("Datum")
+
+
 class UnlockParagraphForm(forms.Form):
     """Open again a § that was frozen by itself."""
 

@@ -34,13 +34,14 @@ from app.meetings.minutes.documents import Context, dates_of, signed_context
 from app.meetings.minutes.domain import outcomes, terms
 from app.meetings.minutes.domain.freezing import UnlistedNumber, gaps, signers
 from app.meetings.minutes.domain.terms import ParagraphNote, Weight, label
-from app.meetings.minutes.forms import ExtractForm, FreezeForm
+from app.meetings.minutes.forms import CloseAndFreezeForm, ExtractForm, FreezeForm
 from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.queries import frozen, writing
 from app.meetings.minutes.queries.frozen import DecisionRow
 from app.meetings.minutes.queries.treatments import list_confirmations
 from app.meetings.minutes.routes.problems import listed as list_problems
 from app.meetings.minutes.services import access, attestation, freezing
+from app.meetings.minutes.services.closing import close_and_freeze
 from app.meetings.minutes.services.writing import dismiss
 from app.meetings.review import queries as review
 
@@ -211,7 +212,7 @@ def freeze(day: date) -> ViewResponse:
     meeting = routes.meeting_with_minutes(day, policies.FREEZE_MINUTES)
     if queries.current_version(db.session(), meeting.id) is not None:
         return redirect_to("signing.attestation", day=day)
-    return _page(meeting, FreezeForm())
+    return _page(meeting, _build_freeze_form(meeting))
 
 
 @routes.pages.post("/<day:day>/las")
@@ -219,8 +220,9 @@ def freeze(day: date) -> ViewResponse:
 def do_freeze(day: date) -> ViewResponse:
     """Freeze the minutes; a second click finds them frozen and changes nothing."""
     meeting = routes.meeting_with_minutes(day, policies.FREEZE_MINUTES)
-    form = FreezeForm()
-    if form.run_on_submit(freezing.freeze, meeting=meeting):
+    form = _build_freeze_form(meeting)
+    service = close_and_freeze if isinstance(form, CloseAndFreezeForm) else freezing.freeze
+    if form.run_on_submit(service, meeting=meeting):
         return flash_and_redirect(
             "Protokollet är låst och kan justeras.", "signing.attestation", day=day
         )
@@ -238,12 +240,24 @@ def dismiss_unsaved(day: date, number: int) -> ViewResponse:
     )
 
 
+def _build_freeze_form(meeting: Meeting) -> FreezeForm:
+    """A meeting that is still open is closed by the same press."""
+    if meeting.state is not MeetingState.IN_SESSION:
+        return FreezeForm()
+    facts = queries.minutes_whole(db.session(), meeting.id)
+    hours = facts.hours.until(clock.local_now())
+    closed_on = hours.last_day if facts.planned.several_days else None
+    return CloseAndFreezeForm(data={"closed_at": hours.ends_at, "closed_on": closed_on})
+
+
 def _page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
     session = db.session()
     facts = queries.minutes_whole(session, meeting.id)
     _association = organisation.get_association(session)  # held, so that it is loaded once
     problems = [*freezing.to_freeze_first(session, facts), *freezing.missing(session, facts)]
     problems += freezing.without_seat(session, facts)
+    if isinstance(form, CloseAndFreezeForm):  # which asks for the time itself
+        problems = [problem for problem in problems if problem.place is not terms.MendedAt.CLOSING]
     form.version.data = freezing.fingerprint(session, facts)
     return form.render(
         "meetings/minutes/freeze.html",
@@ -253,7 +267,6 @@ def _page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
         warnings=list_problems(meeting.day, problems, Weight.WARNING),
         unsaved=queries.unsaved(session, meeting.id),
         left_out=freezing.not_in_word(session, facts),
-        closed=meeting.state is MeetingState.MINUTES_DRAFTING,
         signers=[
             {"name": one.name, "note": terms.SIGNER_WORDS[one.role]} for one in signers(facts)
         ],

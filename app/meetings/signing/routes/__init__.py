@@ -315,6 +315,8 @@ def register_paper(day: date, number: int | None = None) -> ViewResponse:
     """Register what one or several have signed on paper."""
     version = handled_version(day, number)
     form = PaperForm(prefix="papper-").choose_from(version)
+    if request.form.get("do") == "alla":
+        form.choose_everybody()
     if form.validate_on_submit():
         with form.catch_domain_errors(), db.transaction() as session:
             _ask_before_the_last(form, version, number)
@@ -322,6 +324,9 @@ def register_paper(day: date, number: int | None = None) -> ViewResponse:
                 session, actor=require_actor(), version_id=version.id, **form.service_kwargs
             )
         if not form.summary_errors:
+            if not minutes.version(db.session(), version.id).waiting:
+                what = "Protokollet är justerat" if number is None else "Paragrafen är justerad"
+                return flash_and_redirect(f"{what}.", "publication.board", day=day)
             return back(
                 pluralize(
                     len(made), "Underskriften är registrerad.", "underskrifter är registrerade."

@@ -138,3 +138,36 @@ def test_only_a_scan_that_there_is_is_replaced_and_only_with_a_reason(db_session
         services.replace_scan(db_session, reason=" ", **scan)
     with pytest.raises(NotFound):
         services.replace_scan(db_session, reason="Fel sida", **scan)
+
+
+def test_three_pages_lead_from_an_open_meeting_to_the_posted_notice(
+    db_session, world, office, clock
+):
+    meeting = cycle.summoned(db_session, world)
+    cycle.begin(db_session, world, meeting)
+    cycle.read_every_decision(db_session, world, meeting)
+
+    def press(page, action, **values):
+        data = page.form(action) | values
+        return office.post(action or f"{DAY}/las", data=data, follow_redirects=True)
+
+    lock = office.get(f"{DAY}/las")
+    stale = press(lock, None, closed_at="14.00", version="0" * 64)
+    early = press(lock, None, closed_at="")
+    db_session.refresh(meeting)
+    assert (stale.status_code, early.status_code, meeting.state.value) == (422, 422, "in_session")
+    db_session.commit()
+
+    signing = press(lock, None, closed_at="14.00")
+    scan = {"papper-file": (BytesIO(PDF), "sidor.pdf"), "do": "alla"}
+    notices = press(signing, f"{DAY}/justering/papper", **scan)
+    press(notices, f"{DAY}/anslag/alla")
+
+    assert [page.request.path for page in (signing, notices)] == [
+        f"{DAY}/justering",
+        f"{DAY}/anslag",
+    ]
+    db_session.expire_all()
+    version = minutes.current_version(db_session, meeting.id)
+    assert version.data["plats_och_tid"].endswith("14.00")
+    assert (len(version.attestations), meeting.state.value) == (3, "posted")

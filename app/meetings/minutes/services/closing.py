@@ -1,0 +1,47 @@
+"""Closing the meeting and locking its minutes in one step."""
+
+from __future__ import annotations
+
+from datetime import date, time
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.meetings.minutes import queries
+from app.meetings.minutes.services import access, freezing
+from app.meetings.minutes.services.session import close_meeting, refuse_ahead
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+
+def close_and_freeze(
+    session: Session,
+    *,
+    actor: Actor,
+    meeting: Meeting,
+    closed_at: time,
+    closed_on: date | None,
+    version: str | None,
+    without_unsaved: bool,
+    without_left_out: bool,
+) -> None:
+    """Raises what ``close_meeting`` and ``freeze`` do; then the meeting stays open."""
+    meeting = access.locked_meeting(session, meeting.id)
+    if queries.current_version(session, meeting.id) is not None:
+        return  # a second click
+    # Compared before the closing, which adds its time to the text that was read.
+    facts = queries.minutes_whole(session, meeting.id)
+    if version is not None and version != freezing.fingerprint(session, facts):
+        raise DomainError("freeze.changed")
+    close_meeting(session, actor=actor, meeting=meeting, closed_at=closed_at, closed_on=closed_on)
+    refuse_ahead(session, meeting=meeting)
+    freezing.freeze(
+        session,
+        actor=actor,
+        meeting=meeting,
+        without_unsaved=without_unsaved,
+        without_left_out=without_left_out,
+    )
