@@ -264,7 +264,7 @@ def give_up_agreement(found: Application, _: Access) -> ViewResponse:
         return render_template(page, application=found, offered=offered)
     with db.transaction() as session:
         services.give_up_agreement(session, actor=require_actor(), application_id=found.id)
-    told = "Överenskommelsen har fallit. En ny kan skrivas när parterna är överens."
+    told = "Överenskommelsen är makulerad. En ny kan skrivas när parterna är överens."
     return routes.see_page("applications.agreement", found.id, told)
 
 

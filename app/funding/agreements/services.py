@@ -367,7 +367,7 @@ def give_up_agreement(session: Session, *, actor: Actor | None, application_id: 
     """
     row = db.or_404(queries.agreement(session, application_id))
     offered = row.state is AgreementState.OFFERED
-    _step(session, actor, row, AgreementEvent.GIVE_UP, "given_up", "lät överenskommelsen falla")
+    _step(session, actor, row, AgreementEvent.GIVE_UP, "given_up", "makulerade överenskommelsen")
     if offered:
         _mail(session, row.application, "Kontakta oss om ni har frågor.")
     return row

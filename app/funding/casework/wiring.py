@@ -28,7 +28,7 @@ def init_app(app: Flask) -> None:
     reminders.awaited.subscribe(awaited)
     menu.add_item(
         app,
-        "Insatser",
+        "Ansökningar och insatser",
         "Ansökningar",
         "applications.index",
         order=30,

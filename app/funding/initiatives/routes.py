@@ -9,6 +9,7 @@ from flask import Blueprint, render_template, request, url_for
 from markupsafe import Markup
 from sqlalchemy.orm import Session
 
+from app.association.organisation.queries import hidden_features
 from app.association.register.domain import CasePanel, DecisionCited
 from app.association.register.services import decisions_published, places_of
 from app.funding.agreements import queries as agreement_queries
@@ -25,6 +26,7 @@ from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_auditor, is_board, is_office
 from app.kernel.core.errors import NotFound
+from app.kernel.core.features import filter_shown
 from app.kernel.core.hooks import PanelLink, sort_tasks
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, db
@@ -82,6 +84,7 @@ def initiative(initiative_id: int) -> ViewResponse:
         *agreement_queries.list_draft_changes(session, ids),
     ]
     opens = application_queries.readable(session, actor, [*ids, *(one.id for one in changes)])
+    builders = filter_shown(services.initiative_panels, hidden_features(session))
     panels = [
         InitiativePanel(40, "funding/initiatives/_goals.html"),
         InitiativePanel(
@@ -89,7 +92,7 @@ def initiative(initiative_id: int) -> ViewResponse:
             "funding/initiatives/_grants.html",
             {"grants": grants, "places": places, "opens": opens},
         ),
-        *filter(None, services.initiative_panels(session, found, actor)),
+        *filter(None, (build_panel(session, found, actor) for build_panel in builders)),
     ]
     return render_template(
         "funding/initiatives/initiative.html",

@@ -21,7 +21,7 @@ def init_app(app: Flask) -> None:
     initiative_panels.subscribe(panels.reports_panel)
     menu.add_item(
         app,
-        "Insatser",
+        "Ansökningar och insatser",
         "Rapporter",
         "results.index",
         order=32,
@@ -29,5 +29,10 @@ def init_app(app: Flask) -> None:
         covers=("figures.",),
     )
     menu.add_item(
-        app, "Insatser", "Läget", "results.situation", order=32, permission=domain.SEE_ALL
+        app,
+        "Ansökningar och insatser",
+        "Läget",
+        "results.situation",
+        order=32,
+        permission=domain.SEE_ALL,
     )

@@ -81,7 +81,7 @@ def test_an_application_goes_from_a_draft_by_two_to_an_initiative(open_house, cl
 
 def workspace(visitor):
     """Open the application from the list."""
-    visitor.menu("Insatser", "nsökningar")
+    visitor.menu("Ansökningar och insatser", "nsökningar")
     visitor.link(NAME, NAME)
 
 
@@ -119,7 +119,7 @@ def plan_a_meeting(helena):
 
 
 def draft(fatima):
-    fatima.menu("Insatser", "Mina ansökningar")
+    fatima.menu("Ansökningar och insatser", "Mina ansökningar")
     fatima.link("Börja på en ansökan", "Börja på en ansökan")
     fatima.choose("Ny insats")
     fatima.press("Börja skriva", "")
@@ -190,7 +190,7 @@ def register(helena):
 
 
 def give_to_the_group(helena):
-    helena.link("Lämna till beredning", "Ge ansökan till en grupp")
+    helena.link("Lämna till beredning", "Lämna till beredning")
     pick(helena, r"Lokala samverkansgruppen")
     helena.fill("Gruppens möte", "2017-01-25")
     helena.fill("Yttranden senast", "2017-01-23")
@@ -384,7 +384,7 @@ def agree(helena):
 
 
 def the_initiative_exists(helena):
-    helena.place("Insatser", "Beviljade insatser", "Insatser")
+    helena.place("Ansökningar och insatser", "Beviljade insatser", "Insatser")
     helena.link(NAME, NAME)
     helena.told(re.compile("320"))
 

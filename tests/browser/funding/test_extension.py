@@ -102,7 +102,7 @@ def apply(fatima):
 def propose(helena):
     open_the_change(helena)
     helena.press("Registrera ansökan", NAME)
-    helena.link("Lämna till beredning", "Ge ansökan till en grupp")
+    helena.link("Lämna till beredning", "Lämna till beredning")
     helena.link("Till styrelsen utan beredning", "Till styrelsen utan beredning")
     helena.fill("Skäl", "Inga nya medel söks.")
     helena.press("Lämna ansökan till styrelsen", "")

@@ -94,6 +94,7 @@ class Field:
     fields: tuple[Field, ...] = ()
     row_word: str = ""
     at_least: int = 0
+    help_when_optional: str = ""  # replaces a help that demands an answer
     of_participants: bool = False  # not asked of a strukturövergripande initiative, which has none
 
 
@@ -222,6 +223,9 @@ _CONTACTS = Section(
             row_word="person",
             at_least=2,
             help="Minst en kontaktperson och en behörig firmatecknare.",
+            help_when_optional=(
+                "Anger ni personer behövs både en kontaktperson och en behörig firmatecknare."
+            ),
             fields=(
                 Field("role", "Uppgift", Sort.CHOICE, choices=CONTACT_ROLES),
                 _line("name", "Namn"),

@@ -152,7 +152,9 @@ def _fields(form: TailoredForm, page: Section) -> Iterator[Field]:
         if ask is Ask.REQUIRED:
             yield replace(found, required=True, at_least=max(1, found.at_least))
         elif ask is Ask.OPTIONAL:
-            yield replace(found, required=False, at_least=0)
+            yield replace(
+                found, required=False, at_least=0, help=found.help_when_optional or found.help
+            )
         elif ask is None:
             yield found
 

@@ -1,6 +1,7 @@
 """An application as a matter before the board."""
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from datetime import date
 
 from sqlalchemy.orm import Session
@@ -13,6 +14,7 @@ from app.association.register.domain.rulings import (
     TermField,
     Terms,
     Verdict,
+    word_as_release_2,
 )
 from app.decisions.matters.services import Effect, Matter
 from app.funding.applications import notifications, services
@@ -130,7 +132,13 @@ class ApplicationMatter(Matter):
         row = queries.latest_in_effect(self.session, self.application.id)
         if row is None or row.record_id != record_id or row.kind not in OUTCOMES:
             return None
-        return self._word(queries.ruling_of(row))
+        current, *former = self._list_wordings(queries.ruling_of(row))
+        # A rättelse quotes and protects the att-satser, so they must read as the § has them.
+        if former and (effect := queries.effect(self.session, self.application.id)):
+            own = set(former[0].clauses) - set(current.clauses)
+            if own & set(queries.get_clauses(*effect)):
+                return former[0]
+        return current
 
     def lock(self) -> None:
         self.session.flush()
@@ -207,13 +215,19 @@ class ApplicationMatter(Matter):
             session, actor, application, wanted, paragraph, clauses=clauses, cause=cause
         )
 
+    def _list_wordings(self, ruling: Ruling) -> list[MatterRuling]:
+        """Return the ruling as it is worded now, and as earlier releases did if that differs."""
+        current = self._word(ruling)
+        former = replace(current, clauses=word_as_release_2(current.clauses))
+        return [current] if former == current else [current, former]
+
     def list_printed_rulings(self) -> list[MatterRuling]:
         stated = queries.decision(self.session, self.application.id)
-        return [self._word(queries.ruling_of(stated))] if stated else []
+        return self._list_wordings(queries.ruling_of(stated)) if stated else []
 
     def list_worded_rulings(self) -> list[MatterRuling]:
         proposal = queries.proposal(self.session, self.application.id)
-        proposed = [self._word(queries.ruling_of(proposal))] if proposal else []
+        proposed = self._list_wordings(queries.ruling_of(proposal)) if proposal else []
         return [*self.list_printed_rulings(), *proposed]
 
     def await_ruling(self, signed: DecisionRecorded | None) -> None:

@@ -13,6 +13,7 @@ from datetime import date
 from enum import StrEnum
 from types import MappingProxyType
 
+from app.association.register.domain.rulings import CONDITION_LEAD
 from app.funding.applications import domain
 from app.funding.applications.domain import (
     ApplicationKind,
@@ -479,7 +480,7 @@ def _rest(ruling: Ruling, lines: Sequence[AppliedLine]) -> Iterable[str]:
 
 def _conditions(ruling: Ruling) -> Iterable[str]:
     for condition in ruling.conditions:
-        yield f"som villkor ange att {inside(condition)}"
+        yield CONDITION_LEAD + inside(condition)
 
 
 def _reject(ruling: Ruling, matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pkgutil
 from dataclasses import replace
+from urllib.parse import urlsplit
 
 import pytest
 
@@ -11,7 +12,7 @@ from app.association.organisation import queries, services
 from app.association.organisation.services.features import choose_features, unless_hidden
 from app.association.reminders import services as reminders
 from app.kernel.core.actor import Role
-from app.kernel.core.features import FEATURES_BY_NAME, Feature
+from app.kernel.core.features import FEATURES_BY_NAME, Feature, find_features
 from app.kernel.core.hooks import Hook
 from tests.factories import meetings as make
 
@@ -49,6 +50,19 @@ def test_menus_hide_what_is_off_and_its_urls_answer(
     assert set(list_menu(browser.get("/anslagstavla"))) == public
     for path in ("/ansokningar", "/ansokningar/ram", "/sammantraden", "/bokforing"):
         assert browser.get(path).status_code == 200
+
+
+@pytest.mark.parametrize("path", ["/", "/sok?q=zzqq", "/oversikt/vantar-pa-andra"])
+def test_pages_in_use_do_not_link_to_hidden_features(app, browser, new_client, db_session, path):
+    choose_features(db_session, actor=None, features={Feature.MEETINGS})
+    client = browser if path.startswith("/oversikt") else new_client()
+
+    links = client.get(path).tree.xpath("//main//a[starts-with(@href, '/')]/@href")
+
+    routes = app.url_map.bind("localhost")
+    views = [app.view_functions[routes.match(urlsplit(link).path)[0]] for link in links]
+    needed = {feature for view in views for feature in find_features(view)}
+    assert needed.isdisjoint({Feature.APPLICATIONS, Feature.MONEY})
 
 
 def test_open_work_is_listed_before_it_is_hidden_and_returns_with_its_feature(

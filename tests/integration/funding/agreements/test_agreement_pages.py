@@ -272,7 +272,7 @@ def test_the_agreement_has_the_rulings_conditions_and_shows_the_whole_decision(
     meeting = board.opened(db_session, world, board.placed(db_session, world, application))
     clauses = [
         "bevilja 600 000 kr under förutsättning att kommunen bidrar med lokal",
-        "som villkor ange att rapport lämnas varje kvartal",
+        "beslutet gäller på villkor att rapport lämnas varje kvartal",
     ]
     earlier_release.attest_as_text(db_session, world, meeting, application.case_id, clauses)
     grant = board.ruling(db_session, application, conditions=["En utvärdering görs."])

@@ -14,6 +14,7 @@ from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.signing import services
 from app.meetings.signing.queries import attested_document
 from tests.factories import cycle
+from tests.factories.people import create_member_boards
 
 PDF = b"%PDF-1.4\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
 DAY = "/sammantraden/2016-11-18"
@@ -143,6 +144,7 @@ def test_only_a_scan_that_there_is_is_replaced_and_only_with_a_reason(db_session
 def test_three_pages_lead_from_an_open_meeting_to_the_posted_notice(
     db_session, world, office, clock
 ):
+    create_member_boards(db_session, world)
     meeting = cycle.summoned(db_session, world)
     cycle.begin(db_session, world, meeting)
     cycle.read_every_decision(db_session, world, meeting)

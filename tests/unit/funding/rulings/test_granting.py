@@ -6,6 +6,7 @@ from datetime import date
 
 import pytest
 
+from app.association.register.domain.rulings import word_as_release_2
 from app.funding.applications.domain import ApplicationKind, DecisionKind
 from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
 from app.funding.rulings.domain import (
@@ -161,7 +162,7 @@ def test_what_a_kind_has_no_use_for_is_left_out():
             WHOLE,
             [
                 "bevilja A medfinansiering med högst 1\xa0kr för insatsen B under 2017",
-                "som villkor ange att insatsen redovisar",
+                "beslutet gäller på villkor att insatsen redovisar",
             ],
         ),
         (
@@ -273,3 +274,12 @@ def test_costs_that_nobody_else_pays_are_lines_of_their_own():
 def test_a_change_of_content_without_money_is_asked_for_as_a_change():
     matter = Matter("Medlefors", "Bron", ApplicationKind.CHANGE)
     assert asked(matter, 0) == "Medlefors ansöker om ändring av insatsen Bron."
+
+
+def test_conditions_are_still_recognised_as_release_2_worded_them():
+    clauses = ("bevilja medel", "beslutet gäller på villkor att insatsen redovisar")
+
+    assert word_as_release_2(clauses) == (
+        "bevilja medel",
+        "som villkor ange att insatsen redovisar",
+    )
