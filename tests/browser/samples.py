@@ -382,7 +382,8 @@ WITH_A_QUESTION = {
     **samples_after.WITH_A_QUESTION,
     "meetings.index": ("?ar=2016", "?ar=1999"),
     "registry.index": ("?text=finns+inte", "?state=late"),
-    "meetings.new_item": ("?under=ovriga",),
+    "meetings.agenda": ("?under=ovriga",),
+    "minutes.edit": ("?oppen=1", "?oppen=4", "?oppen=5"),
     "minutes.ballot": ("?slag=sluten", "?slag=val"),
 }
 

@@ -13,7 +13,7 @@ from playwright.sync_api import expect
 from app.devtools.seed_applications import SeedInitiative, answers_for
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.funding.applications.domain.tailoring import TailoredForm, section
-from tests.browser import acts
+from tests.browser import acts, agenda
 from tests.browser.filling import fill_form
 
 NAME = "Stegen vidare"
@@ -115,7 +115,7 @@ def plan_a_meeting(helena):
     helena.fill("Börjar", "09:00")
     helena.fill("Slutar", "15:00")
     helena.fill("Plats", "Kansliet")
-    helena.press("Planera sammanträdet", MEETING)
+    helena.press("Planera sammanträdet", "Dagordning")
 
 
 def draft(fatima):
@@ -257,7 +257,7 @@ def propose_and_place(helena):
     helena.page.get_by_role("radio").first.check()
     helena.press("Lägg på dagordningen", "")
     helena.goto(f"/sammantraden/{DAY}/dagordning", "Dagordning")
-    helena.told(re.compile(NAME))
+    assert any(NAME in heading for heading in agenda.headings(helena))
 
 
 def amounts(helena):
@@ -295,19 +295,16 @@ def hold(helena):
     helena.come_back("helena")
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.link("Öppna sammanträdet", "Öppna sammanträdet")
-    helena.press("Öppna sammanträdet", "Närvaro")
-    helena.link("Ändra uppdrag och tider", "Uppdrag och tider")
-    helena.choose("Karin Wallmark")
-    helena.fill("Justeringens plats", "kansliet")
-    helena.fill("Justeringens dag", "2017-03-02")
-    helena.fill("Justeringens tid", "10:00")
-    helena.press("Spara uppdrag och tider", "Närvaro")
-    helena.link("Skriv protokollet", "Protokoll")
+    helena.press("Öppna sammanträdet", "Protokoll")
+    with helena.turning():
+        helena.select("Justerare", "Karin Wallmark")
+        if not helena.scripted:
+            helena.page.get_by_role("button", name="Spara justeraren").click()
 
 
 def decide(helena):
     """The office states what the board decided, and the § says it."""
-    helena.link(re.compile(NAME))
+    helena.open_paragraph(NAME)
     helena.fill("Villkor", "Insatsen redovisar två gånger om året.")
     helena.press(re.compile("^Spara$"))
     expect(helena.page.locator("[data-part=decision]")).to_contain_text(
@@ -318,9 +315,7 @@ def decide(helena):
 
 def read_every_paragraph(helena):
     helena.goto(f"/sammantraden/{DAY}/protokoll/skriv", "Protokoll")
-    count = helena.page.get_by_role("navigation", name="Paragrafer").get_by_role("link").count()
-    for number in range(count):
-        helena.press("Spara" if number == count - 1 else "Spara och gå till nästa")
+    helena.press("Allt enligt förslagen")
 
 
 def close_and_lock(helena):

@@ -11,7 +11,7 @@ from playwright.sync_api import expect
 
 from app.devtools import seed_summons
 from app.devtools.seed_minutes_play import one_page_pdf
-from tests.browser import acts
+from tests.browser import acts, agenda
 
 DAY = "2017-02-24"
 MEETING = "Styrelsen fredag 24 februari 2017"
@@ -71,80 +71,46 @@ def plan(helena):
     helena.fill("Slutar", "15:00")
     helena.fill("Plats", seed_summons.PLACE)
     helena.fill("Detaljer", seed_summons.DETAILS)
-    helena.press("Planera sammanträdet", MEETING)
+    helena.press("Planera sammanträdet", "Dagordning")
     helena.told("De fasta ärendena finns på dagordningen.")
 
 
 def write_agenda(helena):
-    helena.link("Skriv dagordningen", "Dagordning")
-    for item in reversed(OWN[:2]):  # in the wrong order, to be moved
-        add_item(helena, item)
-    move_up(helena)
-    for item in OWN[2:]:
-        add_item(helena, item)
+    for item in (OWN[1], OWN[0], *OWN[2:]):  # in the wrong order, to be moved
+        agenda.add_heading(helena, item.heading)
+    agenda.open_item(helena, OWN[0].heading)
+    agenda.open_more(helena)
+    agenda.press(helena, "Flytta upp")
     for item in seed_summons.ITEMS:
-        if item.fixed and item.background:
-            fill_fixed(helena, item)
-    listed = helena.page.get_by_role("list", name="Ärenden i ordning").get_by_role("listitem")
-    expect(listed).to_have_count(13)
-    for number, item in enumerate(seed_summons.ITEMS):
-        expect(listed.nth(number)).to_contain_text(item.heading)
+        if item.background or not item.fixed:
+            write_item(helena, item)
+    helena.goto(f"/sammantraden/{DAY}/dagordning", "Dagordning")
+    assert agenda.headings(helena) == [item.heading for item in seed_summons.ITEMS]
 
 
-def move_up(helena):
-    button = f"Flytta upp {OWN[0].heading}"
-    if helena.scripted:
-        with helena.page.expect_response(lambda r: r.request.method == "POST") as answer:
-            helena.page.get_by_role("button", name=button).click()
-        assert answer.value.status == 200
-    else:
-        helena.press(button, "Dagordning")
-
-
-def add_item(helena, item):
-    helena.link("Lägg till ett ärende", "Lägg till ett ärende")
-    helena.fill("Rubrik", item.heading)
-    helena.choose("Beslut" if item.kind is seed_summons.ItemKind.DECISION else "Information")
+def write_item(helena, item):
+    agenda.open_item(helena, item.heading)
     helena.fill("Bakgrund", item.background)
-    if item.kind is seed_summons.ItemKind.DECISION:  # what only informs has no proposal
+    if item.fixed:
+        acts.clauses(helena, item.clauses)
+    elif item.kind is seed_summons.ItemKind.DECISION:
         acts.clauses(helena, [*item.clauses, "stryks igen"])
+        helena.page.get_by_role("textbox", name=f"Att-sats {len(item.clauses) + 1}").focus()
         acts.remove_clause(helena, len(item.clauses) + 1)
-    helena.fill("Föredragande", item.presenter)
+    else:  # what only informs has no proposal
+        helena.select("Vad ärendet gäller", "Information")
+    if item.presenter or item.counterpart:
+        agenda.open_more(helena)
+        helena.fill("Föredragande", item.presenter)
     if item.counterpart:
         helena.select("Ärende i diariet", item.case)
     if item.papers:
-        helena.press("Spara och lägg till bilagor", "Bilagor till ärende")
-        add_papers(helena, item.papers)
-        helena.link("Till dagordningen", "Dagordning")
-    else:
-        helena.press("Spara ärendet", "Dagordning")
-    helena.told(item.heading)
-
-
-def add_papers(helena, papers):
-    for paper in papers:
-        helena.field("Filer").set_input_files(
-            {
-                "name": paper.filename,
-                "mimeType": "application/pdf",
-                "buffer": one_page_pdf(paper.title),
-            }
+        agenda.attach(helena, {f"{x.title}.pdf": one_page_pdf(x.title) for x in item.papers})
+        expect(helena.page.locator(".entry-open a.file")).to_contain_text(
+            [paper.title for paper in item.papers]
         )
-        helena.fill("Titel", paper.title)
-        helena.press("Lägg till bilagan", "Bilagor till ärende")
-        helena.told(paper.title)
-
-
-def fill_fixed(helena, item):
-    helena.link(item.heading, item.heading)
-    helena.fill("Bakgrund", item.background)
-    acts.clauses(helena, item.clauses)
-    helena.press("Spara ärendet", "Dagordning")
-    if item.papers:
-        helena.link(item.heading, item.heading)
-        helena.link("Bilagor", "Bilagor till ärende")
-        add_papers(helena, item.papers)
-        helena.link("Till dagordningen", "Dagordning")
+    else:
+        agenda.save(helena)
 
 
 def send_summons(helena):
@@ -170,7 +136,8 @@ def hold(helena):
     helena.come_back("helena")
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.link("Öppna sammanträdet", "Öppna sammanträdet")
-    helena.press("Öppna sammanträdet", "Närvaro")
+    helena.press("Öppna sammanträdet", "Protokoll")
+    helena.link("Gäster, distans och tjänstgöring", "Närvaro")
     mark(helena, "Anneli Nyhlén", present=False)
     mark(helena, "Rolf Hedqvist", present=True)
     helena.page.get_by_label("Rolf Hedqvist tjänstgör för").select_option(label="Anneli Nyhlén")
@@ -197,12 +164,10 @@ def mark(helena, name, *, present):
 
 def write_minutes(helena, *, scripts):
     helena.link("Skriv protokollet", "Protokoll")
-    for _ in range(13):
-        paragraph = helena.page.get_by_role("article").get_by_role("heading", level=2).inner_text()
-        if paragraph == SUS:
-            decide(helena, scripts=scripts)
-        last = paragraph == seed_summons.ITEMS[-1].heading
-        helena.press("Spara" if last else "Spara och gå till nästa")
+    helena.open_paragraph(SUS)
+    decide(helena, scripts=scripts)
+    helena.press(re.compile("^Klar, gå till"))
+    helena.press("Allt enligt förslagen")
     add_other_question(helena)
 
 
@@ -214,14 +179,12 @@ def decide(helena, *, scripts):
 
 
 def add_other_question(helena):
-    helena.link(re.compile("Övriga frågor"))
-    helena.link("Lägg till en paragraf", "Lägg till en paragraf")
-    helena.fill("Rubrik", CONFERENCE)
-    helena.choose("Information")
+    helena.page.get_by_label("Rubrik för en ny paragraf").fill(CONFERENCE)
+    helena.page.get_by_label("Vad den nya paragrafen gäller").select_option(label="Information")
     helena.press("Lägg till paragrafen", "Protokoll")
     acts.clauses(helena, ["anteckna informationen till protokollet"])
     helena.press("Spara")
-    helena.link(re.compile("Godkännande av dagordning"))
+    helena.open_paragraph("Godkännande av dagordning")
     helena.press("Skriv in tilläggen i beslutet")
     expect(helena.page.get_by_role("textbox", name="Att-sats 1", exact=True)).to_have_value(
         re.compile(CONFERENCE)
@@ -233,7 +196,7 @@ def two_write_the_same(house, helena):
     jonas = house.visitor("jonas")
     for visitor in (jonas, helena):
         visitor.goto(f"/sammantraden/{DAY}/protokoll/skriv", "Protokoll")
-        visitor.link(re.compile("Informationsärenden"))
+        visitor.open_paragraph("Informationsärenden")
     jonas.fill("Anteckningar efter beslutet", "Frågan om webbplatsen tas upp igen i maj.")
     jonas.press("Spara")
     if house.scripts:  # autosave leads to the page that shows both texts
@@ -247,7 +210,7 @@ def two_write_the_same(house, helena):
     expect(mine).to_have_value("Styrelsen tackar för informationen.")
     mine.fill("Styrelsen tackar för informationen. Frågan om webbplatsen tas upp igen i maj.")
     helena.press("Spara min text", "Protokoll")
-    helena.link(re.compile("Informationsärenden"))
+    helena.open_paragraph("Informationsärenden")
     expect(helena.field("Anteckningar efter beslutet")).to_have_value(
         "Styrelsen tackar för informationen. Frågan om webbplatsen tas upp igen i maj."
     )

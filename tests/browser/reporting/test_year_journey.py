@@ -117,7 +117,7 @@ def decide(house, helena, clock, title, day):
     helena.link("Planera sammanträde", "Planera sammanträde")
     for label, text in {"Dag": day, "Börjar": "9", "Slutar": "12", "Plats": "Kansliet"}.items():
         helena.fill(label, text)
-    helena.press("Planera sammanträdet", "Styrelsen")
+    helena.press("Planera sammanträdet", "Dagordning")
     open_document(helena, title)
     helena.link("Sätt upp på dagordningen", "Sätt upp på dagordningen")
     helena.press("Sätt upp ärendet", title)
@@ -141,7 +141,8 @@ def hold(helena, day):
     helena.come_back("helena")
     helena.goto(f"/sammantraden/{day}", "Styrelsen")
     helena.link("Öppna sammanträdet", "Öppna sammanträdet")
-    helena.press("Öppna sammanträdet", "Närvaro")
+    helena.press("Öppna sammanträdet", "Protokoll")
+    helena.link("Gäster, distans och tjänstgöring", "Närvaro")
     helena.link("Ändra uppdrag och tider", "Uppdrag och tider")
     helena.choose("Karin Wallmark")
     helena.fill("Justeringens plats", "kansliet")
@@ -149,9 +150,7 @@ def hold(helena, day):
     helena.fill("Justeringens tid", "13:00")
     helena.press("Spara uppdrag och tider", "Närvaro")
     helena.link("Skriv protokollet", "Protokoll")
-    while helena.page.get_by_role("button", name="Spara och gå till nästa").count():
-        helena.press("Spara och gå till nästa")
-    helena.press("Spara")
+    helena.press("Allt enligt förslagen")
 
 
 def close(helena):
