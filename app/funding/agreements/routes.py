@@ -9,6 +9,7 @@ from flask import render_template, request
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services.send_check import check_before_send
+from app.association.organisation.queries import charter
 from app.documents import kinds
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
@@ -82,6 +83,7 @@ def letter(found: Application, _: Access) -> ViewResponse:
             else None,
         ),
         recipients=recipients,
+        lacks_court=bool(context["overklagande"]) and not charter(session).appeal_court,
         granting=found.outcome in domain.GRANTED,
         agreement=queries.agreement(session, found.id),
         inside=inside,
@@ -262,7 +264,7 @@ def give_up_agreement(found: Application, _: Access) -> ViewResponse:
         return render_template(page, application=found, offered=offered)
     with db.transaction() as session:
         services.give_up_agreement(session, actor=require_actor(), application_id=found.id)
-    told = "Överenskommelsen har fallit. En ny kan skrivas när parterna är överens."
+    told = "Överenskommelsen är makulerad. En ny kan skrivas när parterna är överens."
     return routes.see_page("applications.agreement", found.id, told)
 
 

@@ -244,7 +244,7 @@ def attest(house, helena):
 
 def sign(signer):
     signer.confirm()
-    signer.press(re.compile("^Godkänn protokollet §"), "Protokoll från den 24 februari 2017")
+    signer.press(re.compile("^Justera protokollet §"), "Protokoll från den 24 februari 2017")
 
 
 def post_on_the_wall(helena):
@@ -252,8 +252,7 @@ def post_on_the_wall(helena):
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.told(re.compile("^Anslaget är inte uppsatt på"))
     helena.link("Gå till anslagstavlan", "Anslag av protokollet")
-    for _ in range(3):
-        helena.press("Registrera att anslaget sitter uppe", "Anslag av protokollet")
+    helena.press("Registrera anslaget på alla tavlor", "Anslag av protokollet")
     helena.link("Läs beviset om anslag", "Bevis om anslag")
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.link("Se anslaget", "Anslag av protokollet")

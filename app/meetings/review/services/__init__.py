@@ -82,6 +82,7 @@ def comment(
     label = _label(session, version, paragraph_id)
     signer = version.is_signer(actor.person_id)
     made = models.ReviewComment(
+        meeting_id=version.meeting_id,
         minutes_version_id=version.id,
         paragraph_id=paragraph_id,
         person_id=actor.person_id,
@@ -247,7 +248,7 @@ def _remind(session: Session, signer: WaitingSigner, today: date) -> None:
             minutes_version_id=version.id, person_id=signer.person_id, sent_on=today
         )
     )
-    path = notifications.PATH if version.paragraph_id else notifications.SIGN_PATH
-    letter = notifications.build_letter(session, version, path)
+    letter = notifications.build_letter(session, version)
+    letter = notifications.add_way_in(session, letter, None, signer.person_id)
     notifications.remind(session, letter, (signer.name, signer.email))
     _note(session, None, version.meeting, "reminded", f"påminde {signer.name} om justeringen")
