@@ -5,8 +5,9 @@ cd "$(dirname "$0")/.."
 kind="$1"
 stamp=".venv/.installed-$kind"
 lock="requirements/$kind.txt"
+editor="requirements/editor.txt"
 
-if [ -x .venv/bin/klubba ] && cmp -s "$lock" "$stamp"; then
+if [ -x .venv/bin/klubba ] && cat "$lock" "$editor" | cmp -s - "$stamp"; then
     exit 0
 fi
 
@@ -49,8 +50,8 @@ fi
 # The lock names everything, so nothing is resolved again.
 echo "Installing what $lock names into .venv"
 if ! { command -v uv >/dev/null 2>&1 &&
-    uv pip install --quiet --python .venv/bin/python --no-deps --require-hashes -r "$lock" 2>/dev/null; }; then
-    .venv/bin/python -m pip install --quiet --disable-pip-version-check --no-deps --require-hashes -r "$lock"
+    uv pip install --quiet --python .venv/bin/python --no-deps --require-hashes -r "$lock" -r "$editor" 2>/dev/null; }; then
+    .venv/bin/python -m pip install --quiet --disable-pip-version-check --no-deps --require-hashes -r "$lock" -r "$editor"
 fi
 # `klubba` runs this checkout, wherever it is called from.
 cat >.venv/bin/klubba <<'END'
@@ -59,8 +60,8 @@ here="$(cd "$(dirname "$0")" && pwd)"
 PYTHONPATH="${here%/.venv/bin}${PYTHONPATH:+:$PYTHONPATH}" exec "$here/python" -P -m app.command "$@"
 END
 chmod +x .venv/bin/klubba
-cp "$lock" "$stamp"
+cat "$lock" "$editor" >"$stamp"
 # What the developer's file names holds what the base file names too.
 if [ "$kind" = dev ]; then
-    cp requirements/base.txt .venv/.installed-base
+    cat requirements/base.txt "$editor" >.venv/.installed-base
 fi

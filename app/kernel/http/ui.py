@@ -8,12 +8,14 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from flask import Flask, Response, current_app, request, url_for
+from flask import Flask, Response, abort, current_app, request, url_for
 from markupsafe import Markup, escape
 
+from app.config import ROOT
 from app.kernel.core import clock, days, money
 from app.kernel.core.hooks import Hook
 from app.kernel.database.audit_log import AuditEntry
+from app.kernel.http import editor_library
 from app.kernel.http.authz import csrf_token, current_actor, url_if_allowed
 from app.kernel.http.components import ComponentsExtension
 from app.kernel.text.swedish import capfirst, format_day
@@ -155,6 +157,7 @@ def init_app(app: Flask) -> None:
 _CACHE_FOREVER = f"public, max-age={365 * 24 * 60 * 60}, immutable"
 _SCRIPT_DIR = re.compile(r"^js(-\w+)?/")
 _CSS_BUNDLE = "css/klubba.css"
+_EDITOR_LIBRARY = "js/prosemirror.js"
 # In cascade order.
 _STYLESHEETS = (
     "tokens",
@@ -182,7 +185,8 @@ def _serve_assets(app: Flask) -> None:
     common stylesheets are served as one bundle, since rendering waits for the last of them.
     """
     folder = Path(app.static_folder or "")
-    scripts_dir = f"js-{_fingerprint(*sorted(folder.glob('js/*.js')))}/"
+    scripts = [*sorted(folder.glob("js/*.js")), Path(editor_library.__file__)]  # has its SHA-256
+    scripts_dir = f"js-{_fingerprint(*scripts)}/"
     sheets = [folder / f"css/{sheet}.css" for sheet in _STYLESHEETS]
 
     # Safe to cache: an installation has a single base URL.
@@ -196,6 +200,8 @@ def _serve_assets(app: Flask) -> None:
     def static(filename: str) -> Response:
         if filename == _CSS_BUNDLE:
             response = Response(_concatenate(*sheets), mimetype="text/css")
+        elif _SCRIPT_DIR.sub("js/", filename) == _EDITOR_LIBRARY:
+            response = Response(_read_editor_library(folder), mimetype="text/javascript")
         else:
             # Accept any hash: a page opened before an upgrade still requests the old directory.
             response = app.send_static_file(_SCRIPT_DIR.sub("js/", filename))
@@ -205,6 +211,16 @@ def _serve_assets(app: Flask) -> None:
 
     app.view_functions["static"] = static
     app.jinja_env.globals.update(asset=asset)
+
+
+def _read_editor_library(folder: Path) -> bytes:
+    """Return the library headed by its licence notices, which the file itself lacks."""
+    library = editor_library.find_library(ROOT)
+    if library is None:
+        current_app.logger.warning("The editor's library is missing or altered. Install again.")
+        abort(404)
+    script = library.read_bytes().partition(b"//# sourceMappingURL=editor.js.map")[0]
+    return b"/*!\n" + (folder / "editor-licences.txt").read_bytes() + b"*/\n" + script
 
 
 def _concatenate(*files: Path) -> bytes:
