@@ -1,6 +1,7 @@
 """Rows about decisions outside meetings, and the § that notified each."""
 
 from datetime import date, datetime
+from typing import Any
 
 from sqlalchemy import JSON, CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
@@ -12,6 +13,8 @@ from app.decisions.delegated.domain import DecisionKind, label
 from app.documents.files.models import FileVersion
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.rich_text import RichTextAttribute, blocks_column
+from app.kernel.text.notation import Notation
 
 
 class DelegatedDecision(Base):
@@ -37,7 +40,9 @@ class DelegatedDecision(Base):
     decided_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     decided_by: Mapped[str]  # name and role as printed
     heading: Mapped[str]
-    background: Mapped[str] = mapped_column(default="")
+    background = RichTextAttribute(Notation.MARKED)
+    background_words: Mapped[str] = mapped_column("background", default="")
+    background_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     clauses: Mapped[list[str]] = mapped_column(JSON)
     ground: Mapped[str]
     urgency: Mapped[str] = mapped_column(default="")  # why it could not wait

@@ -38,7 +38,7 @@ def decisions(
 
 def same_decision(session: Session, made: DelegatedDecision) -> DelegatedDecision | None:
     """Return a registered decision by the same person on the same day in the same words."""
-    same = ("kind", "decided_on", "decided_by_id", "heading", "background")
+    same = ("kind", "decided_on", "decided_by_id", "heading", "background_words")
     found = select(DelegatedDecision).filter_by(**{name: getattr(made, name) for name in same})
     return next((one for one in session.scalars(found) if one.clauses == made.clauses), None)
 

@@ -187,7 +187,7 @@ def _context(made: DelegatedDecision, decider: _Decider) -> dict[str, Any]:
         "dokumenttyp": "Ordförandens brådskande beslut" if urgent else "Beslut på delegation",
         "beslutsfattare": made.decided_by,
         "stod": made.ground,
-        "bakgrund": parse_prose(made.background, marked=True),
+        "bakgrund": parse_prose(made.background),
         "bradska": parse_prose(made.urgency, marked=True),
         "beslut_inledning": "Ordföranden beslutar" if chair else f"{who} beslutar",
         "att": list(made.clauses),

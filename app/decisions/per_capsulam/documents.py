@@ -43,7 +43,7 @@ def decision_context(
         "svarstid": ui.long_date(found.deadline),
         "formen": _FORM.format(who=who),
         "skal": parse_prose(found.reason),
-        "bakgrund": parse_prose(found.background, marked=found.marked_up),
+        "bakgrund": parse_prose(found.background),
         "forslag_inledning": charter.proposal_words,
         "forslag": list(found.clauses),
         "handlingar": [

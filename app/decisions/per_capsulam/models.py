@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import date, datetime
+from typing import Any
 
 from sqlalchemy import (
     JSON,
@@ -23,6 +24,8 @@ from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Role
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.rich_text import RichTextAttribute, blocks_column
+from app.kernel.text.notation import Notation
 
 
 class PerCapsulamDecision(Base):
@@ -53,7 +56,9 @@ class PerCapsulamDecision(Base):
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), index=True)
     heading: Mapped[str]
     reason: Mapped[str]  # why it cannot wait for a meeting
-    background: Mapped[str] = mapped_column(default="")
+    background = RichTextAttribute(Notation.SIMPLE, marked="marked_up")
+    background_words: Mapped[str] = mapped_column("background", default="")
+    background_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     marked_up: Mapped[bool] = mapped_column(default=False)  # signs in the background mean something
     clauses: Mapped[list[str]] = mapped_column(JSON)
     deadline: Mapped[date]  # the last day to answer
@@ -200,6 +205,7 @@ freeze_once_set(
     "heading",
     "reason",
     "background",
+    "background_blocks",
     "marked_up",
     "deadline",
 )

@@ -24,7 +24,7 @@ from app.decisions.per_capsulam.domain import (
     PcState,
     label,
 )
-from app.documents import kinds, word
+from app.documents import kinds
 from app.documents.files import services as files
 from app.documents.sealing import services as sealing
 from app.kernel.core import clock
@@ -91,7 +91,7 @@ def _fill(session: Session, found: models.PerCapsulamDecision, facts: QuestionFa
     found.reason = facts.reason.strip()
     background = facts.background.strip()
     if background != found.background:
-        found.background, found.marked_up = background, word.has_markup(background)
+        found.background = background
     found.clauses = list(cleaning.split_att_clauses(facts.clauses))
     found.deadline = facts.deadline
 

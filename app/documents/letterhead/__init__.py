@@ -35,7 +35,7 @@ from app.documents.letterhead.styles import (
     shrink_fixed_width_fonts,
 )
 from app.documents.word.ooxml import NAMESPACES, Element, find, qname, remove
-from app.documents.word.vocabulary import clean_text
+from app.kernel.text.cleaning import remove_unprintable
 
 _MAX_LOGO_WIDTH, _MAX_LOGO_HEIGHT = 2_160_000, 648_000  # EMU: 6 by 1.8 cm
 _GAP = 120  # twips between the letterhead's lines and Klubba's
@@ -220,7 +220,7 @@ class _BrandingApplier:
 
     def _label_drawings(self, root: Element, side: str) -> None:
         """Give every image and shape a unique id and alt text."""
-        association_name = clean_text(self.branding.name)
+        association_name = remove_unprintable(self.branding.name)
         for drawing in find(root, ".//wp:docPr"):
             is_logotype = side == "header" and has_logotype(find(drawing, "../../..")[0])
             alt_text = "" if is_logotype else drawing.get("descr", "")

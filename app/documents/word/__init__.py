@@ -12,7 +12,7 @@ Depends on python-docx (for the container) and lxml, but not on Flask or SQLAlch
 
 from app.documents.word.ooxml import NotWordError, Properties
 from app.documents.word.preprocessor import TemplateError
-from app.documents.word.prose import has_markup, parse_prose, parse_prose_lines
+from app.documents.word.prose import parse_prose, parse_prose_lines
 from app.documents.word.renderer import Rendered, render
 from app.documents.word.validation import find_missing_texts, iter_texts, validate_template
 from app.documents.word.vocabulary import Value, Vocabulary

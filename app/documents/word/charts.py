@@ -12,7 +12,8 @@ from docx.opc.constants import CONTENT_TYPE as CT
 from docx.opc.constants import RELATIONSHIP_TYPE as RT
 
 from app.documents.word.ooxml import Parts, rels_part_name
-from app.documents.word.vocabulary import TEXT_TAG, RenderState, clean_text
+from app.documents.word.vocabulary import TEXT_TAG, RenderState
+from app.kernel.text.cleaning import remove_unprintable
 
 _DRAWING = "http://schemas.openxmlformats.org/drawingml/2006"
 _XMLNS = (
@@ -32,7 +33,7 @@ def chart_xml(chart: Mapping[str, Any], state: RenderState, *, keep_next: bool) 
     state.charts.append(_chart_part_xml(chart, state))
     state.pictures += 1
     number = len(state.charts)
-    alt_text = quoteattr(clean_text(chart["beskrivning"]))
+    alt_text = quoteattr(remove_unprintable(chart["beskrivning"]))
     allow_break = "" if keep_next else '<w:keepNext w:val="0"/>'
     return (_legend_xml(chart, state) if chart["nyckel"] else "") + (
         f"<w:p><w:pPr>{state.look.style_xml('Diagram')}{allow_break}</w:pPr><w:r><w:drawing>"
@@ -50,7 +51,9 @@ def _legend_xml(chart: Mapping[str, Any], state: RenderState) -> str:
     for series, strength in zip(chart["serier"], cycle(_SHADES)):
         square = f'<w:rPr><w:color w:val="{_shade(colour, strength or 1)}"/></w:rPr>'
         runs += f"<w:r>{square}{TEXT_TAG}{'■' if strength else '□'}</w:t></w:r>"
-        runs += f"<w:r>{TEXT_TAG}\u00a0{escape(clean_text(series['rubrik']))}\u2003</w:t></w:r>"
+        runs += (
+            f"<w:r>{TEXT_TAG}\u00a0{escape(remove_unprintable(series['rubrik']))}\u2003</w:t></w:r>"
+        )
     style = state.look.style_xml("Tabelltext")
     return f'<w:p><w:pPr>{style}<w:keepNext/><w:jc w:val="center"/></w:pPr>{runs}</w:p>'
 
@@ -86,7 +89,7 @@ def _fill(colour: str, strength: float = 1) -> str:
 
 def _points(values: Sequence[object]) -> str:
     points = "".join(
-        f'<c:pt idx="{index}"><c:v>{escape(clean_text(str(value)))}</c:v></c:pt>'
+        f'<c:pt idx="{index}"><c:v>{escape(remove_unprintable(str(value)))}</c:v></c:pt>'
         for index, value in enumerate(values)
         if value is not None
     )
@@ -121,7 +124,7 @@ def _data_labels_xml(texts: Sequence[str], font: str) -> str:
         f'<c:dLbl><c:idx val="{index}"/><c:tx><c:rich><a:bodyPr wrap="none"/><a:p>'
         f'<a:pPr><a:defRPr sz="850">{font}</a:defRPr></a:pPr><a:r>'
         f'<a:rPr lang="sv-SE" sz="850">{font}</a:rPr>'
-        f"<a:t>{escape(clean_text(text)) or ' '}</a:t></a:r>"
+        f"<a:t>{escape(remove_unprintable(text)) or ' '}</a:t></a:r>"
         f'</a:p></c:rich></c:tx><c:dLblPos val="outEnd"/>{_show_flags(value=True)}</c:dLbl>'
         for index, text in enumerate(texts)
     )

@@ -22,6 +22,8 @@ from app.documents.word.vocabulary import (
     Value,
     ValuePath,
 )
+from app.kernel.text.cleaning import remove_unprintable
+from app.kernel.text.rich_text import format_label
 
 INSTRUCTION = re.compile(r"<\?klubba ([^?]*)\?>|klubba:(id|num:\d+:[\w.]+)")
 
@@ -66,10 +68,10 @@ def _write_rich_text(field_path: ValuePath, run_props: str, state: RenderState) 
         _write_field(field_path, state)
         return
     if "nummer" in block and not state.has_lists:
-        state.out.append(f"{block['nummer']}. ")
+        state.out.append(format_label(block))
     state.out.append(
         spans_xml(
-            split_spans(vocabulary.clean_text(text), block.get("utseende", ())), run_props, state
+            split_spans(remove_unprintable(text), block.get("utseende", ())), run_props, state
         )
     )
 
@@ -133,7 +135,7 @@ def _write_numbering(paths: ValuePaths, steps: list[Step], state: RenderState) -
     block = state.current_item(paths[0])
     level, number = block.get("niva", 0), block.get("nummer")
     if state.has_lists and ("niva" in block or number is not None):
-        instance = state.list_for_item(level, number)
+        instance = state.list_for_item(level, number, lettered="bokstav" in block)
         state.out.append(
             f'<w:numPr><w:ilvl w:val="{level}"/><w:numId w:val="{instance}"/></w:numPr>'
         )
@@ -321,6 +323,7 @@ _NUM_END = "</w:num>"
 _BUILTIN_LISTS = {
     vocabulary.BULLET_LIST: ("bullet", "•", "–", "•"),
     vocabulary.NUMBERED_LIST: ("decimal", "%1.", "%2.", "%3."),
+    vocabulary.LETTERED_LIST: ("lowerLetter", "%1)", "%2)", "%3)"),
 }
 _INDENT = 340  # twips per level
 

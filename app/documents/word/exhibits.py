@@ -9,7 +9,8 @@ from typing import Any, NamedTuple
 from xml.sax.saxutils import quoteattr
 
 from app.documents.word.charts import chart_xml
-from app.documents.word.vocabulary import TEXT_TAG, RenderState, clean_text, escape
+from app.documents.word.vocabulary import TEXT_TAG, RenderState, escape
+from app.kernel.text.cleaning import remove_unprintable
 
 Data = Mapping[str, Any]
 
@@ -32,7 +33,9 @@ _W15 = "http://schemas.microsoft.com/office/word/2012/wordml"
 
 
 def _run_xml(text: str, run_props: str = "") -> str:
-    return f"<w:r>{run_props}{TEXT_TAG}{escape(clean_text(text))}</w:t></w:r>" if text else ""
+    return (
+        f"<w:r>{run_props}{TEXT_TAG}{escape(remove_unprintable(text))}</w:t></w:r>" if text else ""
+    )
 
 
 def _bookmark_name(bookmark: int) -> str:
@@ -194,7 +197,8 @@ def _table_xml(table: Data, group: _ColumnGroup, state: RenderState) -> str:
         f"<w:tbl><w:tblPr>{state.look.style_xml('Tabell', 'tblStyle')}"
         f'<w:tblW w:w="{sum(group.widths)}" w:type="dxa"/><w:tblLayout w:type="fixed"/>'
         '<w:tblLook w:val="06A0" w:firstRow="1" w:lastRow="0" w:firstColumn="1" w:lastColumn="0" '
-        f'w:noHBand="1" w:noVBand="1"/><w:tblCaption w:val={quoteattr(clean_text(table["namn"]))}/>'
+        'w:noHBand="1" w:noVBand="1"/>'
+        f"<w:tblCaption w:val={quoteattr(remove_unprintable(table['namn']))}/>"
         f"</w:tblPr><w:tblGrid>{grid}</w:tblGrid>"
         f"{''.join(_row_xml(table, row, group, state, keep=keep) for row, keep in rows)}</w:tbl>"
     )

@@ -18,7 +18,7 @@ from docx.oxml.ns import nsmap, qn
 from docx.package import Package
 from lxml import etree
 
-from app.documents.word.vocabulary import clean_text
+from app.kernel.text.cleaning import remove_unprintable
 
 Element: TypeAlias = etree._Element  # noqa: SLF001  lxml has no public name for it
 
@@ -293,7 +293,7 @@ def _core_properties_xml(properties: Properties) -> bytes:
         "cp:lastModifiedBy": properties.author,
     }
     xml = "".join(
-        f"<{tag}>{escape(clean_text(text))}</{tag}>" for tag, text in fields.items() if text
+        f"<{tag}>{escape(remove_unprintable(text))}</{tag}>" for tag, text in fields.items() if text
     )
     dates = "".join(
         f'<dcterms:{tag} xsi:type="dcterms:W3CDTF">{timestamp}</dcterms:{tag}>'

@@ -7,7 +7,8 @@ from xml.sax.saxutils import quoteattr
 from docx.opc.constants import RELATIONSHIP_TYPE as RT
 
 from app.documents.word.ooxml import NAMESPACES, Parts, rels_part_name
-from app.documents.word.vocabulary import RenderState, clean_text
+from app.documents.word.vocabulary import RenderState
+from app.kernel.text.cleaning import remove_unprintable
 
 _XMLNS = " ".join(f'xmlns:{prefix}="{NAMESPACES[prefix]}"' for prefix in ("wp", "a", "r", "pic"))
 _EMU = 635  # per twip
@@ -41,7 +42,7 @@ def picture_xml(picture: Mapping[str, Any], alt_text: str, state: RenderState) -
         )
     width, height = scale * pixels_wide, min(scale * pixels_high, _MAX_HEIGHT)
     size = f'cx="{round(width * _EMU)}" cy="{round(height * _EMU)}"'
-    names = f'name="Bild {number}" descr={quoteattr(clean_text(alt_text))}'
+    names = f'name="Bild {number}" descr={quoteattr(remove_unprintable(alt_text))}'
     return (
         f"<w:p><w:pPr>{props}</w:pPr><w:r><w:drawing>"
         f'<wp:inline distT="0" distB="0" distL="0" distR="0" {_XMLNS}><wp:extent {size}/>'

@@ -6,7 +6,6 @@ defines which paths exist and what the engine does when a value is empty.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
@@ -14,7 +13,10 @@ from functools import cached_property
 from typing import Any, NamedTuple, TypeAlias
 from xml.sax.saxutils import quoteattr
 
-BULLET_LIST, NUMBERED_LIST = -1, -2  # built-in lists, for items that the template has no style for
+from app.kernel.text.cleaning import remove_unprintable
+
+# Built-in lists, for items that the template has no style for.
+BULLET_LIST, NUMBERED_LIST, LETTERED_LIST = -1, -2, -3
 
 
 class NewList(NamedTuple):
@@ -30,7 +32,7 @@ Value: TypeAlias = "str | int | bool | Mapping[str, Value] | Sequence[Value] | N
 BLOCK_KEYS = ("mellanrubrik", "stycke", "punkt")
 BLOCK_EXTRA_KEYS = (
     *("utseende", "nummer", "niva", "tabell", "bokmarke", "uppstallning", "poster"),
-    *("bild", "ny_sida"),
+    *("bild", "ny_sida", "bokstav"),
 )
 
 
@@ -132,8 +134,6 @@ def _walk(prefix: str, entries: Mapping[str, Entry]) -> Iterator[tuple[str, Entr
 
 
 GAP = "—"
-_LINE_BREAK = re.compile("\r\n|[\r\x0b\x85\u2028\u2029]")
-_ILLEGAL_XML_CHARS = re.compile("[^\t\n\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 TEXT_TAG = '<w:t xml:space="preserve">'
 
 
@@ -166,13 +166,6 @@ class ValuePath:
         return cls(path, "", tuple(parts))
 
 
-def clean_text(text: str) -> str:
-    """Remove characters that are illegal in XML and normalise line breaks to newlines."""
-    if text.isprintable():  # fast path for most text
-        return text
-    return _ILLEGAL_XML_CHARS.sub("", _LINE_BREAK.sub("\n", text))
-
-
 def escape(text: str) -> str:
     """Escape text for a ``<w:t>`` element. Line breaks and tabs become elements."""
     xml = text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")
@@ -186,7 +179,7 @@ def escape(text: str) -> str:
 def is_empty(value: Value | Missing) -> bool:
     """True for a missing value, None, False, blank text, or an empty list or mapping."""
     if isinstance(value, str):
-        return not clean_text(value).strip()
+        return not remove_unprintable(value).strip()
     return value is None or value is False or value is MISSING or value in ([], {}, ())
 
 
@@ -194,7 +187,7 @@ def as_text(value: Value | Missing) -> str:
     """Format a scalar for the document. Lists and mappings give ""."""
     if isinstance(value, bool):
         return "Ja" if value else "Nej"
-    return clean_text(str(value)) if isinstance(value, (str, int)) else ""
+    return remove_unprintable(str(value)) if isinstance(value, (str, int)) else ""
 
 
 def as_items(value: Value | Missing) -> Sequence[Mapping[str, Value]]:
@@ -245,7 +238,8 @@ class RenderState:
     pictures: int = 0
     lists: dict[str, dict[int, int]] = field(default_factory=dict)
     new_lists: list[NewList] = field(default_factory=list)
-    counted: dict[int, tuple[int, int]] = field(default_factory=dict)  # number, instance by level
+    # By level: the kind of list, its latest number and its instance.
+    counted: dict[int, tuple[int, int, int]] = field(default_factory=dict)
     has_lists: bool = True  # whether the template has a numbering part
     links: dict[str, str] | None = None  # the current part's links; None if it has no .rels
     look: TemplateStyles = field(default_factory=TemplateStyles)
@@ -301,18 +295,19 @@ class RenderState:
         self.new_lists.append(new_list)
         return self.first_list + len(self.new_lists) - 1
 
-    def list_for_item(self, level: int, number: int | None) -> int:
+    def list_for_item(self, level: int, number: int | None, *, lettered: bool) -> int:
         """Return the built-in list instance for an item that the template's list cannot show.
 
         A number that does not follow the previous one at its level starts a new instance.
         """
         if number is None:
             return self.get_or_add_list("", BULLET_LIST)
-        previous, instance = self.counted.get(level, (0, 0))
-        if number != previous + 1 or not instance:
-            instance = self.add_list(NewList(NUMBERED_LIST, level, number))
+        kind = LETTERED_LIST if lettered else NUMBERED_LIST
+        previous_kind, previous, instance = self.counted.get(level, (0, 0, 0))
+        if (kind, number) != (previous_kind, previous + 1):
+            instance = self.add_list(NewList(kind, level, number))
         self.counted = {depth: counter for depth, counter in self.counted.items() if depth < level}
-        self.counted[level] = number, instance
+        self.counted[level] = kind, number, instance
         return instance
 
     def add_link(self, url: str) -> str:

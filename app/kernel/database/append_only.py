@@ -8,7 +8,17 @@ triggers are defined by the migrations up to it, not by the current models.
 import re
 from collections.abc import Iterable, Mapping
 
-from sqlalchemy import DDL, Connection, Executable, MetaData, Table, create_mock_engine, event, text
+from sqlalchemy import (
+    DDL,
+    JSON,
+    Connection,
+    Executable,
+    MetaData,
+    Table,
+    create_mock_engine,
+    event,
+    text,
+)
 
 from app.kernel.database.db import Base, get_table
 
@@ -60,11 +70,18 @@ def freeze_once_set(model: type[Base], key: str, *others: str, unless: str = "")
         is_set, columns = f"{is_set} AND NOT OLD.{unless}", [*columns, unless]
     update, message = f"UPDATE OF {', '.join(columns)}", f"stays once set: {table.name}"
     for dialect, differs in (("sqlite", "IS NOT"), ("postgresql", "IS DISTINCT FROM")):
-        changed = " OR ".join(f"NEW.{name} {differs} OLD.{name}" for name in columns)
+        values = [_as_comparable(table, name, dialect) for name in columns]
+        changed = " OR ".join(f"NEW.{value} {differs} OLD.{value}" for value in values)
         _add_rejecting_trigger(
             table, dialect, f"{key}_kept", update, f"{is_set} AND ({changed})", message=message
         )
         _add_rejecting_trigger(table, dialect, f"{key}_stays", "DELETE", is_set, message=message)
+
+
+def _as_comparable(table: Table, column: str, dialect: str) -> str:
+    """PostgreSQL has no equality for JSON."""
+    is_json = isinstance(table.c[column].type, JSON)
+    return f"{column}::text" if is_json and dialect == "postgresql" else column
 
 
 def reject_unless(

@@ -94,10 +94,6 @@ class ApprovalReasonField(LongTextField):
         super().__init__("Varför det får gå ut ändå", limit=500, description=help_text, **kwargs)
 
 
-class RichTextField(LongTextField):
-    """Text with lists, tables, links and emphasis, written or pasted."""
-
-
 class MultiCheckboxField(SelectMultipleField):
     """Multiple choice, rendered as checkboxes."""
 

@@ -45,6 +45,7 @@ from app.kernel.http.fields import (
     format_fields,
     no_control_characters,
 )
+from app.kernel.http.rich_text_field import RichTextField as RichTextField  # noqa: PLC0414 -- re-exported
 from app.kernel.http.web import ViewResponse, wants_json
 from app.kernel.text.swedish import join_words
 

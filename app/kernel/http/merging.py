@@ -12,6 +12,7 @@ from wtforms.widgets import HiddenInput
 
 from app.kernel.database.editing import content_version
 from app.kernel.http.autosave import walk_fields
+from app.kernel.text.rich_text import RichText
 
 Hashes = dict[str, str]  # by field or part name; "" for an empty value
 HashTable = list[list[str]]  # the hashes of a list's cells, row by row
@@ -152,6 +153,8 @@ def _hash_field(field: Any) -> str:
         return _join_table(map(_hash_field, row) for row in _filled_rows(field))
     if field.process_errors and field.raw_data:
         return _hash(field.raw_data)
+    if isinstance(field.data, RichText) and field.data:
+        return _hash(field.data.normalized)
     if isinstance(field.data, list | tuple | set):
         return "+".join(sorted(_hash(str(choice)) for choice in field.data))
     empty_values = ("", "0") if isinstance(field, SelectFieldBase) else ("",)

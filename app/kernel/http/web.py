@@ -36,6 +36,7 @@ from app.kernel.http.authz import (
     request_origin,
     requires,
 )
+from app.kernel.http.rich_text_field import TREE_SUFFIX
 from app.kernel.ops import schema
 from app.kernel.text.table_writer import XLSX_MIMETYPE
 
@@ -325,6 +326,7 @@ def _typed_text() -> str:
         posted = _posted_values(_NEVER_ECHOED)
     except RequestEntityTooLarge:
         return ""
+    posted = [(name, value) for name, value in posted if not name.endswith(TREE_SUFFIX)]
     texts = [(name, value.strip()) for name, value in posted if "password" not in name]
     return "\n\n".join(text for _, text in texts if not _CHOICE_VALUE.fullmatch(text))
 

@@ -20,6 +20,8 @@ _MID_SENTENCE_END = re.compile(
     r"(?:,|\b(?:att|av|den|det|eller|en|ett|för|från|i|med|och|om|på|samt|som|till|vid))$"
 )
 _CONTROL = re.compile("[\x00-\x1f\x7f]")
+_XML_LINE_BREAK = re.compile("\r\n|[\r\x0b\x85\u2028\u2029]")
+_ILLEGAL_IN_XML = re.compile("[^\t\n\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 _WHITESPACE_RUN = re.compile(r" *[\t\n]+ *| {2,}")
 BULLET = re.compile(
     "(?:[-–—*•·‣▪▫■□●○◦\uf000-\uf0ff][ \t\u00a0]+"
@@ -51,6 +53,19 @@ def clean_text(text: str) -> str:
     if stripped.isascii() and stripped.isprintable():  # fast path for the common case
         return stripped
     return unicodedata.normalize("NFC", _INVISIBLE.sub("", _LINE_BREAK.sub("\n", stripped))).strip()
+
+
+def remove_unprintable(text: str) -> str:
+    """Remove characters that are illegal in XML and normalise line breaks to newlines."""
+    if text.isprintable():  # fast path for most text
+        return text
+    return _ILLEGAL_IN_XML.sub("", _XML_LINE_BREAK.sub("\n", text))
+
+
+def clean_inline(text: str) -> str:
+    """Normalize a part of a line. Spaces at its ends stay, and line breaks become spaces."""
+    visible = remove_unprintable(_INVISIBLE.sub("", text)).replace("\n", " ")
+    return unicodedata.normalize("NFC", visible)
 
 
 def clean_line(text: str) -> str:

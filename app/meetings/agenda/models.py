@@ -16,6 +16,8 @@ from app.documents.files.models import FileVersion
 from app.kernel.core.days import MeetingDate
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, OccasionType, enum_check
+from app.kernel.database.rich_text import RichTextAttribute, blocks_column
+from app.kernel.text.notation import Notation
 from app.meetings.agenda.domain import Hours, InviteePart, MeetingState, ReplyAnswer, SummonsKind
 from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, WaitingReason
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
@@ -96,7 +98,9 @@ class AgendaItem(Base):
     kind: Mapped[ItemKind]
     standing: Mapped[StandingPart] = mapped_column(default=StandingPart.NONE)
     heading: Mapped[str]
-    background: Mapped[str] = mapped_column(default="")
+    background = RichTextAttribute(Notation.SIMPLE, marked="marked_up")
+    background_words: Mapped[str] = mapped_column("background", default="")
+    background_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     marked_up: Mapped[bool] = mapped_column(default=False)  # signs in the background mean something
     presenter: Mapped[str] = mapped_column(default="")
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), index=True)
@@ -156,7 +160,9 @@ class WaitingMatter(Base):
     reason: Mapped[WaitingReason]
     kind: Mapped[ItemKind]
     heading: Mapped[str]
-    background: Mapped[str] = mapped_column(default="")
+    background = RichTextAttribute(Notation.SIMPLE, marked="marked_up")
+    background_words: Mapped[str] = mapped_column("background", default="")
+    background_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     marked_up: Mapped[bool] = mapped_column(default=False)  # signs in the background mean something
     clauses: Mapped[list[str]] = mapped_column(JSON, default=list)
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), index=True)

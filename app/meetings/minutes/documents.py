@@ -229,7 +229,7 @@ def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
         "omedelbart_justerad": outcomes.immediate_sentence(one),
         "narvaro": opening_sentences(facts, one.place),
         "jav": list(roster.recusal_sentences(facts, one.place)),
-        "bakgrund": parse_prose(one.background, marked=one.marked_up),
+        "bakgrund": parse_prose(one.background),
         "forslag_inledning": _lead(charter.proposal_words) if proposal else "",
         "forslag": proposal,
         **acts.deliberation_data(facts, one),
@@ -241,7 +241,7 @@ def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
             *acts.statement_sentences(facts, one.place),
             *sentences.leaving_sentences(facts, one.place),
             *outcomes.closing_notes(one),
-            *parse_prose_lines(one.notes, marked=one.notes_marked_up),
+            *parse_prose_lines(one.notes),
         ],
         "bilagor": [
             {

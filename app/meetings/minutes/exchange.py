@@ -33,6 +33,7 @@ from app.kernel.database.exchange import (
     RowReference,
     transfer,
 )
+from app.kernel.database.rich_text import is_storable
 from app.kernel.text import json_notation
 from app.kernel.text.json_files import JsonProblem
 from app.meetings.agenda import queries as agenda_queries
@@ -234,6 +235,9 @@ MEETING = Format(
         "paragraph.notes_marked_up": 2,
         "ballot.question": 2,
         "agenda_item.ruling": 3,
+        "agenda_item.background_blocks": 3,
+        "paragraph.background_blocks": 3,
+        "paragraph.notes_blocks": 3,
         "summons.outside_on": 3,
         "summons.outside_method": 3,
         **{f"paragraph.{name}": 3 for name in ("draft", "ruling", "summoned_proposal")},
@@ -346,6 +350,16 @@ def _decisions(document: Json) -> Iterator[JsonProblem]:
             yield JsonProblem(f"{path}.{name}", "väntade ett objekt så som Klubba skriver det.")
 
 
+def _running_texts(document: Json) -> Iterator[JsonProblem]:
+    """Report blocks that cannot be printed, or that say something else than the words."""
+    for part, name in product(("agenda", "paragraphs"), ("background", "notes")):
+        for at, row in enumerate(document[part]):
+            stored = row.get(f"{name}_blocks")
+            if stored is not None and not is_storable(stored, row.get(name, "")):
+                message = f"väntade samma text som i {name}, så som Klubba skriver den."
+                yield JsonProblem(f"$.{part}[{at}].{name}_blocks", message)
+
+
 def _ballots(document: Json) -> Iterator[JsonProblem]:
     """Report what the database would refuse (rules F14, F15)."""
     for place, paragraph in enumerate(document["paragraphs"]):
@@ -429,6 +443,7 @@ RULES: tuple[Callable[[Json], Iterator[JsonProblem]], ...] = (
     _attendance,
     _outcomes,
     _decisions,
+    _running_texts,
     _ballots,
     _versions,
     _state,

@@ -24,6 +24,8 @@ from app.association.register.models import Case
 from app.documents.files.models import FileVersion
 from app.kernel.database.append_only import append_only, freeze_once_set, reject_unless
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.rich_text import RichTextAttribute, blocks_column
+from app.kernel.text.notation import Notation
 from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.minutes.domain import terms
@@ -178,9 +180,13 @@ class Paragraph(Base):
     number: Mapped[int | None]
     heading: Mapped[str]
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), index=True)
-    background: Mapped[str] = mapped_column(default="")
+    background = RichTextAttribute(Notation.SIMPLE, marked="marked_up")
+    background_words: Mapped[str] = mapped_column("background", default="")
+    background_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     marked_up: Mapped[bool] = mapped_column(default=False)  # signs in the background mean something
-    notes: Mapped[str] = mapped_column(default="")  # printed after the decision
+    notes = RichTextAttribute(Notation.NONE, marked="notes_marked_up")  # printed after the decision
+    notes_words: Mapped[str] = mapped_column("notes", default="")
+    notes_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     notes_marked_up: Mapped[bool] = mapped_column(default=False)  # signs in them mean something
     dispatch_to: Mapped[str] = mapped_column(default="")  # lines
     outcome: Mapped[terms.Outcome] = mapped_column(default=terms.Outcome.NONE)

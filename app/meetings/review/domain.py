@@ -8,6 +8,7 @@ from datetime import date, datetime, timedelta
 from typing import Any
 
 from app.kernel.core.clock import STOCKHOLM
+from app.kernel.text.rich_text import format_label
 from app.kernel.text.swedish import join_words
 from app.kernel.text.word_diff import TextPiece, diff_words
 from app.meetings.minutes.domain.freezing import AttestationDates
@@ -120,7 +121,7 @@ def _of_mapping(value: Mapping[str, Any]) -> str:
     rows = any(isinstance(each, list) for each in value.values())
     words = ("\n" if rows else ", ").join(filter(None, (_text(each) for each in value.values())))
     number = value.get("nummer")  # of a point in a list
-    return f"{number}. {words}" if isinstance(number, int) else words
+    return f"{format_label(value)}{words}" if isinstance(number, int) else words
 
 
 def fingerprints(data: Data) -> dict[str, str]:

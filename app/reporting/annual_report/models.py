@@ -12,7 +12,9 @@ from app.association.register.models import Case
 from app.documents.files.models import FileVersion
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.mail.outbox import OutboxMessage
+from app.kernel.text.notation import Notation
 from app.reporting.annual_report import domain
 from app.reporting.annual_report.domain import DocumentState, PaperKind, SignatureAnswer
 from app.reporting.annual_report.domain.outline import is_own_annex
@@ -120,7 +122,9 @@ class YearSection(Base):
     key: Mapped[str] = mapped_column(default="")  # an own section has none, an own annex "annex-1"
     heading: Mapped[str]
     level: Mapped[int]
-    text: Mapped[str] = mapped_column(default="")
+    text = RichTextAttribute(Notation.MARKED)
+    text_words: Mapped[str] = mapped_column("text", default="")
+    text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     from_year: Mapped[int | None]  # whose text it still is
     version_id: Mapped[int] = mapped_column()
 

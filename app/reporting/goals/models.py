@@ -11,6 +11,8 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.accounts.models import Person
 from app.kernel.database import db
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.rich_text import RichTextAttribute, blocks_column
+from app.kernel.text.notation import Notation
 from app.reporting.goals.domain.equivalents import USUAL_AGES
 from app.reporting.goals.domain.examples import PARTS, Access, ExampleState
 from app.reporting.goals.domain.goals import Aim, Bound
@@ -26,7 +28,9 @@ class GoalYear(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int] = mapped_column(unique=True)
-    text: Mapped[str] = mapped_column(default="")  # the introduction of the socialt bokslut
+    text = RichTextAttribute(Notation.MARKED)  # the introduction of the socialt bokslut
+    text_words: Mapped[str] = mapped_column("text", default="")
+    text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     final_at: Mapped[datetime | None]
     edition: Mapped[int] = mapped_column(default=0)  # how many times it has been made final
     frozen: Mapped[str] = mapped_column(default="", deferred=True)  # JSON
@@ -62,7 +66,9 @@ class GoalArea(Base):
     year_id: Mapped[int] = mapped_column(ForeignKey("goal_year.id"))
     position: Mapped[int] = mapped_column(default=0)
     name: Mapped[str]
-    text: Mapped[str] = mapped_column(default="")
+    text = RichTextAttribute(Notation.MARKED)
+    text_words: Mapped[str] = mapped_column("text", default="")
+    text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     version_id: Mapped[int] = mapped_column()
 
     goals: Mapped[list[YearGoal]] = relationship(

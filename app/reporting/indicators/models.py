@@ -6,6 +6,8 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.rich_text import RichTextAttribute, blocks_column
+from app.kernel.text.notation import Notation
 from app.reporting.indicators.domain.entries import Source
 
 
@@ -50,7 +52,9 @@ class IndicatorComment(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int] = mapped_column(ForeignKey("indicator_year.year"))
     key: Mapped[str]
-    text: Mapped[str] = mapped_column(default="")
+    text = RichTextAttribute(Notation.MARKED)
+    text_words: Mapped[str] = mapped_column("text", default="")
+    text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     version_id: Mapped[int] = mapped_column()
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it

@@ -8,11 +8,17 @@ from datetime import date
 from typing import Any
 
 from app.funding.figures.domain import exhibits
+from app.kernel.text.rich_text import RichText, has_own_blocks
 
 
 def written(paper: exhibits.WholeDocument) -> str:
     """Return the document as JSON."""
-    return json.dumps(asdict(paper), ensure_ascii=False, default=date.isoformat)
+    kept = asdict(paper)
+    for chapter in (*kept["chapters"], *kept["annexes"]):
+        chapter["parts"] = [
+            {"blocks": part.blocks} if has_own_blocks(part) else part for part in chapter["parts"]
+        ]
+    return json.dumps(kept, ensure_ascii=False, default=date.isoformat)
 
 
 def read(text: str) -> exhibits.WholeDocument:
@@ -33,6 +39,8 @@ def read(text: str) -> exhibits.WholeDocument:
 def _part(kept: str | dict[str, Any]) -> exhibits.Part:
     if isinstance(kept, str):
         return kept
+    if "blocks" in kept:
+        return RichText.from_blocks(kept["blocks"])
     if "sha256" in kept:
         return exhibits.Picture(**kept)
     if "text" in kept:

@@ -8,6 +8,7 @@ from itertools import pairwise
 from typing import Any
 
 from app.documents.word.prose import cell_text, parse_prose, parse_table
+from app.kernel.text.rich_text import substitute
 from app.kernel.text.swedish import join_words
 
 _FIELD = re.compile(r"\{\{([^{}\n]{0,80})\}\}")
@@ -53,7 +54,7 @@ def filled(text: str, fields: Mapping[str, ProseField]) -> str:
         twice = found[2] and field.value.endswith(_UNITS[found[2]])
         return field.value + ("" if twice else found[0].partition("}}")[2])
 
-    return _WITH_UNIT.sub(value, text)
+    return substitute(_WITH_UNIT, value, text)
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,7 +97,7 @@ def remarks(text: str, fields: Mapping[str, ProseField]) -> list[Remark]:
             "Sådana tal följer inte tabellerna. Använd ett fält där det finns ett."
         )
         found.append(Remark(told, stops=False))
-    if _has_typed_table(_FIELD.sub("fält", text)):
+    if _has_typed_table(substitute(_FIELD, lambda _: "fält", text)):
         found.append(Remark(TYPED_TABLE, stops=False))
     return found
 

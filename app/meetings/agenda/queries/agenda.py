@@ -95,7 +95,8 @@ def _items(*, meeting_id: int) -> Statement:
             AgendaItem.kind,
             AgendaItem.standing,
             AgendaItem.heading,
-            AgendaItem.background,
+            AgendaItem.background_words.label("background_words"),
+            AgendaItem.background_blocks,
             AgendaItem.presenter,
             AgendaItem.subordinate,
             AgendaItem.added_late,
@@ -145,7 +146,9 @@ def agenda(
         number, clause = fact["id"], fact.pop("clause")
         if number not in facts:  # an item has a row for each of its clauses
             own = {name: fact.pop(f"own_{name}") for name in ItemDetails.__slots__}
-            facts[number] = fact | {"details": ItemDetails(**own)}
+            words, blocks = fact.pop("background_words"), fact.pop("background_blocks")
+            background = AgendaItem.background.read(words, blocks, marked=fact.pop("marked_up"))
+            facts[number] = fact | {"details": ItemDetails(**own), "background": background}
         if clause is not None:
             clauses[number] = (*clauses.get(number, ()), clause)
     papers = list(annex_rows if annex_rows is not None else annexes(session, meeting_id))

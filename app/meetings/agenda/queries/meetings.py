@@ -89,7 +89,6 @@ class ItemRow(NamedTuple):
     case_id: int | None = None
     version: int = 0
     secrecy: str = ""  # the provision that may apply to it or its case, else empty
-    marked_up: bool = False  # signs in the background mean something
     frozen: bool = False  # read from a summons: the background is blocks as JSON, see `blocks`
     at: str = ""  # "ca kl. 10.15", as a summons says it
 
@@ -97,7 +96,7 @@ class ItemRow(NamedTuple):
     def blocks(self) -> list[Any]:
         """Return the background as the blocks that a template lays out."""
         if not self.frozen:
-            return parse_prose(self.background, marked=self.marked_up)
+            return parse_prose(self.background)
         return json.loads(self.background) if self.background else []
 
     @property

@@ -14,7 +14,6 @@ from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind
 from app.association.register import services as register
 from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
-from app.documents.word import has_markup
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
@@ -198,7 +197,6 @@ def add_item(
     clauses: Iterable[str] = (),
     standing: domain.StandingPart = domain.StandingPart.NONE,
     added_late: bool = False,
-    marked_up: bool | None = None,
     once: str = "",
     former_id: int | None = None,
     ruling: MatterRuling | None = None,
@@ -206,9 +204,9 @@ def add_item(
 ) -> models.AgendaItem:
     """Add an item ahead of the fixed ones at the end; a subordinate one goes last ("13 a").
 
-    A background that is copied is read as it was: ``marked_up`` comes along. ``once`` names the
-    form that the item came from, for ``queries.item_of_form``. One that is put back has its
-    ``former_id``, by which a summons knows it. ``clauses`` follow those of the ``ruling``.
+    ``once`` names the form that the item came from, for ``queries.item_of_form``. One that is put
+    back has its ``former_id``, by which a summons knows it. ``clauses`` follow those of the
+    ``ruling``.
 
     Raises:
         DomainError: ``agenda.no_heading`` on ``heading``; what is wrong with the details;
@@ -224,7 +222,6 @@ def add_item(
     )
     if former_id is not None and session.get(models.AgendaItem, former_id) is None:
         item.id = former_id
-    item.marked_up = has_markup(item.background) if marked_up is None else marked_up
     item.ruling = ruling_to_json(ruling)
     item.clauses = _clauses((*item.ruling_texts, *split_att_clauses(clauses)))
     _place(session, meeting, item, last=wanted.get("subordinate", False))
@@ -347,8 +344,6 @@ def edit_item(
     saved = editing.save(session, item, wanted, version=version, labels=_LABELS, texts=texts)
     if not saved:
         return item
-    if before["background"] != item.background:
-        item.marked_up = has_markup(item.background)
     if earlier != proposal:
         _write_clauses(session, item, proposal)
     was = {
@@ -423,6 +418,7 @@ def remove_item(
         "item_removed",
         f"tog bort ärendet ”{item.heading}”",
         **{name: getattr(item, name) for name in (*_FIELDS, "marked_up", "standing")},
+        background_blocks=item.background_blocks,
         more=asdict(details_of(item)),
         item_id=item.id,
         order=[one.id for one in item_queries.items(session, meeting.id)],

@@ -51,8 +51,11 @@ def _put_back_item(session: Session, actor: Actor, meeting: Meeting, entry: Audi
         meeting=meeting,
         heading=item_queries.heading_of(entry),
         kind=ItemKind(kept.get("kind", ItemKind.DECISION)),
-        background=kept.get("background", ""),
-        marked_up=kept.get("marked_up", False),
+        background=AgendaItem.background.read(
+            kept.get("background"),
+            kept.get("background_blocks"),
+            marked=bool(kept.get("marked_up")),
+        ),
         presenter=kept.get("presenter", ""),
         clauses=kept.get("clauses", ())[len(ruling.clauses) if ruling else 0 :],
         ruling=ruling,

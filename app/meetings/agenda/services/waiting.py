@@ -11,12 +11,12 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import AgendaMatter
 from app.association.register.domain.rulings import MatterRuling
-from app.documents.word import has_markup
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log
 from app.kernel.text import cleaning
+from app.kernel.text.rich_text import RichText
 from app.meetings.agenda import domain, queries
 from app.meetings.agenda.domain import ItemDetails, ItemKind, WaitingReason
 from app.meetings.agenda.models import AgendaItem, Annex, ItemAuthor, Meeting, WaitingMatter
@@ -160,7 +160,6 @@ def _made_of(
         heading=source.heading,
         kind=source.kind,
         background=source.background,
-        marked_up=source.marked_up,
         presenter=source.presenter,
         clauses=clauses,
         case_id=source.case_id,
@@ -192,14 +191,13 @@ def wait(
     told: str = "",
     source: str | None = None,
     earlier_item_id: int | None = None,
-    marked_up: bool | None = None,
 ) -> WaitingMatter:
     """Put a matter in the queue for a meeting of a body; the same source never waits twice.
 
     ``source`` names what it comes from ("paragraph:12"), ``told`` says the same in words
     ("§ 63, 24 februari 2017"), ``not_before`` is the day that it was put off until. What is no text
     of the matter, as its papers and who is to be elected, comes from ``earlier_item_id``. ``actor``
-    is None when the tool does it by itself, ``marked_up`` comes along with a copied background.
+    is None when the tool does it by itself.
 
     Raises:
         DomainError: ``waiting.no_heading`` on ``heading``.
@@ -215,7 +213,6 @@ def wait(
         kind=kind,
         heading=heading.strip(),
         background=background.strip(),
-        marked_up=has_markup(background) if marked_up is None else marked_up,
         clauses=list(cleaning.split_att_clauses(clauses)),
         case_id=case_id,
         presenter=presenter.strip(),
@@ -263,7 +260,7 @@ def _notify_in_one(
     session: Session, actor: Actor | None, meeting: Meeting, matter: WaitingMatter
 ) -> AgendaItem:
     """Put a decision to notify as a point of the item that has the others, or of a new one."""
-    point = f"- {matter.heading}{f', {matter.told}' if matter.told else ''}"
+    point = {"punkt": f"{matter.heading}{f', {matter.told}' if matter.told else ''}"}
     gathered = (
         other.agenda_item_id
         for other in queries.taken_up_at(session, meeting.id)
@@ -277,7 +274,7 @@ def _notify_in_one(
             meeting=meeting,
             heading=NOTIFY_HEADING,
             kind=ItemKind.NOTIFICATION,
-            background=point,
+            background=RichText.from_blocks([point]),
             clauses=NOTIFY_CLAUSES,
         )
     item = item_queries.item(session, meeting_id=meeting.id, item_id=item_id)
@@ -287,7 +284,7 @@ def _notify_in_one(
         meeting=meeting,
         item_id=item.id,
         version=item.version_id,
-        background=f"{item.background}\n{point}",
+        background=item.background.append(point),
     )
 
 
@@ -394,7 +391,6 @@ def _copy(
         presenter=row.presenter,
         subordinate=row.subordinate,
         background=row.background if with_texts else "",
-        marked_up=row.marked_up and with_texts,
         clauses=row.clauses if with_texts else (),
         details=replace(row.details, secrecy=row.secrecy),  # its case's mark too
     )

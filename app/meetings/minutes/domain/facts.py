@@ -232,9 +232,7 @@ class ParagraphFacts:
     added: bool = False  # at the meeting or late: not on the agenda that was sent
     case_id: int | None = None
     case_number: str = ""
-    background: str = ""
-    marked_up: bool = False  # signs in the background mean something
-    notes_marked_up: bool = False
+    background: str = ""  # a RichText when it comes from a row, as are the notes
     clauses: tuple[str, ...] = ()  # the decision, without the word "att"
     proposal: tuple[str, ...] = ()  # the agenda's proposed decision
     presenter: str = ""

@@ -30,7 +30,6 @@ def queue_postponed(session: Session, facts: MinutesFacts, paragraph: ParagraphF
             kind=paragraph.kind,
             heading=paragraph.heading,
             background=paragraph.background,
-            marked_up=paragraph.marked_up,
             clauses=part.clauses,
             case_id=paragraph.case_id,
             presenter=paragraph.presenter,

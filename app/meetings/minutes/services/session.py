@@ -176,9 +176,8 @@ def _paragraphs(session: Session, meeting: Meeting) -> list[Paragraph]:
         _link_proposal(session, meeting, item)
         if made and _belongs_above(item):
             above = made[-1]
-            text = f"# {item.heading}\n{item.background}".strip()
-            above.background = f"{above.background}\n\n{text}".strip()
-            above.marked_up = above.marked_up or item.marked_up
+            heading = {"mellanrubrik": item.heading}
+            above.background = above.background.append(heading, *item.background.blocks)
         else:
             made.append(_paragraph(item, len(made) + 1, summoned.get(item.id)))
     return made
@@ -210,7 +209,6 @@ def _paragraph(item: AgendaItem, position: int, summoned: list[str] | None) -> P
         heading=item.heading,
         case_id=item.case_id,
         background=sentences.OPENING if opening else item.background,
-        marked_up=item.marked_up,
         from_proposal=True,
         draft=draft_from_proposal(proposal, ruling).to_json() if ruling else None,
         ruling=item.ruling,
@@ -296,7 +294,7 @@ def _write_closing(session: Session, meeting: Meeting, sentence: str) -> None:
     if last is not None and not last.background:
         last.background = sentence
     elif paragraphs:
-        paragraphs[-1].notes = f"{paragraphs[-1].notes}\n\n{sentence}".strip()
+        paragraphs[-1].notes = paragraphs[-1].notes.append({"stycke": sentence})
 
 
 def _rewrite_closing(session: Session, meeting: Meeting, told: str, now: str) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from datetime import timedelta
 from itertools import chain, repeat
 from typing import TYPE_CHECKING
@@ -11,7 +11,6 @@ from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
 from app.association.register.domain.rulings import MatterRuling
-from app.documents.word import has_markup, parse_prose_lines
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -92,8 +91,6 @@ def save_paragraph(
         values["draft"] = draft.to_json()
     earlier = editing.save(session, row, values, version=version, labels=_LABELS, texts=texts)
     touched = row.from_proposal and (confirmed or draft != stored.draft)
-    if earlier:
-        _mark_up(row, earlier["before"])
     if touched:
         row.from_proposal = False
     store_decision(session, row, draft)
@@ -121,17 +118,6 @@ _LABELS = {
     "notes": "Anteckningar efter beslutet",
     "dispatch_to": "Expedieras till",
 }
-
-
-def _mark_up(paragraph: Paragraph, changed: Container[str]) -> None:
-    """Note whether the texts that have been changed are written with marks."""
-    if "background" in changed:
-        paragraph.marked_up = has_markup(paragraph.background)
-    if "notes" in changed:
-        notes = paragraph.notes
-        paragraph.notes_marked_up = parse_prose_lines(notes, marked=True) != parse_prose_lines(
-            notes
-        )
 
 
 def _note_once(
@@ -265,6 +251,8 @@ def remove_paragraph(
         case_id=paragraph.case_id,
         marked_up=paragraph.marked_up,
         notes_marked_up=paragraph.notes_marked_up,
+        background_blocks=paragraph.background_blocks,
+        notes_blocks=paragraph.notes_blocks,
         **{name: getattr(paragraph, name) for name in _LABELS},
     )
     case_id = paragraph.case_id
@@ -291,6 +279,8 @@ def put_back_paragraph(
     write_clauses(made, kept["clauses"])
     made.marked_up = kept.get("marked_up", False)
     made.notes_marked_up = kept.get("notes_marked_up", False)
+    made.background_blocks = kept.get("background_blocks")
+    made.notes_blocks = kept.get("notes_blocks")
     made.case_id = kept.get("case_id")
     taken = {row.agenda_item_id for row in queries.paragraphs_of(session, meeting.id)}
     on_agenda = {item.id for item in writing.agenda(session, meeting.id)}

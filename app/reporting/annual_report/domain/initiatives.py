@@ -14,6 +14,7 @@ from typing import Any
 from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Part, Row, Table, tables_in
 from app.funding.figures.domain.showing import HIDDEN
 from app.funding.reports.domain.results import COLUMNS
+from app.kernel.text.rich_text import RichText, has_own_blocks, substitute
 from app.kernel.text.swedish import capfirst, format_day, join_words
 
 TEXT_HEADINGS = {
@@ -82,7 +83,7 @@ def collect_texts(
 
 
 def normalise_text(text: str) -> str:
-    return "\n".join(text.strip().splitlines())
+    return text if has_own_blocks(text) else "\n".join(text.strip().splitlines())
 
 
 def _describe_months(report: AcceptedReport) -> str:
@@ -95,7 +96,8 @@ def _describe_months(report: AcceptedReport) -> str:
 class InitiativePage:
     """What is printed about one initiative.
 
-    ``review`` is what the office saved: the ``checksum`` of the words it read, and its ``edits``.
+    ``review`` is what the office saved: the ``checksum`` of the words it read, and its ``edits``,
+    with the ``blocks`` of those that have their own.
     """
 
     facts: InitiativeFacts
@@ -119,6 +121,10 @@ class InitiativePage:
             **dict.fromkeys(TEXT_HEADINGS, ""),
             **self.facts.texts,
             **self.review.get("edits", {}),
+            **{
+                name: RichText.from_blocks(blocks, self.review["edits"][name])
+                for name, blocks in self.review.get("blocks", {}).items()
+            },
         }
 
     @property
@@ -143,7 +149,7 @@ class InitiativePage:
         period = f"{format_day(facts.starts_on)}–{format_day(facts.ends_on)}"
         parts: list[Part] = [
             f"{facts.direction} insats, {period}. Insatsägare: {facts.owner}.",
-            *(f"# {TEXT_HEADINGS[name]}\n{text}" for name, text in self.printed_texts.items()),
+            *(_add_heading(TEXT_HEADINGS[name], text) for name, text in self.printed_texts.items()),
         ]
         if not facts.has_secret_papers:
             if sentences := " ".join(_describe_participants(self.participants)):
@@ -151,6 +157,12 @@ class InitiativePage:
             parts += [self.goals] if self.goals else []
         parts += [self.amounts] if self.amounts else []
         return Chapter(facts.name, tuple(parts), level=2, starts_page=True)
+
+
+def _add_heading(heading: str, text: str) -> str:
+    if has_own_blocks(text):
+        return RichText.from_blocks([{"mellanrubrik": heading}, *text.blocks])
+    return f"# {heading}\n{text}"
 
 
 def _describe_participants(cells: Mapping[str, Cell]) -> Iterator[str]:
@@ -228,7 +240,7 @@ def mask_names(part: Part, names: Collection[str]) -> Part:
     pattern = compile_names(names)
 
     def mask(text: str) -> str:
-        return pattern.sub(UNNAMED, text)
+        return substitute(pattern, lambda _: UNNAMED, text)
 
     def mask_row(row: Row) -> Row:
         return replace(row, label=mask(row.label))

@@ -5,6 +5,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from app.funding.figures.domain.exhibits import Caption, Chapter, Part, tables_in
+from app.kernel.text.notation import Block
+from app.kernel.text.rich_text import RichText, has_own_blocks
 
 _LABEL = re.compile(r"not\s*(\d+)\b[\s.:–—-]*", re.IGNORECASE)
 _HEADING = re.compile(r"\s*(?:#{1,6}\s+(.+)|\*\*(not\s*\d.*)\*\*\s*)", re.IGNORECASE)
@@ -24,6 +26,8 @@ def has_note_label(heading: str) -> bool:
 
 def split_notes(text: str) -> tuple[str, list[OwnNote]]:
     """Return the text before the first heading, and a note for each heading."""
+    if has_own_blocks(text):
+        return _split_blocks(text.blocks)
     headings: list[str] = []
     bodies: list[list[str]] = [[]]
     for line in text.split("\n"):
@@ -35,6 +39,24 @@ def split_notes(text: str) -> tuple[str, list[OwnNote]]:
     comment, *texts = ("\n".join(lines).strip("\r\n") for lines in bodies)
     return comment, [
         OwnNote(heading, (body,) if body.strip() else ())
+        for heading, body in zip(headings, texts, strict=True)
+    ]
+
+
+def _split_blocks(blocks: Iterable[Block]) -> tuple[str, list[OwnNote]]:
+    headings: list[str] = []
+    bodies: list[list[Block]] = [[]]
+    for block in blocks:
+        words = "" if "tabell" in block else block.get("stycke", "")
+        is_bold = {"fran": 0, "till": len(words), "fet": True} in block.get("utseende", ())
+        if "mellanrubrik" in block or (is_bold and has_note_label(words)):
+            headings.append(block.get("mellanrubrik") or words)
+            bodies.append([])
+        else:
+            bodies[-1].append(block)
+    comment, *texts = map(RichText.from_blocks, bodies)
+    return comment, [
+        OwnNote(heading, (body,) if body else ())
         for heading, body in zip(headings, texts, strict=True)
     ]
 

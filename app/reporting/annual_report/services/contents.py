@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import PurePath
+from typing import Any
 
 from sqlalchemy.orm import Session
 
@@ -10,6 +11,7 @@ from app.documents.files.domain import clean_filename
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
+from app.kernel.text.rich_text import RichText, has_own_blocks
 from app.kernel.text.swedish import join_words
 from app.reporting.annual_report import domain, queries
 from app.reporting.annual_report.domain import DocumentState, initiatives, outline
@@ -187,9 +189,15 @@ def review_initiative(
     pages = draft_of(session, document).pages
     facts = db.or_404({page.facts.id: page.facts for page in pages}.get(initiative_id))
     typed = {name: initiatives.normalise_text(text) for name, text in texts.items()}
-    edits = {name: text for name, text in typed.items() if text != facts.texts.get(name, "")}
+    edits = {
+        name: text
+        for name, text in typed.items()
+        if text != RichText.from_text(facts.texts.get(name, ""))
+    }
     earlier = document.initiative_reviews.get(str(initiative_id), {}).get("edits", {})
-    review = {"checksum": checksum or facts.checksum, "edits": edits}
+    review: dict[str, Any] = {"checksum": checksum or facts.checksum, "edits": edits}
+    if blocks := {name: text.blocks for name, text in edits.items() if has_own_blocks(text)}:
+        review["blocks"] = blocks
     document.initiative_reviews = {**document.initiative_reviews, str(initiative_id): review}
     replaced = [
         (initiatives.TEXT_HEADINGS[name], text)

@@ -9,6 +9,8 @@ from app.funding.figures.domain import GENDERS, Gender, exhibits
 from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table, Unit
 from app.funding.figures.domain.showing import HIDDEN, number, percent
 from app.kernel.core.money import NBSP
+from app.kernel.text.notation import Block, shift_formats
+from app.kernel.text.rich_text import RichText, has_own_blocks
 from app.kernel.text.swedish import join_words, pluralize
 from app.reporting.indicators.domain import Ask, KeyFigure, Share, entries
 from app.reporting.indicators.domain.hiding import Margin, Origin
@@ -198,7 +200,7 @@ class Report:
         return [entries.per_cent(one) for one in named if one not in shown]
 
     def _comment(self, key: str) -> list[str]:
-        return [f"**Kommentar:** {self.comments[key]}"] if self.comments.get(key) else []
+        return [_label_comment(self.comments[key])] if self.comments.get(key) else []
 
     def _summary(self) -> Iterator[str]:
         now, before = self.now, self.before
@@ -360,3 +362,17 @@ def _responded(turnout: Turnout, earlier: Turnout | None, margin: Margin) -> tup
         _share(rate),
         _share(turnout.national) if whole else Cell(""),
     )
+
+
+def _label_comment(comment: str) -> str:
+    """Put "Kommentar:" in bold first in the opening paragraph, or above anything else."""
+    label = "Kommentar:"
+    if not has_own_blocks(comment):
+        return f"**{label}** {comment}"
+    opening: Block = {"stycke": label, "utseende": [{"fran": 0, "till": len(label), "fet": True}]}
+    blocks = list(comment.blocks)
+    if "stycke" in blocks[0] and "tabell" not in blocks[0]:
+        first = blocks.pop(0)
+        opening["stycke"] += f" {first['stycke']}"
+        opening["utseende"] += shift_formats(first.get("utseende", ()), len(label) + 1)
+    return RichText.from_blocks([opening, *blocks])

@@ -16,6 +16,7 @@ from openxml_audit import OpenXmlValidator
 
 from app.documents.kinds import KALLELSE, PROTOKOLL
 from app.documents.word import Properties, parse_prose, parse_prose_lines, render
+from app.kernel.text.rich_text import RichText
 from tests.unit.documents.word.small_word import filled, p, texts, word, xpath
 
 ROOT = Path(__file__).parents[4]
@@ -138,3 +139,25 @@ def test_a_table_of_heads_alone_is_printed():
     path = "//w:tbl[w:tblPr/w:tblCaption/@w:val='Tabell: Plats, Tid, Lokal']/w:tr/w:tc"
     cells = docx.Document(BytesIO(content)).element.xpath(path)
     assert [cell.xpath("string(.)") for cell in cells] == ["Plats", "Tid", "Lokal"]
+
+
+def test_letters_are_a_list_of_their_own_and_a_number_after_them_starts_another():
+    points = [
+        {"punkt": "Förlänga", "nummer": 1, "bokstav": True},
+        {"punkt": "Avsluta", "nummer": 2, "bokstav": True},
+        {"punkt": "Tredje", "nummer": 3},
+    ]
+    document = docx.Document(
+        BytesIO(made(KALLELSE, False, "bakgrund", RichText.from_blocks(points)))
+    )
+    numbering = document.part.numbering_part.element
+
+    def read_label(point):
+        [instance] = document.element.xpath(f"//w:p[.//w:t = '{point['punkt']}']//w:numId/@w:val")
+        [abstract] = numbering.xpath(f"w:num[@w:numId = {instance}]/w:abstractNumId/@w:val")
+        level = f"w:abstractNum[@w:abstractNumId = {abstract}]/w:lvl[1]"
+        return instance, *numbering.xpath(f"{level}/w:numFmt/@w:val | {level}/w:lvlText/@w:val")
+
+    first, second, third = map(read_label, points)
+    assert first == second
+    assert (first[1:], third[1:]) == (("lowerLetter", "%1)"), ("decimal", "%1."))

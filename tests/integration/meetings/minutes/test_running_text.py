@@ -13,6 +13,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.models import MemberOrganisation
 from app.documents.word import parse_prose
 from app.documents.word.prose import parse_table
+from app.kernel.text.rich_text import RichText
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.queries import agenda as item_queries
@@ -147,7 +148,7 @@ def test_the_minutes_that_release_1_froze_are_read_as_it_read_them(app, held, sh
     frozen = [one["bakgrund"] for one in version.file_version.data["paragrafer"]]
 
     now = queries.minutes_whole(session, meeting.id).paragraphs
-    blocks = [parse_prose(one.background, marked=one.marked_up) for one in now]
+    blocks = [parse_prose(one.background) for one in now]
     assert blocks == [OLD_READING, *frozen[1:]]
 
 
@@ -173,7 +174,7 @@ def test_notes_hold_points_tables_and_words_with_a_look(held, as_user, world):
 
 def test_notes_and_background_stored_before_keep_their_reading_when_the_other_is_written(held):
     store_before(held)
-    held.row().notes = OLD
+    held.row().notes_words = OLD
     held.session.flush()
     assert notes_of(held) == OLD.split("\n")
 
@@ -183,3 +184,38 @@ def test_notes_and_background_stored_before_keep_their_reading_when_the_other_is
     store_before(held)
     write(held, notes="Nya **ord**")
     assert of(held) == OLD_READING
+
+
+LETTERS = [
+    {"stycke": "Kansliet förordar b", "utseende": [{"fran": 18, "till": 19, "fet": True}]},
+    {"punkt": "Förlänga", "nummer": 1, "bokstav": True},
+    {"punkt": "Avsluta", "nummer": 2, "bokstav": True},
+    {"stycke": "- 120 000 kr"},
+]
+WRITTEN = RichText.from_blocks(LETTERS)
+
+
+def test_blocks_follow_the_paragraph_into_the_file_and_must_fit_its_words(held):
+    write(held, WRITTEN, notes=WRITTEN)
+    document = json.loads(exchange.export_meeting(held.session, held.meeting.held_on))
+    paragraph = document["paragraphs"][held.about("Förlängning").place - 1]
+    assert paragraph["background_blocks"] == paragraph["notes_blocks"] == {"blocks": LETTERS}
+    assert list(exchange._running_texts(document)) == []
+
+    paragraph["background"], paragraph["notes_blocks"] = "Andra ord", {"blocks": [5]}
+    assert len(list(exchange._running_texts(document))) == 2
+
+
+def test_blocks_follow_an_item_that_is_copied_or_put_back(db_session, world):
+    meeting, actor = cycle.summoned(db_session, world), cycle.office(world)
+    at = {"actor": actor, "meeting": meeting}
+    item = agenda.add_item(db_session, **at, heading="Lokal", background=WRITTEN)
+    waiting.copy_item(db_session, **at, item_id=item.id)
+    agenda.remove_item(db_session, **at, item_id=item.id)
+    [entry] = item_queries.removed(db_session, meeting.id)
+    restoring.put_back(db_session, **at, entry_id=entry.id)
+
+    rows = item_queries.agenda(db_session, meeting.id)
+    assert [row.blocks for row in rows if row.heading == "Lokal"] == [LETTERS, LETTERS]
+    open_meeting(db_session, **at)
+    assert read(db_session, meeting).count(LETTERS) == 2

@@ -13,7 +13,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from app.documents.word import NotWordError, Properties, TemplateError, Vocabulary, render
-from app.documents.word.vocabulary import Empty, Flag, Group, Rows, Text, clean_text
+from app.documents.word.vocabulary import Empty, Flag, Group, Rows, Text
+from app.kernel.text.cleaning import remove_unprintable
 from tests.unit.documents.word.small_word import (
     PROPERTIES,
     filled,
@@ -357,8 +358,8 @@ TEMPLATE = word(p("{{rubrik}}"), p("i rad {{rubrik}} slut"), table(row("{{gaster
 @given(st.text(st.characters(codec=None), max_size=200))
 def test_any_text_survives_the_round_trip_as_text(text: str) -> None:
     made = texts(filled(TEMPLATE, {"rubrik": text, "gaster": [{"namn": text}]}, WORDS).content)
-    lines = [line for line in clean_text(text).split("\n") if line.strip()] or ["—"]
-    inline = clean_text(text) if clean_text(text).strip() else "—"
+    lines = [line for line in remove_unprintable(text).split("\n") if line.strip()] or ["—"]
+    inline = remove_unprintable(text) if remove_unprintable(text).strip() else "—"
     assert made == [*lines, f"i rad {inline} slut", *lines]
 
 

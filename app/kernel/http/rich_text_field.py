@@ -1,0 +1,113 @@
+"""The form field for running text: plain words in a textarea, their look in a hidden tree."""
+
+import json
+from typing import Any
+
+from wtforms.utils import unset_value
+from wtforms.validators import StopValidation
+
+from app.kernel.http.fields import LongTextField
+from app.kernel.text import cleaning, editor_tree
+from app.kernel.text.notation import Block, Notation
+from app.kernel.text.rich_text import RichText
+
+TREE_SUFFIX = "-tree"
+MAX_COLUMNS = 30
+MAX_CELLS = 5000  # of one table
+MAX_FORMATS = 2000  # bold, italic and linked ranges in one paragraph or table
+_MAX_TREE_LENGTH = 3_000_000  # characters of JSON
+_UNREADABLE = (
+    "Formateringen gick inte att läsa. Texten finns kvar. Spara igen för att spara den utan "
+    "formatering."
+)
+_TOO_LARGE = (
+    f"En tabell får ha högst {MAX_COLUMNS} kolumner och {MAX_CELLS} celler. Dela upp den eller "
+    "lägg den som bilaga."
+)
+_TOO_MANY_FORMATS = "Ett stycke eller en tabell har för mycket formatering. Dela upp texten."
+
+
+class RichTextField(LongTextField):
+    """Text with headings, lists, tables, links and emphasis. Its data is a ``RichText``.
+
+    The posted words decide what the text says. They keep the look that the posted tree gives them,
+    or without a tree the stored text (ADR 56).
+    """
+
+    data: str | None
+    object_data: str | None
+
+    def __init__(self, label: str, required: str | None = None, **kwargs: Any) -> None:
+        super().__init__(label, required, **kwargs)
+        self.limit: int = kwargs.get("limit") or self.default_limit
+        self.filters = ()  # they would return the words alone
+        self._posted_tree = self._problem = ""
+
+    @property
+    def tree_name(self) -> str:
+        return f"{self.name}{TREE_SUFFIX}"
+
+    @property
+    def tree(self) -> str:
+        """The JSON that the editor opens with."""
+        if self._posted_tree and not isinstance(self.data, RichText):  # the words were refused
+            return self._posted_tree[:_MAX_TREE_LENGTH]
+        tree = editor_tree.build_tree(self._text.blocks)
+        return json.dumps(tree, ensure_ascii=False, separators=(",", ":"))
+
+    @property
+    def _text(self) -> RichText:
+        return RichText.from_text(self.data or "", Notation.NONE)
+
+    def _value(self) -> str:
+        return self._text.words
+
+    def process(self, formdata: Any, data: Any = unset_value, extra_filters: Any = None) -> None:
+        self._posted_tree = formdata.get(self.tree_name, "") if formdata else ""
+        self._problem = ""
+        super().process(formdata, data, extra_filters)
+
+    def process_data(self, value: str | None) -> None:
+        self.data = value and RichText.from_text(value)
+
+    def process_formdata(self, valuelist: list[Any]) -> None:
+        if not valuelist:
+            return
+        stored, words = self._text, _clean_words(valuelist[0])
+        if len(words) > self.limit:  # refused at once, as it was posted
+            self.data = words
+            return
+        shown = self._read_tree() if self._posted_tree else stored
+        if words == stored and shown.normalized == stored.normalized:
+            return  # older text, posted with its signs
+        text = shown.retype(words)
+        if text.normalized != stored.normalized or text != cleaning.remove_unprintable(text):
+            self.data = text
+            self._problem = self._problem or next(filter(None, map(_check_size, text.blocks)), "")
+
+    def _read_tree(self) -> RichText:
+        try:
+            if len(self._posted_tree) <= _MAX_TREE_LENGTH:
+                return RichText.from_blocks(editor_tree.parse_tree(json.loads(self._posted_tree)))
+        except (ValueError, RecursionError):
+            pass
+        self._problem = _UNREADABLE
+        return RichText()
+
+    def pre_validate(self, _form: Any) -> None:
+        if self._problem:
+            raise StopValidation(self._problem)
+
+
+def _clean_words(text: str) -> str:
+    """Normalize as other text, but keep tabs at the ends: they are empty cells."""
+    return cleaning.clean_text(f".{text} .")[1:-1].strip(" \n") if text.strip() else ""
+
+
+def _check_size(block: Block) -> str:
+    if "tabell" in block:
+        rows = block["stycke"].split("\n")
+        columns = rows[0].count("\t") + 1
+        if columns > MAX_COLUMNS or columns * len(rows) > MAX_CELLS:
+            return _TOO_LARGE
+    return _TOO_MANY_FORMATS if len(block.get("utseende", ())) > MAX_FORMATS else ""

@@ -1,0 +1,192 @@
+"""Convert between blocks and the tree that the editor in the browser works on (ADR 56). Pure.
+
+The tree is ProseMirror's JSON for the schema in ``static/js/writing-schema.js``. Positions are
+counted here, since the browser counts some letters as two.
+"""
+
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import groupby
+from typing import Any
+
+from app.kernel.text.cleaning import clean_inline
+from app.kernel.text.notation import MAX_LIST_DEPTH, Block, is_valid_link, normalize_link
+
+Node = dict[str, Any]
+Marks = tuple[str, bool, bool]  # link, bold, italic
+Letter = tuple[str, Marks]
+
+_NODE_TYPES = {"stycke": "paragraph", "mellanrubrik": "heading", "punkt": "point"}
+_KINDS = {node_type: kind for kind, node_type in _NODE_TYPES.items()}
+_FORMAT_KEYS = ("lank", "fet", "kursiv")  # in the order of Marks
+_PLAIN: Marks = ("", False, False)
+_MAX_NUMBER = 9999
+
+
+class InvalidTreeError(ValueError):
+    """The tree is not one that the editor makes."""
+
+
+def get_kind(block: Block) -> str:
+    """Return the key that holds a block's text."""
+    [kind] = _NODE_TYPES.keys() & block.keys()
+    return kind
+
+
+def build_tree(blocks: Iterable[Block]) -> Node:
+    return {"type": "doc", "content": [_build_node(block) for block in blocks]}
+
+
+def _build_node(block: Block) -> Node:
+    kind = get_kind(block)
+    letters = _list_letters(block[kind], block.get("utseende", ()))
+    if "tabell" in block:
+        rows = [
+            {"type": "row", "content": [_build_cell(cell) for cell in _split(line, "\t")]}
+            for line in _split(letters, "\n")
+        ]
+        return {"type": "table", "attrs": {"head": block["tabell"]["rubrikrad"]}, "content": rows}
+    node = _build_text_node(_NODE_TYPES[kind], letters)
+    if kind == "punkt":
+        list_type = "letter" if "bokstav" in block else "number" if "nummer" in block else "bullet"
+        level, number = block.get("niva", 0), block.get("nummer")
+        node["attrs"] = {"level": level, "list": list_type, "number": number}
+    return node
+
+
+def _list_letters(text: str, formats: Iterable[Block]) -> list[Letter]:
+    columns: dict[str, list[Any]] = {
+        key: [plain] * len(text) for key, plain in zip(_FORMAT_KEYS, _PLAIN, strict=True)
+    }
+    for fmt in formats:
+        span = slice(fmt["fran"], fmt["till"])
+        for key in fmt.keys() & columns.keys():
+            columns[key][span] = [fmt[key]] * len(text[span])
+    return list(zip(text, zip(*columns.values(), strict=True), strict=True))
+
+
+def _split(letters: Iterable[Letter], separator: str) -> list[list[Letter]]:
+    parts: list[list[Letter]] = [[]]
+    for letter in letters:
+        if letter[0] == separator:
+            parts.append([])
+        else:
+            parts[-1].append(letter)
+    return parts
+
+
+def _build_cell(letters: Iterable[Letter]) -> Node:
+    return {"type": "cell", "content": [_build_text_node("paragraph", letters)]}
+
+
+def _build_text_node(node_type: str, letters: Iterable[Letter]) -> Node:
+    runs = []
+    for (link, bold, italic), run in groupby(letters, lambda letter: letter[1]):
+        marks: list[Node] = [{"type": "link", "attrs": {"href": link}}] if link else []
+        marks += [{"type": name} for name, is_on in (("bold", bold), ("italic", italic)) if is_on]
+        text = "".join(character for character, _ in run)
+        runs.append({"type": "text", "text": text, **({"marks": marks} if marks else {})})
+    return {"type": node_type, **({"content": runs} if runs else {})}
+
+
+def parse_tree(tree: Any) -> list[Block]:
+    """Return the blocks of a tree from outside, without the empty ones.
+
+    Raises:
+        InvalidTreeError: for an unknown node, mark or attribute value, or a forbidden link.
+    """
+    try:
+        blocks = map(_parse_node, _get_children(tree, "doc"))
+        return [block for block in blocks if block[get_kind(block)].strip()]
+    except (AttributeError, KeyError, TypeError, ValueError) as error:
+        raise InvalidTreeError from error
+
+
+def _get_children(node: Node, node_type: str) -> list[Node]:
+    if node["type"] != node_type:
+        raise ValueError(node["type"])
+    return list(node.get("content", ()))
+
+
+def _parse_node(node: Node) -> Block:
+    if node["type"] == "table":
+        letters = _join(map(_join_cells, _parse_rows(node)), "\n")
+        head = {"rubrikrad": bool(node["attrs"]["head"])}
+        return _build_block("stycke", letters) | {"tabell": head}
+    block = _build_block(_KINDS[node["type"]], _parse_letters(node, node["type"]))
+    return block | _parse_point(node["attrs"]) if "punkt" in block else block
+
+
+def _parse_rows(table: Node) -> list[list[list[Letter]]]:
+    rows = [
+        [_parse_cell(cell) for cell in _get_children(row, "row")]
+        for row in _get_children(table, "table")
+    ]
+    if len(set(map(len, rows))) > 1:
+        raise ValueError("rows of different lengths")
+    return rows
+
+
+def _parse_cell(cell: Node) -> list[Letter]:
+    [paragraph] = _get_children(cell, "cell")
+    letters = _parse_letters(paragraph, "paragraph")
+    return [(character.replace("\t", " "), marks) for character, marks in letters]
+
+
+def _join_cells(cells: Iterable[list[Letter]]) -> list[Letter]:
+    return _join(cells, "\t")
+
+
+def _join(parts: Iterable[list[Letter]], separator: str) -> list[Letter]:
+    return [letter for part in parts for letter in ((separator, _PLAIN), *part)][1:]
+
+
+def _parse_point(attrs: Node) -> Block:
+    level, number = range(MAX_LIST_DEPTH).index(attrs["level"]), attrs["number"]
+    look: Block = {}
+    if attrs["list"] != "bullet":
+        lowest = {"number": 0, "letter": 1}[attrs["list"]]
+        if type(number) is not int or not lowest <= number <= _MAX_NUMBER:
+            raise ValueError(number)
+        look = {"nummer": number, **({"bokstav": True} if attrs["list"] == "letter" else {})}
+    return look | ({"niva": level} if level else {})
+
+
+def _parse_letters(node: Node, node_type: str) -> list[Letter]:
+    """Return the letters of a paragraph, heading or point, without spaces at the ends."""
+    letters: list[Letter] = []
+    for run in _get_children(node, node_type):
+        marks = _parse_marks(run.get("marks", ()))
+        letters += [(character, marks) for character in clean_inline(run["text"])]
+    text = "".join(character for character, _ in letters)
+    return letters[len(text) - len(text.lstrip()) : len(text.rstrip())]
+
+
+def _parse_marks(marks: Iterable[Node]) -> Marks:
+    by_type = {mark["type"]: mark for mark in marks}
+    link = by_type["link"]["attrs"]["href"] if "link" in by_type else ""
+    if link and not is_valid_link(link):
+        link = normalize_link(link)  # letters outside ASCII are encoded
+    if by_type.keys() - {"link", "bold", "italic"} or (link and not is_valid_link(link)):
+        raise ValueError(by_type)
+    return link or "", "bold" in by_type, "italic" in by_type
+
+
+def _build_block(kind: str, letters: Sequence[Letter]) -> Block:
+    formats = sorted(_list_formats(letters), key=lambda fmt: fmt["fran"])
+    text = "".join(character for character, _ in letters)
+    return {kind: text, **({"utseende": formats} if formats else {})}
+
+
+def _list_formats(letters: Sequence[Letter]) -> Iterator[Block]:
+    for index, key in enumerate(_FORMAT_KEYS):
+        start = 0
+        for value, run in groupby(marks[index] for _, marks in letters):
+            end = start + len(list(run))
+            if value:
+                yield {"fran": start, "till": end, key: value}
+            start = end
+
+
+def normalize_blocks(blocks: Iterable[Block]) -> list[Block]:
+    """Return the one form that blocks which print alike have after a trip through the tree."""
+    return parse_tree(build_tree(blocks))

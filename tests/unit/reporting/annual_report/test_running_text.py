@@ -1,0 +1,36 @@
+"""Text from the editor keeps its blocks through fields, notes, secrecy and freezing."""
+
+from datetime import date
+
+from app.funding.figures.domain import keeping, prose
+from app.funding.figures.domain.exhibits import Chapter, WholeDocument
+from app.kernel.text.rich_text import RichText
+from app.reporting.annual_report.domain import initiatives, notes
+
+DEFICIT = {"stycke": "- 120 000 kr för 2*12 mån*4"}
+TEXT = RichText.from_blocks(
+    [
+        DEFICIT,
+        {"mellanrubrik": "Not 9 Hyra"},
+        {"stycke": "{{ar}} för Bron", "utseende": [{"fran": 0, "till": 6, "fet": True}]},
+    ]
+)
+
+
+def test_fields_are_filled_and_notes_split_without_reading_any_sign():
+    filled = prose.filled(TEXT, {"ar": prose.ProseField("ar", "Året", "2026")})
+    comment, [note] = notes.split_notes(initiatives.mask_names(filled, ["Bron"]))
+    assert comment.blocks == [DEFICIT]
+    assert note.heading == "Not 9 Hyra"
+    assert note.parts[0].blocks == [
+        {
+            "stycke": "2026 för Insats med sekretess",
+            "utseende": [{"fran": 0, "till": 4, "fet": True}],
+        }
+    ]
+
+
+def test_a_frozen_document_keeps_blocks_beside_older_text():
+    paper = WholeDocument("Slag", "Titel", date(2026, 1, 1), (Chapter("Ett", (TEXT, "- Äldre")),))
+    written, older = keeping.read(keeping.written(paper)).chapters[0].parts
+    assert (written.blocks, type(older)) == (TEXT.blocks, str)
