@@ -8,7 +8,7 @@
 const wanted = [
   ["[data-error-summary]", "./errors.js"],
   ["textarea[data-grow]", "./grow.js"],
-  ["textarea[data-paste]", "./paste.js"],
+  ["running-text", "./writing.js"],
   ["textarea[data-fields]", "./fields.js"],
   ["[data-clauses]", "./clauses.js"],
   ["[data-clauses]:has(tbody[data-rows]), .form-rows[data-clauses]", "./cells.js"],
@@ -54,9 +54,9 @@ export async function enliven(part) {
   const found = wanted
     .map(([selector, path]) => ({ path, elements: [...(part.matches?.(selector) ? [part] : []), ...part.querySelectorAll(selector)] }))
     .filter(({ elements }) => elements.length > 0);
-  const begin = ({ path, elements }) => elements.forEach((element) => loaded.get(path)?.start(element));
+  const begin = ({ path, elements }) => elements.map((element) => loaded.get(path)?.start(element));
   const later = found.filter(({ path }) => !loaded.has(path));
-  found.filter(({ path }) => loaded.has(path)).forEach(begin);
+  const started = found.filter(({ path }) => loaded.has(path)).flatMap(begin);
   await Promise.allSettled(later.map(async ({ path }) => loaded.set(path, await import(path))));
-  later.forEach(begin);
+  await Promise.allSettled([...started, ...later.flatMap(begin)]); // an editor starts when its library has come
 }

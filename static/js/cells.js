@@ -4,7 +4,7 @@
  * left out, since the page has its own. What was left out is said under the list.
  * @module cells
  */
-import { bodyOf, cellsOf } from "./clipboard.js";
+import { bodyOf, gridOf } from "./clipboard.js";
 import { choiceOf, choose, fitted, unchoose } from "./fits.js";
 import { byPhase, columns, isSumOf, namePeriods, NOTHING, NUMBER, sorted } from "./ledger.js";
 
@@ -39,7 +39,7 @@ function rowsOf(carried) {
   const table = body.querySelector("table");
   body.querySelectorAll("p, li, br").forEach((end) => end.after(" "));
   const isAll = table?.querySelector("td p") && table.textContent.trim() === body.textContent.trim();
-  const rows = isAll ? cellsOf(table, (cell) => cell.textContent ?? "").filter((row) => row.some(Boolean)) : [];
+  const rows = isAll ? gridOf(table, (cell) => cell.textContent.replace(/\s+/g, " ").trim(), "").filter((row) => row.some(Boolean)) : [];
   return withoutNumbers(rows.some((row) => row.length > 1) ? rows : read(carried.getData("text/plain")));
 }
 

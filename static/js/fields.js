@@ -9,6 +9,9 @@ export function start(text) {
   const box = document.getElementById(text.dataset.fields);
   const list = box.querySelector("select");
   const insert = () => {
+    const editor = text.closest("running-text")?.editor;
+    editor?.insertText(list.value);
+    if (editor) return;
     text.focus();
     if (document.execCommand("insertText", false, list.value)) return; // so that it can be undone
     text.setRangeText(list.value, text.selectionStart, text.selectionEnd, "end");

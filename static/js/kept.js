@@ -6,6 +6,7 @@
  */
 import { NEVER_KEPT, restore } from "./restoring.js";
 import { say } from "./saying.js";
+import { describeLook } from "./words.js";
 
 /** @typedef {{saved: string, version?: string, seen?: string, to?: string, fields: [string, string][]}} Copy */
 
@@ -53,7 +54,8 @@ const UNSEEN = /[\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u2064\ufeff]/g;
  * @param {[string, string][]} fields
  */
 const trimmed = (fields) => JSON.stringify(
-  fields.map(([name, value]) => [name, value.normalize("NFC").replace(UNSEEN, "").replace(/\s+/g, " ").trim()])
+  fields.map(([name, value]) => [name, name.endsWith("-tree") ? describeLook(value) : value])
+    .map(([name, value]) => [name, value.normalize("NFC").replace(UNSEEN, "").replace(/\s+/g, " ").trim()])
     .filter(([, value]) => value !== ""),
 );
 

@@ -12,7 +12,7 @@ import { restart, tick } from "./timer.js";
 
 const AGAIN = 5000;
 const PATIENCE = 15_000;
-const FIELDS = "input, select, textarea";
+const FIELDS = "input, select, textarea, running-text";
 const KEYS = { ArrowLeft: "previous", PageUp: "previous", ArrowRight: "next", PageDown: "next" };
 
 /** @param {HTMLElement} room */

@@ -16,7 +16,7 @@ import { released } from "./released.js";
 import { say } from "./saying.js";
 
 const NO_CONTACT = "Ingen kontakt med Klubba. Det du skriver sparas på den här enheten.";
-const FOCUSABLE = "a[href], button, select, textarea, summary, input:not([type=hidden])";
+const FOCUSABLE = "a[href], button:not([role=toolbar] *), select, textarea:not([hidden]), [contenteditable], summary, input:not([type=hidden])";
 
 /** @param {Element} element */
 const isBeingWritten = (element) => element.contains(document.activeElement)

@@ -85,9 +85,9 @@ def test_two_people_who_write_the_same_paragraph_see_both_texts(
 
     helena.told("Jonas Ekberg sparade före dig")
     helena.told("Frågan tas upp igen i maj.")
-    expect(helena.page.get_by_label("Din text")).to_have_value("Styrelsen tackar LSG.")
+    expect(helena.page.get_by_label("Din text")).to_have_text("Styrelsen tackar LSG.")
     helena.link("Ta deras text", "Protokoll")
-    expect(helena.field(NOTES)).to_have_value("Frågan tas upp igen i maj.")
+    expect(helena.field(NOTES)).to_have_text("Frågan tas upp igen i maj.")
     expect(helena.page.get_by_text("som inte hann sparas")).to_have_count(0)
 
 
@@ -106,7 +106,7 @@ def test_ones_own_text_can_replace_the_other_and_the_other_is_still_in_the_event
 
     helena.goto(f"{EDITOR}/8")
 
-    expect(helena.field(NOTES)).to_have_value("Styrelsen tackar LSG.")
+    expect(helena.field(NOTES)).to_have_text("Styrelsen tackar LSG.")
     expect(helena.page.get_by_text("som inte hann sparas")).to_have_count(0)
     helena.page.get_by_text("Så här stod det innan").first.click()
     helena.told("Frågan tas upp igen i maj.")
@@ -140,7 +140,7 @@ def test_a_login_that_lapses_while_writing_costs_no_word(open_house, app, at_the
         helena.press("Spara")
 
     helena.goto(f"{EDITOR}/8")
-    expect(helena.field(NOTES)).to_have_value("Styrelsen tackar LSG för rapporten.")
+    expect(helena.field(NOTES)).to_have_text("Styrelsen tackar LSG för rapporten.")
     expect(helena.page.get_by_text("som inte hann sparas")).to_have_count(0)
 
 
@@ -153,14 +153,14 @@ def test_what_is_written_without_net_is_saved_when_it_is_back(open_house, at_the
     helena.fill(NOTES, "Skrivet på tåget.")
     expect(state(helena)).to_have_text("Ingen kontakt – sparat på den här enheten")
     helena.page.get_by_role("button", name="Spara", exact=True).click()  # stays on the page
-    expect(helena.field(NOTES)).to_have_value("Skrivet på tåget.")
+    expect(helena.field(NOTES)).to_have_text("Skrivet på tåget.")
     assert len(copies(helena)) == 1
 
     helena.context.set_offline(False)
     expect(state(helena)).to_have_text(acts.SAVED)
     assert copies(helena) == []
     helena.page.reload()
-    expect(helena.field(NOTES)).to_have_value("Skrivet på tåget.")
+    expect(helena.field(NOTES)).to_have_text("Skrivet på tåget.")
 
 
 def test_the_minutes_are_written_with_the_keyboard_alone(open_house, at_the_meeting):
@@ -281,7 +281,7 @@ def test_a_file_of_50_mb_is_refused_with_advice_and_costs_no_text(
     expect(helena.field("Titel")).to_have_value("Årsredovisningen")
     expect(helena.page.get_by_role("cell", name="Årsredovisningen")).to_have_count(0)
     helena.page.go_back()
-    expect(helena.field("Bakgrund")).to_have_value("Revisorn har lämnat sin berättelse.")
+    expect(helena.field("Bakgrund")).to_have_text("Revisorn har lämnat sin berättelse.")
 
 
 def test_nobody_attests_twice(open_house, clock):

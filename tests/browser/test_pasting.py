@@ -1,49 +1,71 @@
-"""Text pasted from other programs keeps its lists, tables, links and emphasis."""
+"""The editor for running text: what is typed or pasted is what is stored, and the rest is named."""
 
 from __future__ import annotations
 
 from typing import Any
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Locator, Page, expect
+from sqlalchemy import select
+from sqlalchemy.orm import Session
 
+from app.kernel.text.editor_tree import parse_tree
+from app.meetings.minutes.models import Paragraph
 from tests.browser.acts import SAVED
 from tests.browser.meetings.test_minutes_editor import WRITE, open_meeting, secretary
 
-WORD = """<html><head><style>p {margin: 0}</style></head><body><!--StartFragment-->
-<h2>Utfall<o:p></o:p></h2>
-<p class=MsoNormal>Se <b>hela
-utfallet</b> på <a href="https://x.example/ar(1)">webben</a>.<o:p></o:p></p>
-<p class=MsoListParagraph style='mso-list:l0 level1 lfo1'><![if !supportLists]><span
-style='mso-list:Ignore'>·<span>&nbsp;&nbsp; </span></span><![endif]>Insatser</p>
-<p class=MsoListParagraph style='mso-list:l0 level2 lfo1'><span style='mso-list:Ignore'>o<span>
-&nbsp; </span></span>Arena <i>Ungdom</i></p>
-<p class=MsoListParagraph style='mso-list:l1 level1 lfo2'><span style='mso-list:Ignore'>2.<span>
-&nbsp; </span></span>Två</p>
-<table><tr><td><p>Post</p></td><td><p>Budget</p></td></tr>
-<tr><td><p>Lön</p></td><td><p align=right>1&nbsp;100</p></td></tr></table>
-<!--EndFragment--></body>
-"""
-WEB = """<div><b style="font-weight:normal">
-<p>Ett <span style="font-weight:700">fetare </span>ord</p>
-<ul><li>a<ol><li>b</li><li><p>c</p></li></ol></li></ul></b><script>alert(1)</script></div>"""
-SPANNING = """<p><s><del>Styrgruppen</del></s><ins>Utskottet</ins> föreslår</p><table>
-<tr><td rowspan=2>Post</td><td colspan=2>Belopp</td><td rowspan=2>Not</td></tr>
-<tr><td>2026</td><td>2027</td></tr><tr><td>Lön</td><td>1</td><td>2</td><td>a</td></tr></table>"""
-PASTE = """(area, [html, text]) => {
-  const carried = new DataTransfer();
-  carried.setData("text/plain", text);
-  if (html) carried.setData("text/html", html);
-  const about = {clipboardData: carried, bubbles: true, cancelable: true};
-  area.focus();
-  area.select();
-  return area.dispatchEvent(new ClipboardEvent("paste", about));
+
+def word_point(label: str, text: str, level: int = 1) -> str:
+    return (
+        f"<p class=MsoListParagraphCxSpMiddle style='text-indent:-18.0pt;mso-list:l0 level{level} "
+        f"lfo1'><![if !supportLists]><span><span\nstyle='mso-list:Ignore'>{label}<span "
+        "style='font:7.0pt \"Times New Roman\"'>&nbsp;&nbsp;\n</span></span></span><![endif]>"
+        f"{text}<o:p></o:p></p>\n"
+    )
+
+
+WORD = f"""<html><head><meta name=ProgId content=Word.Document><style><!--
+ /* Style Definitions */ span.Dold {{mso-style-name:Dold; display:none; mso-hide:all;}}
+ span.msoDel {{text-decoration:line-through; color:red;}} --></style></head>
+<body lang=SV style='tab-interval:65.2pt'><!--StartFragment--><h2>Utfall<o:p></o:p></h2>
+<p class=MsoNormal><b>Sam</b><b><span style='color:black'>ordning</span></b> <a
+style='mso-comment-reference:AE_1'>föreslår</a><span class=MsoCommentReference><![if
+!supportAnnotations]><a class=msocomanchor href="#_msocom_1">[AE1]</a><![endif]><span
+style='mso-special-character:comment'>&nbsp;</span></span> <s>600</s><s>&nbsp;000</s> 450 000 kr
+<span class=Dold>hemligt </span>till 45<sup>1</sup> på <a
+href="https://x.example/år(1)">webben</a><img src="file:///C:/clip_image002.png">.</p>
+{word_point("a)", "Förlänga")}{word_point("o", "i <i>tre</i> år", 2)}{word_point("b)", "Avsluta")}
+{word_point("3.", "Tre")}{word_point("3.1", "Del", 2)}{word_point("II.", "Två")}
+<p class=MsoNormal>- 120 000 kr<br>2*12*40 000</p>
+<table><tr><td><p><b>Post</b></p></td><td><p><b>Vem</b></p></td></tr>
+<tr><td><p>Lön</p><p>och OB</p></td><td><p>Ada</p></td></tr></table><p><o:p>&nbsp;</o:p></p>
+<table><tr><td><p>A</p></td><td><p>B</p></td></tr></table>
+<div style='mso-element:comment-list'><div style='mso-element:comment'>
+<p class=MsoCommentText>Stryk detta</p></div></div><!--EndFragment--></body></html>"""
+EXCEL = """<html><head><style><!--table {mso-displayed-decimal-separator:"\\,";}
+.xl65 {font-weight:700;} .xl66 {text-decoration:line-through;} --></style></head><body><table>
+<!--StartFragment--><col width=64><col width=0 style='display:none'><col width=64 span=2>
+<tr><td rowspan=2 class=xl65>Post</td><td>Lön för Eva</td><td colspan=2 class=xl65>Belopp</td></tr>
+<tr><td></td><td>2026</td><td>2027</td></tr>
+<tr height=0 style='display:none'><td>Reserv</td><td></td><td>9</td><td>9</td></tr>
+<tr><td>Hyra</td><td>1</td><td class=xl66>5</td><td align=right>-120 000</td></tr>
+<!--EndFragment--></table></body></html>"""
+OUTLOOK = """<style>@list l1:level1 {mso-level-text:"%1\\)";}</style><b style="font-weight:normal">
+<table><tr><td><div>Ett <span style="font-weight:700">fetare </span>ord</div>
+<ul><li>a<ol start=2 style="list-style-type:lower-alpha"><li>b</li><li><p>c</p></li></ol></li></ul>
+<ol type=I><li>Ett</li></ol><ol><li style='mso-list:l1 level1 lfo1'>Först</li></ol>
+<p><a href="javascript:alert(1)">Ingen länk</a></p></td></tr></table></b><script>x</script>"""
+PASTE = """(editor, [html, text]) => {
+  const clipboardData = new DataTransfer();
+  clipboardData.setData("text/plain", text);
+  if (html) clipboardData.setData("text/html", html);
+  const options = {clipboardData, bubbles: true, cancelable: true};
+  editor.dispatchEvent(new ClipboardEvent("paste", options));
 }"""
 
 
 @pytest.fixture
 def page(live_server: Any, open_page: Any, enter: Any, app: Any) -> Page:
-    """Return the editor of the minutes."""
     opened: Page = open_page(live_server(open_meeting))
     enter(opened, secretary(app))
     opened.goto(WRITE)
@@ -51,29 +73,116 @@ def page(live_server: Any, open_page: Any, enter: Any, app: Any) -> Page:
     return opened
 
 
-def test_what_is_pasted_from_word_and_the_web_becomes_signs_and_is_saved(page):
-    field = page.get_by_label("Bakgrund")
+def get_host(page: Page) -> Locator:
+    return page.locator("running-text:has([name=background])")
 
-    assert field.evaluate(PASTE, [WORD, "utan tecken"]) is False
-    expect(field).to_have_value(
-        "# Utfall\nSe **hela utfallet** på [webben](https://x.example/ar%281%29).\n- Insatser\n"
-        "  - Arena _Ungdom_\n2. Två\nPost\tBudget\nLön\t1 100"
-    )
+
+def paste(page: Page, html: str, text: str = "ord") -> None:
+    """Paste in place of the whole text."""
+    editor = get_host(page).get_by_role("textbox")
+    editor.press("Control+a")
+    editor.evaluate(PASTE, [html, text])
+
+
+def read_blocks(page: Page) -> list[dict]:
+    field = get_host(page).locator("[name=background-tree]")
+    return parse_tree(field.evaluate("field => JSON.parse(field.value)"))
+
+
+def expect_saved(page: Page, app: Any) -> None:
+    """See that the server keeps the look, which it does only if it reads the words alike."""
+    expect(page.locator("form[data-unsaved]")).to_have_count(0)
     expect(page.get_by_text(SAVED).first).to_be_visible()
+    with Session(app.extensions["engine"]) as session:
+        stored = [row.background.normalized for row in session.scalars(select(Paragraph))]
+    assert read_blocks(page) in stored
 
-    field.evaluate(PASTE, [WEB, "utan tecken"])
-    expect(field).to_have_value("Ett **fetare** ord\n- a\n  1. b\n  2. c")
 
-
-def test_cells_stay_in_their_columns_and_what_was_struck_out_stays_away(page):
-    field = page.get_by_label("Bakgrund")
-    field.evaluate(PASTE, [SPANNING, "utan tecken"])
-    expect(field).to_have_value(
-        "Utskottet föreslår\nPost\tBelopp\t\tNot\n\t2026\t2027\t\nLön\t1\t2\ta"
+def test_a_paste_keeps_what_would_print_and_names_the_rest(page, app):
+    status = get_host(page).get_by_role("status")
+    paste(page, WORD)
+    assert read_blocks(page) == [
+        {"mellanrubrik": "Utfall"},
+        {
+            "stycke": "Samordning föreslår 450 000 kr till 45¹ på webben.",
+            "utseende": [
+                {"fran": 0, "till": 10, "fet": True},
+                {"fran": 43, "till": 49, "lank": "https://x.example/%C3%A5r(1)"},
+            ],
+        },
+        {"punkt": "Förlänga", "nummer": 1, "bokstav": True},
+        {"punkt": "i tre år", "utseende": [{"fran": 2, "till": 5, "kursiv": True}], "niva": 1},
+        {"punkt": "Avsluta", "nummer": 2, "bokstav": True},
+        {"punkt": "Tre", "nummer": 3},
+        *({"stycke": line} for line in ("3.1 Del", "II. Två", "- 120 000 kr", "2*12*40 000")),
+        {"stycke": "Post\tVem\nLön och OB\tAda", "tabell": {"rubrikrad": True}},
+        {"stycke": "A\tB", "tabell": {"rubrikrad": False}},
+    ]
+    expect(status).to_contain_text(
+        "kommentarer, dold text, bilder och överstruken text (”600 000”)"
     )
+    get_host(page).get_by_role("textbox").blur()
+    expect_saved(page, app)
+
+    paste(page, EXCEL)
+    table = "Post\t\tBelopp\t\n\t\t2026\t2027\nHyra\t\t\t-120 000"
+    assert read_blocks(page) == [{"stycke": table, "tabell": {"rubrikrad": True}}]
+    expect(status).to_contain_text("dold text, dolda rader och överstruken text (”5”)")
+    expect(page.get_by_role("cell", name="-120 000")).to_have_css("text-align", "right")
+
+    paste(page, OUTLOOK)
+    assert read_blocks(page) == [
+        {"stycke": "Ett fetare ord", "utseende": [{"fran": 4, "till": 11, "fet": True}]},
+        {"punkt": "a"},
+        {"punkt": "b", "nummer": 2, "bokstav": True, "niva": 1},
+        {"punkt": "c", "nummer": 3, "bokstav": True, "niva": 1},
+        *({"stycke": line} for line in ("I. Ett", "1) Först", "Ingen länk")),
+    ]
+    expect(status).to_be_empty()
+
+    paste(page, "", '\tBelopp\r\n"Lön\nsamordnare"\t100\tpreliminärt\r\n\r\n- 120 000 kr\r\n')
+    from_plain_text = [
+        {"stycke": "\tBelopp\t\nLön samordnare\t100\tpreliminärt", "tabell": {"rubrikrad": True}},
+        {"stycke": "- 120 000 kr"},
+    ]
+    assert read_blocks(page) == from_plain_text
+
+    paste(page, "", "ord " * 25_001)
+    expect(status).to_contain_text("högst 100 000 tecken")
+    assert read_blocks(page) == from_plain_text
+    get_host(page).get_by_role("textbox").blur()
+    expect_saved(page, app)
 
 
-def test_plain_text_is_left_to_the_browser(page):
-    field = page.get_by_label("Bakgrund")
-    assert field.evaluate(PASTE, ["", "Post\tBudget"]) is True
-    assert field.evaluate(PASTE, ["<p>bara <span>ord</span></p>", "bara ord"]) is True
+def test_lists_links_and_tables_are_written_by_keyboard(page, app, axe):
+    host, keys = get_host(page), page.keyboard
+    editor = host.get_by_role("textbox")
+    editor.press("Control+a")
+    keys.type("- 5*2*3 ")
+    keys.press("Control+k")
+    page.get_by_label("Webbadress").fill("finsam.se")
+    keys.press("Enter")
+    expect(editor).to_be_focused()
+    keys.press("Enter")
+    for key in ("Shift+Tab", *["ArrowRight"] * 5, "Enter"):
+        keys.press(key)
+    expect(host.get_by_role("button", name="Bokstavslista", pressed=True)).to_be_visible()
+    keys.type("Ett\nTvå\n\n")
+    host.get_by_role("button", name="Tabell", exact=True).click()
+    keys.type("Post\nKr\nHyra\n100")
+    for name in ("Ny rad", "Ny kolumn", "Rubrikrad", "Ta bort rad", "Ta bort tabell", "Ångra"):
+        host.get_by_role("button", name=name).click()
+    axe(page)
+    keys.press("Tab")
+    expect(host.locator(":focus")).to_have_count(0)
+
+    assert read_blocks(page) == [
+        {
+            "stycke": "- 5*2*3 finsam.se",
+            "utseende": [{"fran": 8, "till": 17, "lank": "https://finsam.se"}],
+        },
+        {"punkt": "Ett", "nummer": 1, "bokstav": True},
+        {"punkt": "Två", "nummer": 2, "bokstav": True},
+        {"stycke": "Post\tKr\t\n\t\t", "tabell": {"rubrikrad": False}},
+    ]
+    expect_saved(page, app)

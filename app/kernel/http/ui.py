@@ -167,6 +167,7 @@ _STYLESHEETS = (
     "components",
     "workspace",
     "editor",
+    "writing",
     "rows",
     "room",
     "application",

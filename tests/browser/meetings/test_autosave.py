@@ -39,18 +39,18 @@ def test_a_new_item_is_saved_while_it_is_written(page: Page) -> None:
     page.get_by_label("Bakgrund").press_sequentially("Varför")
     expect(state).to_contain_text("Fyll i ärendets rubrik.")
     page.reload()
-    expect(page.get_by_label("Bakgrund")).to_have_value("Varför")
+    expect(page.get_by_label("Bakgrund")).to_have_text("Varför")
 
     page.get_by_label("Rubrik").press_sequentially("Ny lokal")
     expect(state).to_have_text(SAVED)
     expect(page).to_have_url(re.compile(r"/dagordning/\d+$"))
     page.reload()
     expect(page.get_by_role("heading", level=1)).to_contain_text("Ny lokal")
-    expect(page.get_by_label("Bakgrund")).to_have_value("Varför")
+    expect(page.get_by_label("Bakgrund")).to_have_text("Varför")
 
     page.goto(NEW)
     expect(page.locator("html.js-ready")).to_be_attached()
-    expect(page.get_by_label("Bakgrund")).to_have_value("")
+    expect(page.get_by_label("Bakgrund")).to_have_text("")
 
 
 def test_whoever_has_lost_the_seat_is_told_so(page: Page, app: Any) -> None:
@@ -70,7 +70,7 @@ def test_what_is_right_is_saved_beside_what_is_wrong(page: Page, axe: Any) -> No
     axe(page)
 
     page.reload()
-    expect(page.get_by_label("Bakgrund")).to_have_value("Varför")
+    expect(page.get_by_label("Bakgrund")).to_have_text("Varför")
     page.get_by_role("button", name="Hämta tillbaka texten").click()
     minutes = page.get_by_label("Beräknad tid i minuter")
     expect(minutes).to_have_value("en stund")

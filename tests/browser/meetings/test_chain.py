@@ -244,11 +244,11 @@ def two_write_the_same(house, helena):
         helena.press("Spara", "Ni har skrivit i samma text")
     helena.told("Frågan om webbplatsen tas upp igen i maj.")
     mine = helena.page.get_by_label("Din text")
-    expect(mine).to_have_value("Styrelsen tackar för informationen.")
+    expect(mine).to_have_text("Styrelsen tackar för informationen.")
     mine.fill("Styrelsen tackar för informationen. Frågan om webbplatsen tas upp igen i maj.")
     helena.press("Spara min text", "Protokoll")
     helena.link(re.compile("Informationsärenden"))
-    expect(helena.field("Anteckningar efter beslutet")).to_have_value(
+    expect(helena.field("Anteckningar efter beslutet")).to_have_text(
         "Styrelsen tackar för informationen. Frågan om webbplatsen tas upp igen i maj."
     )
 

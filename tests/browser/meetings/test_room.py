@@ -44,7 +44,7 @@ def test_text_is_saved_while_one_goes_between_paragraphs_without_loading_the_pag
     step(helena, "^Nästa", 6)
     helena.fill(NOTES, "Budgeten gicks igenom.")
     step(helena, "^Föregående", 5)
-    expect(helena.field(NOTES)).to_have_value("Frågor besvarades.")
+    expect(helena.field(NOTES)).to_have_text("Frågor besvarades.")
     expect(state(helena)).to_have_text(acts.SAVED)
     helena.page.get_by_text("Alla paragrafer").click()
     helena.page.get_by_role("button", name=seed_summons.ITEMS[7].heading).click()
@@ -78,7 +78,7 @@ def test_two_secretaries_in_the_same_paragraph_see_both_texts(
     helena.told("Frågan tas upp igen i maj.")
     helena.fill("Din text Anteckningar efter beslutet", "Styrelsen tackar. I maj igen.")
     helena.press("Spara min text", "Mötesläge")
-    expect(helena.field(NOTES)).to_have_value("Styrelsen tackar. I maj igen.")
+    expect(helena.field(NOTES)).to_have_text("Styrelsen tackar. I maj igen.")
     assert stored(app).at(5).notes == "Styrelsen tackar. I maj igen."
     assert copies(helena) == []
 

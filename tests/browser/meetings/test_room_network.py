@@ -135,11 +135,11 @@ def test_a_copy_that_somebody_has_written_over_is_shown_beside_the_other_text(
     expect(state(jonas)).to_have_text(acts.SAVED)
 
     helena.goto(ROOM, "Mötesläge")
-    expect(helena.field(NOTES)).to_have_value("Jonas rader i rummet.")
+    expect(helena.field(NOTES)).to_have_text("Jonas rader i rummet.")
     with helena.turning("Ni har skrivit i samma text"):
         helena.page.get_by_role("button", name="Hämta tillbaka texten").click()
     helena.told("Jonas rader i rummet.")
-    expect(helena.page.get_by_label("Din text")).to_have_value("Helenas rader på tåget.")
+    expect(helena.page.get_by_label("Din text")).to_have_text("Helenas rader på tåget.")
 
 
 def test_local_copies_are_nobody_elses_and_go_away_at_logout(
@@ -155,7 +155,7 @@ def test_local_copies_are_nobody_elses_and_go_away_at_logout(
 
     helena.log_in("jonas")
     helena.goto(ROOM, "Mötesläge")
-    expect(helena.field(NOTES)).to_have_value("")
+    expect(helena.field(NOTES)).to_have_text("")
     expect(helena.page.get_by_text("som inte hann sparas")).to_have_count(0)
     assert len(copies(helena)) == 1
     acts.open_own(helena.page)
@@ -197,7 +197,7 @@ def test_the_ordinary_editor_puts_back_and_sends_what_was_kept(
     expect(state(helena)).to_have_text(OFFLINE)
     leave(helena)
     helena.goto(address)
-    expect(helena.field(NOTES)).to_have_value("Skrivet på tåget.")
+    expect(helena.field(NOTES)).to_have_text("Skrivet på tåget.")
     expect(state(helena)).to_have_text(acts.SAVED)
     assert stored(app).at(5).notes == "Skrivet på tåget."
     assert copies(helena) == []

@@ -88,7 +88,7 @@ def write_with_a_field(helena):
     text.press("ArrowLeft")
     helena.field("Tal ur tabellerna").select_option("{{resultat}}")
     helena.page.get_by_role("button", name="Sätt in").click()
-    expect(text).to_have_value("Resultatet blev {{resultat}}.")
+    expect(text).to_have_text("Resultatet blev {{resultat}}.")
     helena.press("Spara och visa")
     helena.told(re.compile(r"Resultatet blev 100\s000\skr\."))
     helena.page.get_by_role("link", name=REPORT, exact=True).click()

@@ -1,0 +1,77 @@
+/**
+ * Reads the labels of pasted lists. 1., a) and bullets become points; any other label stays as words,
+ * since the text may refer to it.
+ * @module office-lists
+ */
+
+/** @typedef {{attrs: object} | {label: string}} ListItem the attributes of a point, or words to begin with */
+
+const ROMAN = Object.entries({ m: 1000, cm: 900, d: 500, cd: 400, c: 100, xc: 90, l: 50, xl: 40, x: 10, ix: 9, v: 5, iv: 4, i: 1 });
+const TYPES = { decimal: "1", "lower-alpha": "a", "lower-latin": "a", "upper-alpha": "A", "upper-latin": "A", "lower-roman": "i", "upper-roman": "I" };
+
+/** @param {number} number */
+function toRoman(number) {
+  const [letters, value] = ROMAN.find(([, least]) => least <= number) ?? [];
+  return letters ? letters + toRoman(number - value) : "";
+}
+
+/** @param {string} type as in <ol type> @param {number} number */
+function formatNumber(type, number) {
+  if (!/^[ai]$/i.test(type) || number < 1 || number > 3999) return String(number);
+  const text = /a/i.test(type) ? String.fromCharCode(97 + ((number - 1) % 26)).repeat(Math.ceil(number / 26)) : toRoman(number);
+  return /[AI]/.test(type) ? text.toUpperCase() : text;
+}
+
+/** @param {string} label as printed @param {number} level from 0 @returns {ListItem} */
+function readLabel(label, level) {
+  const [, digits, letter] = /^(?:(\d{1,3})\.|([a-z])\))$/.exec(label) ?? [];
+  if (digits) return { attrs: { level, list: "number", number: Number(digits), fixed: true } };
+  if (letter) return { attrs: { level, list: "letter", number: letter.charCodeAt(0) - 96, fixed: true } };
+  // Symbol fonts draw their bullets from letters.
+  return /^(?:[^\p{L}\p{N}]?|[oØüqvnl])$/u.test(label) ? { attrs: { level, list: "bullet" } } : { label };
+}
+
+/**
+ * Reads a paragraph of Word or Outlook that tells its level in a style, and takes its label out of it.
+ * @param {Element} paragraph
+ * @param {(element: Element) => string} lookOf
+ * @returns {ListItem | null}
+ */
+export function takeWordLabel(paragraph, lookOf) {
+  const level = /mso-list:\s*l\d+\s+level(\d)/.exec(lookOf(paragraph))?.[1];
+  const sign = level && [...paragraph.querySelectorAll("span")].find((span) => /mso-list:\s*ignore/.test(lookOf(span)));
+  if (!sign) return null;
+  sign.remove();
+  const label = sign.textContent.replace(/\s+/g, " ").trim();
+  return paragraph.matches("p, div") ? readLabel(label, level - 1) : { label };
+}
+
+/**
+ * Returns a function that reads each <li> in turn, with the label that its list gives it.
+ * @param {string} html whose style sheet has Word's label patterns, as in "%1)"
+ * @param {(element: Element) => string} lookOf
+ * @returns {(item: HTMLLIElement) => ListItem}
+ */
+export function createListReader(html, lookOf) {
+  const patterns = new Map([...html.matchAll(/@list (l\d+):level(\d)\s*\{[^}]*?mso-level-text:\s*"?([^";]*)/g)]
+    .map(([, list, level, pattern]) => [`${list} ${level}`, pattern.replaceAll("\\", "")]));
+  const latest = new Map(); // by list element
+  const numbers = []; // by level, for labels such as 3.1
+  return (item) => {
+    const list = item.parentElement;
+    let depth = 0;
+    for (let outer = list.parentElement?.closest("ul, ol"); outer; outer = outer.parentElement?.closest("ul, ol")) depth += 1;
+    const level = item.dataset.ariaLevel ? Math.max(0, item.dataset.ariaLevel - 1) || 0 : depth; // Word for the web nests nothing
+    if (!list.matches("ol")) return readLabel("", level);
+    const number = item.value || (latest.get(list) ?? list.start - 1) + 1;
+    latest.set(list, number);
+    const style = [item, list].map((element) => /list-style(?:-type)?:\s*([^;]+)/.exec(lookOf(element))?.[1].trim()).find(Boolean) ?? "";
+    const type = TYPES[style] ?? (list.type || "1");
+    numbers[level] = formatNumber(type, number);
+    const [, wordList, wordLevel] = /mso-list:\s*(l\d+)\s+level(\d)/.exec(lookOf(item)) ?? [];
+    const pattern = item.dataset.leveltext ?? patterns.get(`${wordList} ${wordLevel}`);
+    const literal = /^["'](.+)["']$/.exec(style)?.[1].trim(); // the new Outlook writes each label out
+    const usual = `${numbers[level]}${type === "a" ? ")" : "."}`;
+    return readLabel(literal ?? pattern?.replace(/%(\d)/g, (_, place) => numbers[place - 1] ?? numbers[level]) ?? usual, level);
+  };
+}

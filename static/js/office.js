@@ -1,0 +1,137 @@
+/**
+ * Turns the HTML that Word, Excel, Outlook or a web page puts on the clipboard into the editor's blocks.
+ * @module office
+ */
+import { bodyOf, gridOf, isPrintableLink } from "./clipboard.js";
+import { createListReader, takeWordLabel } from "./office-lists.js";
+import { readLooks, removeUnprinted } from "./office-printed.js";
+import { formatLabel, guessHead, makeTable, textOf } from "./words.js";
+
+const HEADINGS = "h1, h2, h3, h4, h5, h6, [role=heading], .MsoTitle";
+const BLOCKS = `${HEADINGS}, p, div, li, ul, ol, dt, dd, tr, td, th, caption, blockquote, pre, section, article, header, footer, hr`;
+const SCRIPTS = { super: ["0123456789+-()", "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁽⁾"], sub: ["0123456789", "₀₁₂₃₄₅₆₇₈₉"] };
+
+/** @typedef {import("./words.js").Node} Node */
+/** @typedef {{bold?: boolean, italic?: boolean, href?: string, script?: string, keepsLines?: boolean}} Format */
+
+/** @param {Element} element @param {string} look @param {Format} outer @returns {Format} */
+function readFormat(element, look, outer) {
+  const value = (name) => [...look.matchAll(new RegExp(`(?:^|;)\\s*${name}:\\s*([\\w-]+)`, "g"))].at(-1)?.[1];
+  const [weight, slant, align] = [value("font-weight"), value("font-style"), value("vertical-align")];
+  const href = element.matches("a") ? element.getAttribute("href")?.trim() ?? "" : "";
+  const isRaised = element.matches("sup, .MsoFootnoteReference, .MsoEndnoteReference") || align === "super";
+  return {
+    bold: weight ? weight.startsWith("bold") || Number(weight) >= 600 : outer.bold || element.matches("b, strong"),
+    italic: slant ? slant !== "normal" : outer.italic || element.matches("i, em"),
+    href: isPrintableLink(href) ? href : outer.href,
+    script: isRaised ? "super" : (element.matches("sub") || align === "sub" ? "sub" : outer.script),
+    keepsLines: outer.keepsLines || element.matches("pre"),
+  };
+}
+
+/** Raised digits become such letters, so that 45¹ is not 451. @param {string} text @param {string} script */
+function applyScript(text, script) {
+  const [plain, shifted] = SCRIPTS[script];
+  return text.replace(/\[(\d+)\]/g, "$1").replace(/./g, (letter) => shifted[plain.indexOf(letter)] ?? letter);
+}
+
+/** Removes the spaces that HTML does not show. @param {Node[]} runs */
+function trimRuns(runs) {
+  const kept = [];
+  for (const run of runs) {
+    const text = run.text.replace(kept.length ? (kept.at(-1).text.endsWith(" ") ? /^ +/ : /^/) : /^\s+/, "");
+    if (text) kept.push({ ...run, text });
+  }
+  while (kept.length && !kept.at(-1).text.trim()) kept.pop();
+  if (kept.length) kept.at(-1).text = kept.at(-1).text.trimEnd();
+  return kept;
+}
+
+/** A cell holds one line. @param {Node[]} blocks @returns {Node} */
+export function joinBlocks(blocks) {
+  const runsOf = (node) => (node.text ? [node] : [
+    { type: "text", text: node.type === "point" ? ` ${formatLabel(node.attrs)}` : " " }, ...(node.content ?? []).flatMap(runsOf)]);
+  return { type: "paragraph", content: trimRuns(blocks.flatMap(runsOf)) };
+}
+
+/** @param {string} html @returns {{blocks: Node[], message: string}} the message says what was left out */
+export function readOffice(html) {
+  const lookOf = readLooks(html);
+  const body = bodyOf(html, { keepDeleted: true });
+  const message = removeUnprinted(body, lookOf);
+  const readListItem = createListReader(html, lookOf);
+
+  /** @param {HTMLTableElement} table @param {Format} format @returns {Node[]} */
+  function readTable(table, format) {
+    const caption = table.caption ? readBlocks(table.caption, format) : [];
+    const readCell = (cell) => readBlocks(cell, readFormat(cell, lookOf(cell), format));
+    const grid = gridOf(table, readCell, []).filter((row, index) => !table.rows[index].hidden && row.some((cell) => cell.length));
+    // Mail and web pages use tables for layout too.
+    const isLayout = grid.every((row) => row.length === 1) && (grid.length === 1 || grid.some(([cell]) => cell.length > 1));
+    if (isLayout || grid.flat(2).some(({ type }) => type === "table")) return [...caption, ...grid.flat(2)];
+    if (!grid.length) return caption;
+    const rows = grid.map((row) => row.map(joinBlocks));
+    const isBold = (row) => row.every((cell) => cell.content.every((run) => !run.text.trim() || run.marks?.some(({ type }) => type === "bold")));
+    const isMarked = Boolean(table.tHead) || [...table.rows[0].cells].every((cell) => cell.matches("th"));
+    const head = isMarked || (rows.length > 1 && isBold(rows[0])) || guessHead(rows.map((row) => row.map(textOf)));
+    if (head) rows[0] = rows[0].map((cell) => ({ ...cell, content: cell.content.map(withoutBold) }));
+    return [...caption, makeTable(rows, head)];
+  }
+
+  /** @param {Element} root @param {Format} rootFormat @returns {Node[]} */
+  function readBlocks(root, rootFormat) {
+    const blocks = [];
+    let runs = [];
+    let item = null; // the list item whose first line has not come yet
+    let headings = 0;
+
+    function endLine() {
+      const content = trimRuns(runs);
+      runs = [];
+      if (!content.length) return;
+      if (item?.label) content.unshift({ type: "text", text: `${item.label} ` });
+      if (item?.attrs) blocks.push({ type: "point", attrs: item.attrs, content });
+      else blocks.push(headings ? { type: "heading", content: content.map(withoutBold) } : { type: "paragraph", content });
+      item = null;
+    }
+
+    function addText(text, { bold, italic, href, script }) {
+      const marks = [href && { type: "link", attrs: { href } }, bold && { type: "bold" }, italic && { type: "italic" }].filter(Boolean);
+      const words = text.replace(/[ \0-\x1f\x7f\u2028\u2029]+/g, " ").replace(/ ?\u00a0[ \u00a0]+/g, " ");
+      runs.push({ type: "text", text: script ? applyScript(words, script) : words, marks });
+    }
+
+    function visit(node, outer) {
+      if (node instanceof Text) {
+        (outer.keepsLines ? node.data.split("\n") : [node.data]).forEach((line, index) => {
+          if (index) endLine();
+          addText(line, outer);
+        });
+      }
+      if (!(node instanceof Element)) return;
+      const format = readFormat(node, lookOf(node), outer);
+      const [isBlock, isHeading] = [node.matches(BLOCKS), node.matches(HEADINGS)];
+      if (isBlock || node.matches("br, table")) endLine();
+      if (node.matches("table")) {
+        blocks.push(...readTable(node, format));
+        return;
+      }
+      const own = node.matches("li") ? readListItem(node) : isBlock && takeWordLabel(node, lookOf);
+      item = own || item;
+      headings += Number(isHeading);
+      for (const child of [...node.childNodes]) visit(child, format);
+      if (isBlock) endLine();
+      headings -= Number(isHeading);
+      if (own) item = null;
+    }
+
+    for (const child of [...root.childNodes]) visit(child, rootFormat);
+    endLine();
+    return blocks;
+  }
+
+  return { blocks: readBlocks(body, {}), message };
+}
+
+/** Heads and headings are bold by their style. @param {Node} run */
+const withoutBold = (run) => ({ ...run, marks: run.marks?.filter(({ type }) => type !== "bold") });

@@ -1,0 +1,91 @@
+/**
+ * Pasting and dropping in the editor: what comes in is read by office.js or words.js, and the writer is
+ * told what was left out.
+ * @module writing-paste
+ */
+import { bodyOf } from "./clipboard.js";
+import { Fragment, Plugin, Slice, tables } from "./library.js";
+import { joinBlocks, readOffice } from "./office.js";
+import { formatWords, parseWords, textOf } from "./words.js";
+import { OWN_MARK, schema } from "./writing-schema.js";
+
+const MAX_HTML_LENGTH = 10_000_000;
+const [MAX_COLUMNS, MAX_CELLS] = [30, 5000]; // as in app/kernel/http/rich_text_field.py
+const ADVICE = "Dela upp den eller lägg den som bilaga.";
+
+/** @returns {string} why the blocks cannot be taken, or nothing */
+function checkSize(blocks, state, limit) {
+  const { doc, selection: { from, to } } = state;
+  const kept = formatWords(doc.toJSON().content).length - doc.textBetween(from, to, "\n").length;
+  if (kept + formatWords(blocks).length > limit) {
+    return `Inget klistrades in. Texten får vara högst ${limit.toLocaleString("sv-SE")} tecken. ${ADVICE}`;
+  }
+  const isTooLarge = ({ type, content: rows }) => type === "table"
+    && (rows[0].content.length > MAX_COLUMNS || rows[0].content.length * rows.length > MAX_CELLS);
+  return blocks.some(isTooLarge) ? `Inget klistrades in. En tabell får ha högst ${MAX_COLUMNS} kolumner och ${MAX_CELLS} celler. ${ADVICE}` : "";
+}
+
+/** A first paragraph and a last line join the text around the caret. */
+function toSlice(blocks, state) {
+  const isOneTable = blocks.length === 1 && blocks[0].type === "table";
+  const fitted = tables.isInTable(state) && !isOneTable ? [joinBlocks(blocks)] : blocks;
+  const fragment = Fragment.from(fitted.map((block) => schema.nodeFromJSON(block)));
+  return new Slice(fragment, Number(fitted[0].type === "paragraph"), Number(fitted.at(-1).type === "paragraph"));
+}
+
+/** Keeps the space between pasted words and the text around them. */
+function keepEdgeSpaces(blocks, plain) {
+  if (blocks.length !== 1 || blocks[0].type !== "paragraph") return blocks;
+  const space = (isThere) => (isThere ? [{ type: "text", text: " " }] : []);
+  return [{ type: "paragraph", content: [...space(plain.startsWith(" ")), ...blocks[0].content, ...space(plain.endsWith(" "))] }];
+}
+
+/**
+ * @param {number} limit characters in the whole text
+ * @param {(message: string) => void} tell
+ */
+export function pasting(limit, tell) {
+  /** @type {{blocks: object[], message: string} | null} what was read, between the library's calls */
+  let incoming = null;
+  let plain = "";
+  let isRefused = false;
+  return new Plugin({
+    props: {
+      handleDOMEvents: {
+        paste(_, { clipboardData }) {
+          [plain, isRefused] = [clipboardData?.getData("text/plain") ?? "", false];
+          tell(clipboardData?.files.length && !plain ? "Bilder och filer kan inte klistras in i texten. Lägg dem som bilagor." : "");
+        },
+        drop() {
+          [plain, isRefused] = ["", false];
+        },
+      },
+      transformPastedHTML(html) {
+        if (html.length > MAX_HTML_LENGTH) incoming = { blocks: [], message: `Inget klistrades in. Texten är för stor. ${ADVICE}` };
+        else if (html.includes(`${OWN_MARK}=""`) && html.includes("data-pm-slice=")) return bodyOf(html).innerHTML;
+        else incoming = readOffice(html);
+        return "";
+      },
+      transformPastedText(text) {
+        incoming = { blocks: text.trim() ? parseWords(text) : [], message: "" };
+        return text.trim() ? "" : text;
+      },
+      transformPasted(slice, { state, dragging }) {
+        const read = incoming;
+        incoming = null;
+        if (dragging || (read && !read.blocks.length && slice.size && !plain.trim())) return slice; // moved text, or spaces
+        const blocks = read?.blocks ?? slice.content.toJSON() ?? [];
+        const refusal = checkSize(read ? blocks : [{ type: "paragraph", content: blocks }], state, limit);
+        if (refusal || read?.message) tell(refusal || read.message);
+        isRefused = Boolean(refusal) || !blocks.some(textOf);
+        if (isRefused) return Slice.empty;
+        if (read) return toSlice(keepEdgeSpaces(blocks, plain), state);
+        const isSeveralLines = blocks.length > 1 && !blocks.every(({ type }) => type === "row" || type === "cell");
+        return tables.isInTable(state) && isSeveralLines ? toSlice(blocks, state) : slice;
+      },
+      // Nothing in place of a selection would delete it.
+      handlePaste: (_, __, slice) => isRefused || !slice.size,
+      handleDrop: () => isRefused,
+    },
+  });
+}
