@@ -7,12 +7,12 @@ import { marks, schema } from "./writing-schema.js";
 
 const DIALOG = `<form class="form" method="dialog" novalidate>
   <h2 id="link-dialog-title">Länk</h2>
-  <div class="field"><label for="link-dialog-address">Webbadress eller e-postadress</label>
+  <div class="field"><label for="link-dialog-address">Webbadress eller e-post</label>
     <p class="field-error" id="link-dialog-error" role="alert" hidden>Ange en hel adress, till exempel www.finsam.se.</p>
     <input class="input" id="link-dialog-address" name="address" inputmode="url" autocomplete="off" spellcheck="false"></div>
   <div class="field"><label for="link-dialog-words">Text som visas <span class="field-optional">(valfritt)</span></label>
     <input class="input" id="link-dialog-words" name="words" autocomplete="off"></div>
-  <div class="buttons"><button class="button" value="save">Spara länken</button>
+  <div class="buttons"><button class="button button-primary" value="save">Spara länken</button>
     <button class="button button-secondary" value="remove" name="remove">Ta bort länken</button>
     <button class="button button-quiet" value="cancel">Avbryt</button></div></form>`;
 

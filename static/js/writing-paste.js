@@ -6,7 +6,7 @@
 import { bodyOf } from "./clipboard.js";
 import { Fragment, Plugin, Slice, tables } from "./library.js";
 import { joinBlocks, readOffice } from "./office.js";
-import { formatWords, parseWords, textOf } from "./words.js";
+import { formatWords, makeParagraph, parseWords, textOf } from "./words.js";
 import { OWN_MARK, schema } from "./writing-schema.js";
 
 const MAX_HTML_LENGTH = 10_000_000;
@@ -28,7 +28,9 @@ function checkSize(blocks, state, limit) {
 /** A first paragraph and a last line join the text around the caret. */
 function toSlice(blocks, state) {
   const isOneTable = blocks.length === 1 && blocks[0].type === "table";
-  const fitted = tables.isInTable(state) && !isOneTable ? [joinBlocks(blocks)] : blocks;
+  const lineBelow = blocks.at(-1).type === "table" ? [makeParagraph("")] : []; // or the next paste would fill its cells
+  const inCell = isOneTable ? blocks : [joinBlocks(blocks)];
+  const fitted = tables.isInTable(state) ? inCell : [...blocks, ...lineBelow];
   const fragment = Fragment.from(fitted.map((block) => schema.nodeFromJSON(block)));
   return new Slice(fragment, Number(fitted[0].type === "paragraph"), Number(fitted.at(-1).type === "paragraph"));
 }

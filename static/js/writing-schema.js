@@ -21,11 +21,16 @@ const point = {
   parseDOM: [{
     tag: "ul, ol",
     contentElement: "li",
-    getAttrs: (list) => ({ level: Number(list.dataset.level) || 0, list: { 1: "number", a: "letter" }[list.type] ?? "bullet" }),
+    getAttrs: ({ dataset, type, start }) => ({
+      level: Number(dataset.level) || 0,
+      list: { 1: "number", a: "letter" }[type] ?? "bullet",
+      number: start ?? null,
+      fixed: "fixed" in dataset,
+    }),
   }],
-  toDOM: ({ attrs: { level, list, number } }) => (list === "bullet"
+  toDOM: ({ attrs: { level, list, number, fixed } }) => (list === "bullet"
     ? ["ul", { ...own, "data-level": level }, ["li", 0]]
-    : ["ol", { ...own, "data-level": level, start: number, type: list === "letter" ? "a" : "1" }, ["li", 0]]),
+    : ["ol", { ...own, "data-level": level, "data-fixed": fixed ? "" : null, start: number, type: list === "letter" ? "a" : "1" }, ["li", 0]]),
 };
 
 export const schema = new Schema({
