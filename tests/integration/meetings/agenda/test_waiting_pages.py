@@ -104,7 +104,7 @@ class TestQueue:
             for row in item_queries.agenda(db_session, meeting.id)
             if row.kind is ItemKind.NOTIFICATION
         ]
-        assert item.background == "- Beslut 1, DB 1/2017\n- Beslut 2"
+        assert item.blocks == [{"punkt": "Beslut 1, DB 1/2017"}, {"punkt": "Beslut 2"}]
         assert item.clauses == ("lägga anmälan till handlingarna",)
         assert "Anmäls här" in office.get(f"{DAY}/dagordning/{item.id}").words
 

@@ -82,9 +82,12 @@ def test_information_under_another_item_becomes_part_of_its_paragraph(db_session
         )
     open_meeting(db_session, actor=made.actor, meeting=made.meeting)
     assert len(made.facts.paragraphs) == 14
-    assert made.facts.at(14).background.endswith(
-        "# Rapport från Timrå\nSå var det.\n\n# Rapport från Sollefteå\nSå var det."
-    )
+    assert made.facts.at(14).background.blocks[-4:] == [
+        {"mellanrubrik": "Rapport från Timrå"},
+        {"stycke": "Så var det."},
+        {"mellanrubrik": "Rapport från Sollefteå"},
+        {"stycke": "Så var det."},
+    ]
 
 
 def test_paragraphs_move_up_and_down_but_not_out(opened: SeedMeeting) -> None:
