@@ -7,7 +7,14 @@ from wtforms import BooleanField, SelectField
 from wtforms.validators import Optional
 
 from app.association.accounts.queries import PersonRow
-from app.kernel.http.forms import DateField, Form, LongTextField, TextField, coerce_id
+from app.kernel.http.forms import (
+    DateField,
+    Form,
+    LongTextField,
+    PrintedTextField,
+    TextField,
+    coerce_id,
+)
 
 NOBODY = 0
 
@@ -44,6 +51,6 @@ class CommissionForm(Form):
 class ReportForm(Form):
     """What was done, and when it was told."""
 
-    text = LongTextField("Vad har gjorts?", "Skriv vad som har gjorts.", limit=20_000)
+    text = PrintedTextField("Vad har gjorts?", "Skriv vad som har gjorts.", limit=20_000)
     reported_on = DateField("Redovisat den", "Ange vilken dag uppdraget redovisades.")
     register = BooleanField("Registrera redovisningen i ärendet")

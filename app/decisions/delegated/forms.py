@@ -13,7 +13,7 @@ from app.kernel.http.forms import (
     ClauseForm,
     DateField,
     EnumRadioField,
-    LongTextField,
+    PrintedTextField,
     RichTextField,
     TextField,
     ValidationError,
@@ -38,7 +38,7 @@ class DecisionForm(ClauseForm):
             "Också ett brådskande beslut kräver en delegation från styrelsen."
         ),
     )
-    urgency = LongTextField(
+    urgency = PrintedTextField(
         "Varför beslutet inte kan vänta",
         limit=4000,
         description="Behövs i ett brådskande beslut.",

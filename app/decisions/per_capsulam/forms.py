@@ -19,6 +19,7 @@ from app.kernel.http.forms import (
     EnumRadioField,
     Form,
     LongTextField,
+    PrintedTextField,
     ReauthForm,
     RichTextField,
     TextField,
@@ -36,7 +37,7 @@ class QuestionForm(ClauseForm, forms.InlineConflictForm):
         "Vi har övervägt ett kort sammanträde på distans och ett brådskande beslut av ordföranden"
     )
     heading = TextField("Vad frågan gäller", "Fyll i vad frågan gäller.")
-    reason = LongTextField(
+    reason = PrintedTextField(
         "Varför frågan inte kan vänta till ett sammanträde",
         "Skriv varför frågan inte kan vänta till ett sammanträde.",
         limit=4000,

@@ -22,6 +22,7 @@ from app.kernel.http.forms import (
     InlineConflictForm,
     LongTextField,
     MoneyField,
+    PrintedTextField,
     TextField,
     ValidationError,
     VersionForm,
@@ -40,7 +41,7 @@ class BudgetForm(EditForm):
 
     linked_prefixes = ("new-", "own-")
 
-    comment = LongTextField(
+    comment = PrintedTextField(
         "Kommentar till styrelsen",
         limit=_VIEW,
         description="Vad budgeten bygger på, eller varför den revideras. Står i dokumentet.",
@@ -255,7 +256,7 @@ class RequestForm(VersionForm):
     due_on = DateField("Sista dag att betala", "Ange sista dag att betala.")
     giro_kind = RadioField("Förbundets konto", choices={one: one for one in GIROS})
     giro = TextField("Kontonummer", "Skriv förbundets bankgiro eller plusgiro.", limit=_NAME)
-    message = LongTextField("Egna ord i brevet", limit=_MESSAGE)
+    message = PrintedTextField("Egna ord i brevet", limit=_MESSAGE)
 
     def asking(self, standings: Iterable[MemberShare]) -> Request:
         """Return the request; a member without an amount is not asked."""

@@ -50,7 +50,7 @@ class AgreementForm(NumbersForm, forms.EditForm):
     costs: FieldList[Any]
     reports = FieldList(FormField(ReportRow), "Rapporter")
     payments = FieldList(FormField(PaymentRow), "Utbetalningar")
-    terms = forms.LongTextField(
+    terms = forms.PrintedTextField(
         "Villkor",
         description="En rad som börjar med bindestreck blir en punkt, med # en mellanrubrik.",
     )

@@ -8,7 +8,14 @@ from wtforms.validators import InputRequired
 
 from app.funding.applications.domain.tailoring import START_WORDS, Start
 from app.funding.calls.services import CallFacts
-from app.kernel.http.forms import DateField, EditForm, Form, LongTextField, TextField
+from app.kernel.http.forms import (
+    DateField,
+    EditForm,
+    Form,
+    LongTextField,
+    PrintedTextField,
+    TextField,
+)
 
 
 class FilledInForm(Form):
@@ -41,13 +48,13 @@ class CallForm(EditForm):
         limit=200,
         description="Till exempel Insatser 2027.",
     )
-    text = LongTextField(
+    text = PrintedTextField(
         "Vad man kan söka för",
         "Skriv vad man kan söka medel för. Texten visas öppet.",
         limit=10_000,
         description="En tom rad delar stycken. Börja en rad med - för en punkt.",
     )
-    criteria = LongTextField(
+    criteria = PrintedTextField(
         "Vad som vägs in",
         limit=10_000,
         description="Det som styrelsen och beredningen ser till när de bedömer ansökningarna.",

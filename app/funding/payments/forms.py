@@ -16,6 +16,7 @@ from app.kernel.http.forms import (
     InlineConflictForm,
     LongTextField,
     MoneyField,
+    PrintedTextField,
     TextField,
     UploadsField,
     ValidationError,
@@ -142,7 +143,7 @@ class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
     """A rekvisition."""
 
     linked_prefixes = ("giro",)
-    purpose = LongTextField(
+    purpose = PrintedTextField(
         "Vad beloppet avser",
         "Skriv vad beloppet avser.",
         limit=4000,

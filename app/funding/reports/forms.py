@@ -12,6 +12,7 @@ from app.kernel.http.forms import (
     Form,
     LongTextField,
     MoneyField,
+    PrintedTextField,
     TextField,
     ValidationError,
     VersionForm,
@@ -82,7 +83,7 @@ def _field(question: Question) -> Any:
         kind = SelectField if question.sort is Sort.MEASURE else RadioField
         return kind(question.label, [Optional()], choices=dict(question.choices))
     if question.sort is Sort.TEXT:
-        return LongTextField(question.label, limit=10_000)
+        return PrintedTextField(question.label, limit=10_000)
     return {Sort.COUNT: _Count, Sort.MONEY: _Amount, Sort.LINE: TextField}[question.sort](
         question.label
     )

@@ -37,7 +37,7 @@ class RulingForm(NumbersForm, forms.EditForm):
         limit=_TEXT,
         description="Ett på varje rad, till exempel: Insatsen redovisar två gånger om året.",
     )
-    reasons = forms.LongTextField(
+    reasons = forms.PrintedTextField(
         "Skäl",
         limit=_TEXT,
         description="Behövs vid avslag. Står i beslutet och i brevet till sökanden.",

@@ -24,7 +24,7 @@ from wtforms.validators import DataRequired, Email, InputRequired, Length, Optio
 from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget, TextInput
 
 from app.kernel.core import money
-from app.kernel.text import cleaning, parsing
+from app.kernel.text import cleaning, literal_signs, parsing
 
 _CONTROL = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\x7f\ufffe\uffff\ud800-\udfff]")
 _CONTROL_PICTURES = re.compile("[\u2400-\u2421]")
@@ -84,6 +84,19 @@ class LongTextField(_CleanedTextField, TextAreaField):
     """Text of several lines."""
 
     default_limit, normalize = MAX_TEXT_LENGTH, staticmethod(cleaning.clean_text)
+
+
+class PrintedTextField(LongTextField):
+    """Plain text that a document prints through the notation, where dashes and tabs have a look."""
+
+    def process_formdata(self, valuelist: list[Any]) -> None:
+        stored = self.object_data or ""
+        super().process_formdata([literal_signs.protect_signs(text, stored) for text in valuelist])
+
+    def _value(self) -> str:
+        """Show posted text again with the empty cells that it began with."""
+        posted = self.raw_data[0] if self.raw_data else ""
+        return "\t" * (len(posted) - len(posted.lstrip("\t"))) + super()._value()
 
 
 class ApprovalReasonField(LongTextField):

@@ -42,6 +42,7 @@ class RichText(str):  # noqa: SLOT000 -- it caches its blocks
     @classmethod
     def from_blocks(cls, blocks: Sequence[Block], words: str = "") -> Self:
         """Make the text of blocks. ``words`` are kept, with their blank lines, if they fit."""
+        words = words.strip(" \n")
         return cls(words if words and has_words(blocks, words) else format_words(blocks), blocks)
 
     @classmethod
@@ -108,7 +109,7 @@ class RichText(str):  # noqa: SLOT000 -- it caches its blocks
         """
         if has_words(self.blocks, words):
             return RichText(words, self.blocks)
-        blocks = list(_match_blocks(_unquote_cells(words).split("\n"), self.blocks))
+        blocks = list(_match_blocks(unquote_cells(words).split("\n"), self.blocks))
         return self.from_blocks(blocks, words)
 
 
@@ -156,7 +157,9 @@ def _fold_lines(text: str) -> tuple[str, ...]:
     )
 
 
-def _unquote_cells(text: str) -> str:
+def unquote_cells(text: str) -> str:
+    """Put each cell that a spreadsheet has quoted for its line breaks on one line."""
+
     def unquote(match: re.Match[str]) -> str:
         is_cell = "\t" in (text[match.start() - 1 : match.start()], text[match.end() :][:1])
         if not is_cell or "\n" not in match[1]:

@@ -15,6 +15,7 @@ from app.kernel.http.forms import (
     EmailField,
     Form,
     LongTextField,
+    PrintedTextField,
     ReauthForm,
     TextField,
     coerce_id,
@@ -120,7 +121,7 @@ class ExplainForm(forms.InlineConflictForm):
     """The note on one failed check."""
 
     key = HiddenField()
-    text = LongTextField(
+    text = PrintedTextField(
         "Förklaring",
         limit=2000,
         description="Skrivs ut i dokumentet efter meningen ovan. Töm rutan för att ta bort den.",

@@ -11,6 +11,7 @@ from app.kernel.http.forms import (
     EditForm,
     Form,
     LongTextField,
+    PrintedTextField,
     RichTextField,
     TextField,
     VersionForm,
@@ -108,7 +109,7 @@ class ResultForm(EditForm):
     """How a goal came out."""
 
     result: Any = TextField("Resultat", limit=120)
-    comment = LongTextField(
+    comment = PrintedTextField(
         "Kommentar",
         limit=1000,
         description="Behövs när målet inte är uppnått eller inte går att bedöma.",
@@ -169,11 +170,11 @@ class ExampleForm(EditForm):
     """A good example."""
 
     heading = TextField(PARTS["heading"], "Skriv en rubrik.", limit=120)
-    situation = LongTextField(PARTS["situation"], "Skriv hur läget var.", limit=2000)
-    together = LongTextField(
+    situation = PrintedTextField(PARTS["situation"], "Skriv hur läget var.", limit=2000)
+    together = PrintedTextField(
         PARTS["together"], "Skriv vad parterna gjorde tillsammans.", limit=2000
     )
-    changed = LongTextField(PARTS["changed"], "Skriv vad som förändrades.", limit=2000)
+    changed = PrintedTextField(PARTS["changed"], "Skriv vad som förändrades.", limit=2000)
 
     @property
     def texts(self) -> dict[str, str]:

@@ -24,9 +24,9 @@ from app.kernel.http.forms import (
     MAX_TEXT_LENGTH,
     DateField,
     Form,
-    LongTextField,
     MoneyField,
     MultiCheckboxField,
+    PrintedTextField,
     TextField,
     VersionField,
     WholeNumberField,
@@ -296,7 +296,7 @@ def _places(field: Field, places: tuple[str, ...]) -> Any:
 
 
 _MAKERS: Mapping[Sort, Callable[[Field], Any]] = {
-    Sort.TEXT: lambda f: LongTextField(f.label, limit=MAX_TEXT_LENGTH, description=f.help),
+    Sort.TEXT: lambda f: PrintedTextField(f.label, limit=MAX_TEXT_LENGTH, description=f.help),
     Sort.DAY: lambda f: DateField(f.label, description=f.help),
     Sort.WHOLE: lambda f: WholeNumberField(f.label, description=f.help),
     Sort.EURO: lambda f: Euro(f.label, description=f.help),

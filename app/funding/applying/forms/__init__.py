@@ -214,7 +214,7 @@ class DeclineForm(NumbersForm):
 
     where = "avståendet"
 
-    reason = forms.LongTextField("Skäl", "Skriv skälet till avståendet.", limit=_TEXT)
+    reason = forms.PrintedTextField("Skäl", "Skriv skälet till avståendet.", limit=_TEXT)
 
 
 class ContactForm(NamedForm):

@@ -10,7 +10,7 @@ from wtforms.validators import InputRequired
 from app.funding.applications.domain.tailoring import START_WORDS, Start
 from app.funding.applications.forms import NumbersForm
 from app.funding.applications.models import Call
-from app.kernel.http.forms import ConfirmForm, DateField, LongTextField
+from app.kernel.http.forms import ConfirmForm, DateField, LongTextField, PrintedTextField
 
 _MOST = 2_000
 
@@ -31,7 +31,7 @@ class CompletionForm(NumbersForm):
         "Fyll i senast vilken dag svaret ska ha kommit.",
         description="Den sökande påminns tre dagar före och två dagar efter.",
     )
-    message = LongTextField(
+    message = PrintedTextField(
         "Något mer att säga", limit=_MOST, description="Står efter punkterna i begäran."
     )
 
@@ -41,7 +41,7 @@ class CompletionForm(NumbersForm):
     ) -> Self:
         """Return the form with a field for each part; ``suggested`` are texts to begin with."""
         parts = {
-            f"{_PREFIX}{key}": LongTextField(
+            f"{_PREFIX}{key}": PrintedTextField(
                 f"Vad som saknas under {title}, och varför det behövs", limit=_MOST
             )
             for key, title in titles.items()

@@ -24,6 +24,7 @@ from app.kernel.http.forms import (
     InlineConflictForm,
     LongTextField,
     MoneyField,
+    PrintedTextField,
     TextField,
 )
 
@@ -206,10 +207,10 @@ class PositionForm(NumbersForm, EditForm):
     ore = MoneyField(
         "Belopp som gruppen tillstyrker", description="Bara vid tillstyrkan till en del."
     )
-    text = LongTextField(
+    text = PrintedTextField(
         "Skäl", limit=domain.MEMBERS_OPINION_LIMIT, description="Står i underlaget."
     )
-    notes = LongTextField(
+    notes = PrintedTextField(
         "Anteckningar från mötet",
         limit=20_000,
         description="Står i gruppens rapport. En rad som börjar med bindestreck blir en punkt.",

@@ -25,6 +25,7 @@ from app.kernel.http.forms import (
     InlineConflictForm,
     LongTextField,
     MultiCheckboxField,
+    PrintedTextField,
     TextField,
 )
 
@@ -113,7 +114,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
         limit=2_000,
         description="Ett namn på varje rad, till exempel Ann Ek, Norrsele kommun.",
     )
-    other_points = LongTextField(
+    other_points = PrintedTextField(
         "Övriga punkter",
         limit=20_000,
         description="En rad som börjar med bindestreck blir en punkt.",

@@ -1,0 +1,61 @@
+"""Keep the signs of newly typed text in plain fields, which are printed through the notation. Pure.
+
+Stored text must keep its reading, so the notation cannot change. The typed text is adjusted
+instead, in spaces only: a narrow space beside a sign makes it an ordinary letter, and a short row
+gets the tabs that hold its cells in their columns.
+"""
+
+import re
+from collections.abc import Container, Iterator, Sequence
+from itertools import groupby
+
+from app.kernel.text.cleaning import BULLET
+from app.kernel.text.rich_text import unquote_cells
+
+_NARROW_SPACE = "\u202f"
+_DASH_BEFORE_NUMBER = re.compile(r"(\s*[-–—])[ \u00a0]+(?=\d)")
+_FOOTNOTE = re.compile(r"(\s*\*)[ \u00a0]+")
+_STAR_IN_WORD = re.compile(r"(?<=[\w%)])\*(?=[\w(])")
+_STAR_BETWEEN_DIGITS = re.compile(r"(?<=\d)\*(?=\d)")  # the notation leaves it alone
+_ADDRESS = re.compile(r"://|www\.")
+
+
+def protect_signs(typed: str, stored: str = "") -> str:
+    """Return the text so that minus signs, stars and table heads print where they were typed.
+
+    Lines that are in ``stored`` are left as they are.
+    """
+    old_lines = set(stored.splitlines())
+    lines = unquote_cells(typed.replace("\r\n", "\n")).split("\n")
+    lines = list(_protect_markers(list(_pad_heads(lines, old_lines)), old_lines))
+    return "\n".join(line if line in old_lines else _protect_stars(line) for line in lines)
+
+
+def _pad_heads(lines: Sequence[str], old_lines: Container[str]) -> Iterator[str]:
+    """The notation moves a first row that is one cell short to the right."""
+    for has_tabs, group in groupby(lines, lambda line: "\t" in line):
+        first, *others = group
+        missing = max((line.count("\t") for line in others), default=0) - first.count("\t")
+        yield first + "\t" * missing if has_tabs and first not in old_lines else first
+        yield from others
+
+
+def _protect_markers(lines: Sequence[str], old_lines: Container[str]) -> Iterator[str]:
+    """Dashes are signs if each line has a number after its dash; a lone star is a footnote."""
+    for _, group in groupby(lines, lambda line: BULLET.match(line.lstrip()) is not None):
+        run = list(group)
+        marker = _FOOTNOTE if len(run) == 1 and _FOOTNOTE.match(run[0]) else _DASH_BEFORE_NUMBER
+        is_literal = all(map(marker.match, run))
+        for line in run:
+            is_new = line not in old_lines
+            yield (
+                marker.sub(rf"\1{_NARROW_SPACE}", line, count=1) if is_literal and is_new else line
+            )
+
+
+def _protect_stars(line: str) -> str:
+    if _STAR_BETWEEN_DIGITS.sub("", line).count("*") <= 1:  # emphasis takes two
+        return line
+    spaced = f"{_NARROW_SPACE}*{_NARROW_SPACE}"
+    words = line.split(" ")
+    return " ".join(w if _ADDRESS.search(w) else _STAR_IN_WORD.sub(spaced, w) for w in words)
