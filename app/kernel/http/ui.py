@@ -169,6 +169,7 @@ _STYLESHEETS = (
     "editor",
     "writing",
     "rows",
+    "minutes",
     "room",
     "application",
     "charts",
