@@ -20,7 +20,7 @@ import { say } from "./saying.js";
 
 const NO_CONTACT = "Ingen kontakt med Klubba. Det du skriver sparas på den här enheten.";
 const OPEN_ROW = "oppen"; // where a link without an anchor leads
-const FOCUSABLE = "a[href], button, select, textarea, summary, input:not([type=hidden])";
+const FOCUSABLE = "a[href], button:not([role=toolbar] *), select, textarea:not([hidden]), [contenteditable], summary, input:not([type=hidden])";
 
 /** @param {Element} element */
 const isBeingWritten = (element) => element.contains(document.activeElement)
