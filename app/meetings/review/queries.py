@@ -68,9 +68,6 @@ def open_comments_by_paragraph(
     return by_paragraph
 
 
-def comments_at(session: Session, paragraph_id: int) -> Sequence[models.ReviewComment]:
-    """Return the comments on one §, in the order they were written."""
-    return _comments(session, models.ReviewComment.paragraph_id == paragraph_id)
 
 
 def _comments(session: Session, which: ColumnElement[bool]) -> Sequence[models.ReviewComment]:

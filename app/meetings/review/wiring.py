@@ -17,7 +17,6 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     minutes.unlocked.subscribe(services.queue_to_those_who_signed)
-    minutes.paragraph_panels.subscribe(routes.comment_panel)
     minutes.paragraph_leaving.subscribe(drafts.on_paragraph_removed)
     workspace_panels.subscribe(routes.review_panel)
     tasks.subscribe(routes.review_tasks)

@@ -23,6 +23,7 @@ from app.meetings.minutes.forms import NewParagraphForm
 from app.meetings.minutes.policies import FREEZE_MINUTES
 from app.meetings.minutes.routes.problems import listed
 from app.meetings.minutes.services import freezing
+from app.meetings.review import queries as review
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -72,6 +73,8 @@ def render_sheet(
         "must": listed(facts.held_on, problems, Weight.ERROR),
         "should": listed(facts.held_on, problems, Weight.WARNING),
         "new_form": NewParagraphForm.of(facts, formdata=None),
+        "comments": review.open_comments_by_paragraph(db.session(), meeting.id),
+        "draft_requests": review.list_draft_requests(db.session(), meeting.id),
         "in_session": meeting.state is MeetingState.IN_SESSION,
         "may_freeze": require_actor().may(FREEZE_MINUTES, meeting),
     }

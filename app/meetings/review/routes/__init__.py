@@ -28,7 +28,7 @@ from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.documents import signed_context
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import AttestationDates, attestation_dates
-from app.meetings.minutes.domain.terms import SIGNER_WORDS, PanelAct, ParagraphPanel
+from app.meetings.minutes.domain.terms import SIGNER_WORDS
 from app.meetings.minutes.policies import (
     ATTEST_MINUTES,
     FREEZE_MINUTES,
@@ -333,23 +333,6 @@ def _since(reading: domain.ReadingRow | None, version: MinutesVersion) -> str:
 _SHOWN = frozenset({MeetingState.FROZEN, MeetingState.MINUTES_DRAFTING})
 
 
-def comment_panel(
-    session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, _actor: Actor
-) -> ParagraphPanel:
-    """Return the comments that nobody has seen to, beside the § where it is written again."""
-    rows = [row for row in queries.comments_at(session, paragraph.id) if row.open]
-    return ParagraphPanel(
-        heading="Kommentarer",
-        acts=tuple(
-            PanelAct(
-                row.text,
-                f"{row.written_by}, {ui.date_and_time(row.written_at)}, {row.version_label}",
-                "Markera som avslutad",
-                url_for("review.resolve", day=facts.held_on, comment_id=row.id),
-            )
-            for row in rows
-        ),
-    )
 
 
 def record_signer_reading(session: Session, version: MinutesVersion, actor: Actor) -> None:

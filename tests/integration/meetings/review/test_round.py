@@ -130,7 +130,7 @@ def test_a_signer_and_the_office_comment_and_it_is_in_the_log(db_session, world)
     assert (kept.signer_id, kept.by_office) == (world.chair.person_id, False)
     said_log = audit_log.list_entries(db_session, kept)[0]
     assert said_log.sentence == "kommenterade § 1 före justeringen"
-    assert queries.comments_at(db_session, place) == rows[:1]
+    assert queries.open_comments_by_paragraph(db_session, rows[0].meeting_id)[place] == rows[:1]
 
 
 @pytest.mark.parametrize(
