@@ -1,0 +1,101 @@
+"""Counts what a person does in the browser, and an installation that is started as she starts it."""
+
+from __future__ import annotations
+
+import email
+import os
+import re
+import signal
+import socket
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+from email import policy
+from pathlib import Path
+
+from playwright.sync_api import FilePayload, Locator
+
+from app.config import ROOT
+from tests.browser.acts import Visitor
+from tests.support import browser
+
+
+@dataclass
+class Effort:
+    """Presses of the mouse, with each chosen file as one more, and page loads."""
+
+    clicks: int = 0
+    pages: int = 0
+
+    def __sub__(self, earlier: Effort) -> Effort:
+        return Effort(self.clicks - earlier.clicks, self.pages - earlier.pages)
+
+
+class Counter:
+    """Fields are reached by Tab and cost nothing. No button or link is pressed by a key."""
+
+    def __init__(self, visitor: Visitor) -> None:
+        self._page, self._total = visitor.page, Effort()
+        visitor.context.expose_function("clicked", self._add_click)
+        visitor.context.add_init_script("addEventListener('pointerdown', () => clicked(), true)")
+        visitor.page.on("load", self._add_page)
+
+    def _add_click(self) -> None:
+        self._total.clicks += 1
+
+    def _add_page(self, _page: object) -> None:
+        self._total.pages += 1
+
+    def choose_file(self, field: Locator, name: str, content: bytes) -> None:
+        self._add_click()
+        field.set_input_files(FilePayload(name=name, mimeType="", buffer=content))
+
+    @property
+    def total(self) -> Effort:
+        self._page.evaluate("0")  # lets the events that are on their way arrive
+        return replace(self._total)
+
+
+class Installation:
+    """``klubba run --empty`` in a folder of its own. Without a mail server, mail is kept as files."""
+
+    def __init__(self, home: Path) -> None:
+        self._home = home
+        with socket.create_server(("127.0.0.1", 0)) as probe:
+            self._port = probe.getsockname()[1]
+        self.address = f"http://127.0.0.1:{self._port}"
+
+    @contextmanager
+    def running(self, moment: str) -> Iterator[None]:
+        settings = {"KLUBBA_HOME": self._home, "KLUBBA_CLOCK": moment, "PORT": self._port}
+        settings |= {"KLUBBA_URL": self.address, "PYTHONPATH": ROOT}
+        with subprocess.Popen(
+            [sys.executable, "-P", "-m", "app.command", "run", "--empty"],
+            env=os.environ | {name: str(value) for name, value in settings.items()},
+            stdout=subprocess.PIPE,
+            text=True,
+        ) as process:
+            try:
+                assert process.stdout is not None
+                assert any("Avsluta med" in line for line in process.stdout)
+                yield
+            finally:
+                process.send_signal(signal.SIGTERM)
+                process.communicate()
+
+    def find_link(self, recipient: str, path: str) -> str:
+        """Wait for an e-mail to somebody with a link whose path begins so, and return the link."""
+        pattern = re.compile(re.escape(self.address + path) + r"\S*")
+        deadline = time.monotonic() + browser.PATIENCE / 1000
+        while time.monotonic() < deadline:
+            for file in self._home.glob("mail/*.eml"):
+                message = email.message_from_bytes(file.read_bytes(), policy=policy.default)
+                body = message.get_body(("plain",))
+                link = body and pattern.search(body.get_content())
+                if link and recipient in message["To"]:
+                    return link[0]
+            time.sleep(0.2)
+        raise AssertionError(f"no e-mail to {recipient} with a link to {path}")
