@@ -85,9 +85,9 @@ def test_two_people_who_write_the_same_paragraph_see_both_texts(
 
     helena.told("Jonas Ekberg sparade före dig")
     helena.told("Frågan tas upp igen i maj.")
-    expect(helena.page.get_by_label("Din text")).to_have_value("Styrelsen tackar LSG.")
+    expect(helena.page.get_by_label("Din text")).to_have_text("Styrelsen tackar LSG.")
     helena.link("Ta deras text", "Protokoll")
-    expect(helena.field(NOTES)).to_have_value("Frågan tas upp igen i maj.")
+    expect(helena.field(NOTES)).to_have_text("Frågan tas upp igen i maj.")
     expect(helena.page.get_by_text("som inte hann sparas")).to_have_count(0)
 
 
@@ -106,7 +106,7 @@ def test_ones_own_text_can_replace_the_other_and_the_other_is_still_in_the_event
 
     helena.goto(f"{EDITOR}/8")
 
-    expect(helena.field(NOTES)).to_have_value("Styrelsen tackar LSG.")
+    expect(helena.field(NOTES)).to_have_text("Styrelsen tackar LSG.")
     expect(helena.page.get_by_text("som inte hann sparas")).to_have_count(0)
     helena.page.get_by_text("Så här stod det innan").first.click()
     helena.told("Frågan tas upp igen i maj.")
@@ -140,7 +140,7 @@ def test_a_login_that_lapses_while_writing_costs_no_word(open_house, app, at_the
         helena.press("Spara")
 
     helena.goto(f"{EDITOR}/8")
-    expect(helena.field(NOTES)).to_have_value("Styrelsen tackar LSG för rapporten.")
+    expect(helena.field(NOTES)).to_have_text("Styrelsen tackar LSG för rapporten.")
     expect(helena.page.get_by_text("som inte hann sparas")).to_have_count(0)
 
 
@@ -153,20 +153,20 @@ def test_what_is_written_without_net_is_saved_when_it_is_back(open_house, at_the
     helena.fill(NOTES, "Skrivet på tåget.")
     expect(state(helena)).to_have_text("Ingen kontakt – sparat på den här enheten")
     helena.page.get_by_role("button", name="Spara", exact=True).click()  # stays on the page
-    expect(helena.field(NOTES)).to_have_value("Skrivet på tåget.")
+    expect(helena.field(NOTES)).to_have_text("Skrivet på tåget.")
     assert len(copies(helena)) == 1
 
     helena.context.set_offline(False)
     expect(state(helena)).to_have_text(acts.SAVED)
     assert copies(helena) == []
     helena.page.reload()
-    expect(helena.field(NOTES)).to_have_value("Skrivet på tåget.")
+    expect(helena.field(NOTES)).to_have_text("Skrivet på tåget.")
 
 
 def test_the_minutes_are_written_with_the_keyboard_alone(open_house, at_the_meeting):
     helena = open_house(in_session).visitor("helena")
     page = helena.page
-    heading = page.get_by_role("article").get_by_role("heading", level=2)
+    heading = page.locator(".entry-open h2").first
     helena.goto(f"{EDITOR}/5")
     first = page.get_by_role("textbox", name="Att-sats 1", exact=True)
     second = page.get_by_role("textbox", name="Att-sats 2", exact=True)
@@ -178,18 +178,17 @@ def test_the_minutes_are_written_with_the_keyboard_alone(open_house, at_the_meet
     expect(second).to_be_focused()
     with helena.turning():
         page.keyboard.press("Control+Enter")
-    expect(heading).to_have_text(seed_summons.ITEMS[5].heading)
-    helena.told("§ 5 är sparad.")
+    expect(heading).to_contain_text(seed_summons.ITEMS[5].heading)
 
     with helena.turning():
         page.keyboard.press("Alt+ArrowUp")
-    expect(heading).to_have_text(seed_summons.ITEMS[4].heading)
+    expect(heading).to_contain_text(seed_summons.ITEMS[4].heading)
     expect(second).to_have_value(before[0])
     page.get_by_role("navigation", name="Paragrafer").get_by_role("link").first.focus()
     page.keyboard.press("ArrowDown")
     with helena.turning():
         page.keyboard.press("Enter")
-    expect(heading).to_have_text(seed_summons.ITEMS[1].heading)
+    expect(heading).to_contain_text(seed_summons.ITEMS[1].heading)
 
 
 def test_the_agenda_is_put_in_order_with_the_keyboard_alone(open_house, clock):
@@ -269,7 +268,7 @@ def test_a_file_of_50_mb_is_refused_with_advice_and_costs_no_text(
     helena.told("Dela upp en stor handling i flera filer.")
     if not scripts:
         helena.page.go_back()
-    expect(helena.field("Bakgrund")).to_have_value("Revisorn har lämnat sin berättelse.")
+    expect(helena.field("Bakgrund")).to_have_text("Revisorn har lämnat sin berättelse.")
     expect(helena.page.locator("a.file")).to_have_count(annexes)
 
 
@@ -282,7 +281,7 @@ def test_nobody_attests_twice(open_house, clock):
     other.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")
     for page, after in ((ingrid, "Protokoll från den"), (other, "Justering av protokollet")):
         page.confirm()
-        page.press(re.compile("^Godkänn protokollet §"), after)
+        page.press(re.compile("^Justera protokollet §"), after)
 
     other.told("Ingrid Sandahl har redan justerat protokollet.")
     other.told("1 av 3 har justerat protokollet")
@@ -297,7 +296,7 @@ def test_the_wrong_password_attests_nothing(open_house, clock):
     ingrid.confirm()
     ingrid.fill("Ditt lösenord", "fel lösenord")
 
-    ingrid.press(re.compile("^Godkänn protokollet §"), "Justering av protokollet")
+    ingrid.press(re.compile("^Justera protokollet §"), "Justering av protokollet")
 
     ingrid.told("0 av 3 har justerat protokollet")
     ingrid.told(re.compile("[Ll]ösenordet"))

@@ -81,7 +81,7 @@ def test_an_application_goes_from_a_draft_by_two_to_an_initiative(open_house, cl
 
 def workspace(visitor):
     """Open the application from the list."""
-    visitor.menu("Insatser", "nsökningar")
+    visitor.menu("Ansökningar och insatser", "nsökningar")
     visitor.link(NAME, NAME)
 
 
@@ -119,7 +119,7 @@ def plan_a_meeting(helena):
 
 
 def draft(fatima):
-    fatima.menu("Insatser", "Mina ansökningar")
+    fatima.menu("Ansökningar och insatser", "Mina ansökningar")
     fatima.link("Börja på en ansökan", "Börja på en ansökan")
     fatima.choose("Ny insats")
     fatima.press("Börja skriva", "")
@@ -190,7 +190,7 @@ def register(helena):
 
 
 def give_to_the_group(helena):
-    helena.link("Lämna till beredning", "Ge ansökan till en grupp")
+    helena.link("Lämna till beredning", "Lämna till beredning")
     pick(helena, r"Lokala samverkansgruppen")
     helena.fill("Gruppens möte", "2017-01-25")
     helena.fill("Yttranden senast", "2017-01-23")
@@ -295,19 +295,16 @@ def hold(helena):
     helena.come_back("helena")
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.link("Öppna sammanträdet", "Öppna sammanträdet")
-    helena.press("Öppna sammanträdet", "Närvaro")
-    helena.link("Ändra uppdrag och tider", "Uppdrag och tider")
-    helena.choose("Karin Wallmark")
-    helena.fill("Justeringens plats", "kansliet")
-    helena.fill("Justeringens dag", "2017-03-02")
-    helena.fill("Justeringens tid", "10:00")
-    helena.press("Spara uppdrag och tider", "Närvaro")
-    helena.link("Skriv protokollet", "Protokoll")
+    helena.press("Öppna sammanträdet", "Protokoll")
+    with helena.turning():
+        helena.select("Justerare", "Karin Wallmark")
+        if not helena.scripted:
+            helena.page.get_by_role("button", name="Spara justeraren").click()
 
 
 def decide(helena):
     """The office states what the board decided, and the § says it."""
-    helena.link(re.compile(NAME))
+    helena.open_paragraph(NAME)
     helena.fill("Villkor", "Insatsen redovisar två gånger om året.")
     helena.press(re.compile("^Spara$"))
     expect(helena.page.locator("[data-part=decision]")).to_contain_text(
@@ -318,9 +315,7 @@ def decide(helena):
 
 def read_every_paragraph(helena):
     helena.goto(f"/sammantraden/{DAY}/protokoll/skriv", "Protokoll")
-    count = helena.page.get_by_role("navigation", name="Paragrafer").get_by_role("link").count()
-    for number in range(count):
-        helena.press("Spara" if number == count - 1 else "Spara och gå till nästa")
+    helena.press("Allt enligt förslagen")
 
 
 def close_and_lock(helena):
@@ -344,7 +339,7 @@ def attest(house, helena):
 def sign(signer):
     signer.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")
     signer.confirm()
-    signer.press(re.compile("^Godkänn protokollet §"), "Protokoll från den")
+    signer.press(re.compile("^Justera protokollet §"), "Protokoll från den")
 
 
 def write_the_letter(helena):
@@ -384,7 +379,7 @@ def agree(helena):
 
 
 def the_initiative_exists(helena):
-    helena.place("Insatser", "Beviljade insatser", "Insatser")
+    helena.place("Ansökningar och insatser", "Beviljade insatser", "Insatser")
     helena.link(NAME, NAME)
     helena.told(re.compile("320"))
 

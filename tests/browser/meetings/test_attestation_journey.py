@@ -100,12 +100,12 @@ def the_secretary_corrects(helena):
     helena.goto("/oversikt")
     helena.told(re.compile("Rolf Hedqvist skickade tillbaka"))
     helena.goto(f"/sammantraden/{DAY}/protokoll/skriv", "Protokoll")
-    helena.link(re.compile("^§ 62"))
+    helena.open_paragraph("§ 62")
     helena.told(ASKED)
     with helena.turning():
         helena.page.get_by_role("button", name=re.compile("^Markera som avslutad")).click()
     helena.goto(f"/sammantraden/{DAY}/protokoll/skriv", "Protokoll")
-    helena.link(re.compile("^§ 63"))
+    helena.open_paragraph("§ 63")
     helena.fill("Anteckningar efter beslutet", ADDED)
     expect(helena.page.get_by_text(acts.SAVED).first).to_be_visible()
 
@@ -120,7 +120,7 @@ def the_chair_sees_what_changed(ingrid):
 def sign(visitor):
     visitor.goto(f"/sammantraden/{DAY}/justering", ATTESTATION)
     visitor.confirm()
-    visitor.press(re.compile("^Godkänn protokollet"), "Protokoll från den 18 november 2016")
+    visitor.press(re.compile("^Justera protokollet"), "Protokoll från den 18 november 2016")
 
 
 def the_sealed_pdf(app, helena):

@@ -65,7 +65,7 @@ def test_headings_are_typed_and_pasted_and_files_dropped(page: Page) -> None:
 
     headings.nth(5).fill("Budget 2018")
     page.get_by_role("link", name="Öppna Godkännande av dagordning").click()
-    expect(page.get_by_label("Bakgrund")).to_have_value("Varför")
+    expect(page.get_by_label("Bakgrund")).to_have_text("Varför")
     new_row.fill("Utan Enter")
     page.get_by_role("link", name="Skicka kallelsen").click()
     expect(page.get_by_role("heading", level=1)).to_have_text("Granska kallelsen")
@@ -90,7 +90,7 @@ def test_what_is_right_is_saved_beside_what_is_wrong(page: Page, axe: Any) -> No
     axe(page)
 
     page.reload()
-    expect(page.get_by_label("Bakgrund")).to_have_value("Varför")
+    expect(page.get_by_label("Bakgrund")).to_have_text("Varför")
     page.get_by_role("button", name="Hämta tillbaka texten").click()
     page.locator(".entry-open .entry-more > summary").click()
     minutes = page.get_by_label("Beräknad tid i minuter")

@@ -88,7 +88,7 @@ def write_with_a_field(helena):
     text.press("ArrowLeft")
     helena.field("Tal ur tabellerna").select_option("{{resultat}}")
     helena.page.get_by_role("button", name="Sätt in").click()
-    expect(text).to_have_value("Resultatet blev {{resultat}}.")
+    expect(text).to_have_text("Resultatet blev {{resultat}}.")
     helena.press("Spara och visa")
     helena.told(re.compile(r"Resultatet blev 100\s000\skr\."))
     helena.page.get_by_role("link", name=REPORT, exact=True).click()
@@ -134,14 +134,15 @@ def decide(house, helena, clock, title, day):
     for signer in (house.visitor("ingrid"), house.visitor("karin"), helena):
         signer.goto(f"/sammantraden/{day}/justering", "Justering av protokollet")
         signer.confirm()
-        signer.press(re.compile("^Godkänn protokollet §"))
+        signer.press(re.compile("^Justera protokollet §"))
 
 
 def hold(helena, day):
     helena.come_back("helena")
     helena.goto(f"/sammantraden/{day}", "Styrelsen")
     helena.link("Öppna sammanträdet", "Öppna sammanträdet")
-    helena.press("Öppna sammanträdet", "Närvaro")
+    helena.press("Öppna sammanträdet", "Protokoll")
+    helena.link("Gäster, distans och tjänstgöring", "Närvaro")
     helena.link("Ändra uppdrag och tider", "Uppdrag och tider")
     helena.choose("Karin Wallmark")
     helena.fill("Justeringens plats", "kansliet")
@@ -149,9 +150,7 @@ def hold(helena, day):
     helena.fill("Justeringens tid", "13:00")
     helena.press("Spara uppdrag och tider", "Närvaro")
     helena.link("Skriv protokollet", "Protokoll")
-    while helena.page.get_by_role("button", name="Spara och gå till nästa").count():
-        helena.press("Spara och gå till nästa")
-    helena.press("Spara")
+    helena.press("Allt enligt förslagen")
 
 
 def close(helena):
