@@ -51,17 +51,6 @@ class AppCodeForm(forms.Form):
     )
 
 
-class NewAppForm(AppCodeForm):
-    """The first code of an app that is added while signing, and the password unless just given."""
-
-    password = forms.RequiredPasswordField("Ditt lösenord", "Fyll i ditt lösenord.")
-
-    def __init__(self, *args: Any, has_fresh_login: bool, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        if has_fresh_login:
-            del self.password
-
-
 class PasskeyForm(AppPasswordForm):
     """A new passkey: what the person calls it, and what the browser made."""
 

@@ -8,8 +8,15 @@ from flask_wtf.file import FileField, FileRequired
 from wtforms import BooleanField, HiddenField
 from wtforms.validators import InputRequired
 
-from app.association.accounts.forms import NewAppForm
-from app.kernel.http.forms import DateField, Form, LongTextField, MultiCheckboxField, ReauthForm
+from app.kernel.http.forms import (
+    DateField,
+    Form,
+    LongTextField,
+    MultiCheckboxField,
+    ReauthForm,
+    RequiredPasswordField,
+    TextField,
+)
 
 if TYPE_CHECKING:
     from app.meetings.minutes.models import MinutesVersion
@@ -31,10 +38,22 @@ class ApproveForm(ReauthForm):
     sha256 = HiddenField()
 
 
-class FirstApproveForm(NewAppForm):
+class FirstApproveForm(Form):
     """Sign in the tool for the first time, and add an authenticator app with the same code."""
 
     sha256 = HiddenField()
+    password = RequiredPasswordField("Ditt lösenord", "Fyll i ditt lösenord.")
+    code = TextField(
+        "Kod från kodappen",
+        "Skriv de sex siffror som kodappen visar.",
+        limit=20,
+        description="Sex siffror. De byts varje halv minut.",
+    )
+
+    def __init__(self, *args: Any, has_fresh_login: bool, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if has_fresh_login:
+            del self.password
 
 
 class _FileForm(Form):
@@ -76,10 +95,10 @@ class PaperForm(_FileForm):
         self.person_ids.choices = {str(one.person_id): one.name for one in version.waiting}
         return self
 
-    def choose_everybody(self) -> None:
+    def choose_everybody(self, version: MinutesVersion) -> None:
         """Fill in what the button for everybody stands for; its page says that it is final."""
-        self.person_ids.raw_data = list(self.person_ids.choices)
-        self.person_ids.data = [int(person_id) for person_id in self.person_ids.choices]
+        self.person_ids.data = [signer.person_id for signer in version.waiting]
+        self.person_ids.raw_data = [str(signer.person_id) for signer in version.waiting]
         self.checked.data = True
 
 

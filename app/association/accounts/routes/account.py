@@ -9,7 +9,6 @@ from app.association.accounts import domain, queries
 from app.association.accounts.domain import Purpose
 from app.association.accounts.forms import AppCodeForm, AppPasswordForm, PasskeyForm, PasswordForm
 from app.association.accounts.routes import as_json, go, pages
-from app.association.accounts.routes.new_app import describe_key
 from app.association.accounts.services import factors, passkeys, sessions
 from app.association.organisation import queries as organisation
 from app.kernel.core import clock
@@ -126,8 +125,10 @@ def confirm_totp() -> ViewResponse:
 
 
 def _totp_page(form: AppCodeForm) -> ViewResponse:
-    secret = factors.waiting_secret(db.session(), actor=require_actor())
-    return form.render("association/accounts/totp_confirm.html", key=describe_key(secret))
+    session, actor = db.session(), require_actor()
+    secret = factors.waiting_secret(session, actor=actor)
+    key = factors.describe_key(session, secret, queries.user(session, actor.user_id).email)
+    return form.render("association/accounts/totp_confirm.html", key=key)
 
 
 def _added(told: str, codes: list[str]) -> ViewResponse:

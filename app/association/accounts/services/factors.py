@@ -1,16 +1,35 @@
 """Adding and removing one's own second factors, and the office's way to start somebody over."""
 
+from dataclasses import dataclass
+
 from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
 from app.association.accounts import notifications, queries
-from app.association.accounts.domain import Purpose, clean_code
+from app.association.accounts.domain import Purpose, clean_code, in_groups, key_address
 from app.association.accounts.models import LoginSession, Passkey, RecoveryCode, Totp
 from app.association.accounts.services import passkeys, sessions, strong
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import db
+
+
+@dataclass(frozen=True, slots=True)
+class AppKey:
+    """A secret in the three forms that an authenticator app takes."""
+
+    picture: str
+    address: str
+    secret: str
+
+
+def describe_key(session: Session, secret: str, email: str) -> AppKey:
+    import segno  # noqa: PLC0415 -- only here, and it takes memory
+
+    address = key_address(secret, issuer=queries.sender_name(session), email=email)
+    picture = segno.make(address, error="l").svg_data_uri(scale=5, border=3, light="#fff")
+    return AppKey(picture, address, in_groups(secret))
 
 
 def begin_totp(session: Session, *, actor: Actor, password: str) -> None:

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
-from flask import flash, render_template, request, url_for
+from flask import flash, redirect, render_template, request, url_for
 
 from app.association.accounts.domain import local_target
-from app.association.accounts.routes import go
 from app.association.accounts.services.send_check import check_before_send
 from app.kernel.core.actor import Actor, permission
 from app.kernel.core.errors import NotFound
@@ -81,7 +80,8 @@ def send_draft(day: date) -> ViewResponse:
         )
     elif names:
         flash(f"Utkastet är skickat till {join_words(names)}.", "success")
-    return go(local_target(request.form.get("next"), url_for("review.draft", day=day)))
+    target = local_target(request.form.get("next"), url_for("review.draft", day=day))
+    return cast("ViewResponse", redirect(target, 303))
 
 
 @pages.post("/utkast/kommentera")

@@ -9,7 +9,6 @@ from flask import Blueprint, abort, flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.accounts.routes import new_app
 from app.association.accounts.services.send_check import check_before_send
 from app.documents.files import queries as files
 from app.documents.sealing import queries as sealing
@@ -50,6 +49,7 @@ from app.meetings.signing.forms import (
     SignedForm,
     UnlockForm,
 )
+from app.meetings.signing.routes import new_app
 from app.meetings.signing.services import ways
 
 if TYPE_CHECKING:
@@ -219,7 +219,7 @@ def _own(version: MinutesVersion, refused: Form | None) -> dict[str, Any]:
     return {
         "sign": form,
         "has": has,
-        "key": None if has.enrolled else new_app.describe_key(new_app.offer_secret()),
+        "key": None if has.enrolled else new_app.offer_key(),
         "said": review_routes.list_own_comments(session, version, actor),
         "since": review_routes.link_to_changes(session, version, actor),
         "d": signed_context(version),
@@ -294,7 +294,7 @@ def approve_first(day: date, number: int | None = None) -> ViewResponse:
     ):
         new_app.forget_secret()
         return render_template(
-            "association/accounts/recovery_codes.html",
+            "meetings/signing/first_signed.html",
             told=f"Du har justerat {'protokollet' if number is None else 'paragrafen'}.",
             codes=codes,
             onward=url_for(_signed_text(version), **where(day, number)),
@@ -316,7 +316,7 @@ def register_paper(day: date, number: int | None = None) -> ViewResponse:
     version = handled_version(day, number)
     form = PaperForm(prefix="papper-").choose_from(version)
     if request.form.get("do") == "alla":
-        form.choose_everybody()
+        form.choose_everybody(version)
     if form.validate_on_submit():
         with form.catch_domain_errors(), db.transaction() as session:
             _ask_before_the_last(form, version, number)

@@ -1,11 +1,9 @@
 """An authenticator app that is added while signing, with the macro ``new_app_fields``."""
 
-from dataclasses import dataclass
-
 import flask
 
 from app.association.accounts import domain, queries
-from app.association.accounts.services import strong
+from app.association.accounts.services import factors, strong
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor
@@ -13,22 +11,8 @@ from app.kernel.http.authz import require_actor
 _KEY = "new-app"
 
 
-@dataclass(frozen=True, slots=True)
-class AppKey:
-    """A secret in the three forms that an authenticator app takes."""
-
-    picture: str
-    address: str
-    secret: str
-
-
-def describe_key(secret: str) -> AppKey:
-    import segno  # noqa: PLC0415 -- only here, and it takes memory
-
-    issuer = queries.sender_name(db.session())
-    address = domain.key_address(secret, issuer=issuer, email=_get_login().email)
-    picture = segno.make(address, error="l").svg_data_uri(scale=5, border=3, light="#fff")
-    return AppKey(picture, address, domain.in_groups(secret))
+def offer_key() -> factors.AppKey:
+    return factors.describe_key(db.session(), offer_secret(), _get_login().email)
 
 
 def offer_secret() -> str:
@@ -52,6 +36,6 @@ def has_fresh_login() -> bool:
 
 
 def _get_login() -> queries.OpenSession:
-    require_actor()  # loads it
+    require_actor()  # the accounts package keeps the login in ``g`` when it loads the actor
     login: queries.OpenSession = flask.g.login
     return login
