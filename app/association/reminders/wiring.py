@@ -16,7 +16,7 @@ def init_app(app: Flask) -> None:
     worker.periodic_tasks.subscribe(arriving.mail_office)
     menu.add_item(
         app,
-        "Ansökningar och insatser",
+        "Ansökningar",
         "Påminnelser",
         "reminders.index",
         order=33,

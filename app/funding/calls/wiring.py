@@ -24,7 +24,7 @@ def init_app(app: Flask) -> None:
     worker.periodic_tasks.subscribe(worker.throttle(queue_pdfs))
     menu.add_item(
         app,
-        "Ansökningar och insatser",
+        "Ansökningar",
         "Utlysningar",
         "applications.calls",
         order=32,

@@ -28,7 +28,7 @@ def init_app(app: Flask) -> None:
     reminders.awaited.subscribe(awaited)
     menu.add_item(
         app,
-        "Ansökningar och insatser",
+        "Ansökningar",
         "Ansökningar",
         "applications.index",
         order=30,

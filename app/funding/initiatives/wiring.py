@@ -17,7 +17,7 @@ def init_app(app: Flask) -> None:
     case_panels.subscribe(routes.initiative_panel)
     menu.add_item(
         app,
-        "Ansökningar och insatser",
+        "Ansökningar",
         "Beviljade insatser",
         "followup.index",
         order=31,

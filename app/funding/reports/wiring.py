@@ -21,7 +21,7 @@ def init_app(app: Flask) -> None:
     initiative_panels.subscribe(panels.reports_panel)
     menu.add_item(
         app,
-        "Ansökningar och insatser",
+        "Ansökningar",
         "Rapporter",
         "results.index",
         order=32,
@@ -30,7 +30,7 @@ def init_app(app: Flask) -> None:
     )
     menu.add_item(
         app,
-        "Ansökningar och insatser",
+        "Ansökningar",
         "Läget",
         "results.situation",
         order=32,

@@ -47,7 +47,7 @@ class Menu(NamedTuple):
     user_links: tuple[MenuLink, ...]
 
 
-SECTIONS = ("Översikt", "Möten", "Ansökningar och insatser", "Ekonomi", "Året", "Diarium")
+SECTIONS = ("Översikt", "Möten", "Ansökningar", "Ekonomi", "Året", "Diarium")
 USER_MENU = "Under namnet"  # opened from the user's initials
 PUBLIC_PAGES = "Publika sidor"
 

@@ -81,7 +81,7 @@ def test_an_application_goes_from_a_draft_by_two_to_an_initiative(open_house, cl
 
 def workspace(visitor):
     """Open the application from the list."""
-    visitor.menu("Ansökningar och insatser", "nsökningar")
+    visitor.menu("Ansökningar", "nsökningar")
     visitor.link(NAME, NAME)
 
 
@@ -119,7 +119,7 @@ def plan_a_meeting(helena):
 
 
 def draft(fatima):
-    fatima.menu("Ansökningar och insatser", "Mina ansökningar")
+    fatima.menu("Ansökningar", "Mina ansökningar")
     fatima.link("Börja på en ansökan", "Börja på en ansökan")
     fatima.choose("Ny insats")
     fatima.press("Börja skriva", "")
@@ -379,7 +379,7 @@ def agree(helena):
 
 
 def the_initiative_exists(helena):
-    helena.place("Ansökningar och insatser", "Beviljade insatser", "Insatser")
+    helena.place("Ansökningar", "Beviljade insatser", "Insatser")
     helena.link(NAME, NAME)
     helena.told(re.compile("320"))
 

@@ -22,9 +22,9 @@ def links(page, name):
     [
         (Role.DIRECTOR, SECTIONS),
         (Role.AUDITOR, SECTIONS),
-        (Role.CHAIR, ("Översikt", "Möten", "Ansökningar och insatser", "Ekonomi", "Året")),
-        (Role.REGULAR, ("Översikt", "Möten", "Ansökningar och insatser", "Ekonomi", "Året")),
-        (Role.APPLICANT, ("Översikt", "Ansökningar och insatser")),
+        (Role.CHAIR, ("Översikt", "Möten", "Ansökningar", "Ekonomi", "Året")),
+        (Role.REGULAR, ("Översikt", "Möten", "Ansökningar", "Ekonomi", "Året")),
+        (Role.APPLICANT, ("Översikt", "Ansökningar")),
     ],
 )
 def test_everybody_sees_the_doors_that_lead_somewhere(client, db_session, sign_in, role, doors):
