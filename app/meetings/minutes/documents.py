@@ -246,7 +246,7 @@ def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
         "omedelbart_justerad": outcomes.immediate_sentence(one),
         "narvaro": opening_sentences(facts, one.place),
         "jav": list(roster.recusal_sentences(facts, one.place)),
-        "bakgrund": parse_prose(one.background, marked=one.marked_up),
+        "bakgrund": parse_prose(one.background),
         "forslag_inledning": proposal_lead if proposal else "",
         "forslag": proposal,
         **acts.deliberation_data(facts, one),
@@ -258,7 +258,7 @@ def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
             *acts.statement_sentences(facts, one.place),
             *sentences.leaving_sentences(facts, one.place),
             *outcomes.closing_notes(one),
-            *parse_prose_lines(one.notes, marked=one.notes_marked_up),
+            *parse_prose_lines(one.notes),
         ],
         "bilagor": [
             {
