@@ -68,7 +68,7 @@ PASTE = """(editor, [html, text]) => {
 def page(live_server: Any, open_page: Any, enter: Any, app: Any) -> Page:
     opened: Page = open_page(live_server(open_meeting))
     enter(opened, secretary(app))
-    opened.goto(WRITE)
+    opened.goto(f"{WRITE}?oppen=5")
     expect(opened.locator("html.js-ready")).to_be_attached()
     return opened
 
