@@ -266,9 +266,11 @@ def test_a_file_of_50_mb_is_refused_with_advice_and_costs_no_text(
         helena.press("Spara ärendet", "Filen är för stor")
 
     helena.told("Dela upp en stor handling i flera filer.")
-    if not scripts:
+    if scripts:
+        expect(helena.field("Bakgrund")).to_have_text("Revisorn har lämnat sin berättelse.")
+    else:
         helena.page.go_back()
-    expect(helena.field("Bakgrund")).to_have_text("Revisorn har lämnat sin berättelse.")
+        expect(helena.field("Bakgrund")).to_have_value("Revisorn har lämnat sin berättelse.")
     expect(helena.page.locator("a.file")).to_have_count(annexes)
 
 

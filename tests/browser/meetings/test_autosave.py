@@ -34,7 +34,7 @@ def a_planned_meeting(session: Session) -> None:
 
 @pytest.fixture
 def page(live_server: Any, open_page: Any, enter: Any, clock: Any) -> Page:
-    clock.stop("2017-02-13T09:00")
+    clock.stop("2017-02-15T09:00")
     opened: Page = open_page(live_server(a_planned_meeting))
     enter(opened, Role.DIRECTOR)
     opened.goto(AGENDA)
