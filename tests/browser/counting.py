@@ -1,4 +1,4 @@
-"""Counts what a person does in the browser, and an installation that is started as she starts it."""
+"""Counting clicks and page loads, on an installation that is started as a user starts it."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
+from datetime import datetime, timedelta
 from email import policy
 from pathlib import Path
 
@@ -35,7 +36,7 @@ class Effort:
 
 
 class Counter:
-    """Fields are reached by Tab and cost nothing. No button or link is pressed by a key."""
+    """Typing and choosing in a list cost nothing. No button or link is pressed by a key."""
 
     def __init__(self, visitor: Visitor) -> None:
         self._page, self._total = visitor.page, Effort()
@@ -60,13 +61,17 @@ class Counter:
 
 
 class Installation:
-    """``klubba run --empty`` in a folder of its own. Without a mail server, mail is kept as files."""
+    """``klubba run --empty`` in a folder of its own. Its e-mail is kept as files."""
 
     def __init__(self, home: Path) -> None:
         self._home = home
         with socket.create_server(("127.0.0.1", 0)) as probe:
             self._port = probe.getsockname()[1]
         self.address = f"http://127.0.0.1:{self._port}"
+
+    def now(self) -> datetime:
+        """Return the server's time, within the few seconds that its start takes."""
+        return self._moment + timedelta(seconds=time.monotonic() - self._started)
 
     @contextmanager
     def running(self, moment: str) -> Iterator[None]:
@@ -81,6 +86,7 @@ class Installation:
             try:
                 assert process.stdout is not None
                 assert any("Avsluta med" in line for line in process.stdout)
+                self._moment, self._started = datetime.fromisoformat(moment), time.monotonic()
                 yield
             finally:
                 process.send_signal(signal.SIGTERM)

@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import io
 import re
+from contextlib import closing
 
 import docx
 from playwright.sync_api import expect
 
+from app.association.accounts.domain import code_counter
+from app.association.accounts.services import strong
 from app.devtools.seed_minutes_play import one_page_pdf
 from tests.browser import acts, agenda
-from tests.browser.association.test_set_up import PASSWORD, nothing
+from tests.browser.association.test_set_up import PASSWORD, log_in, nothing
 from tests.browser.counting import Counter, Installation
 
 KOMMUN, REGION = "Älvsta kommun", "Region Västerbotten"
@@ -29,10 +32,20 @@ SUBSTITUTES = (
 )
 GROUP = (("Lars Lövgren", KOMMUN), ("Malin Lind", AF), ("Cecilia Nyman", FK), ("Olof Sjö", REGION))
 GROUP_NAME = "Utvecklingsgruppen"
+DIRECTOR, APPLICANT, INITIATIVE = "Maja Ekhult", "Anna Norén", "Steget vidare"
+REPORT = "Rapport från utvecklingsgruppen"
+ITEMS = {  # with the six standing items, the group's report and the application there are 13
+    "Årsredovisning 2026": ("Årsredovisning.pdf", "Styrkort.pdf"),
+    "Kompetensutvecklingsplan": ("Plan.pdf",),
+    "Avtal om tjänsteköp": (),
+    "Regionalt stöd": (),
+    "Sammanträdestider": (),
+}
 
 
 def address_of(name):
-    return name.lower().replace(" ", ".").replace("ö", "o") + "@example.org"
+    user = name.lower().replace(" ", "-").replace("ö", "o").replace("é", "e")
+    return f"post@{user}.example"
 
 
 def list_in_word(board, group=()):
@@ -50,3 +63,313 @@ def list_in_word(board, group=()):
     content = io.BytesIO()
     document.save(content)
     return content.getvalue()
+
+
+def test_the_whole_chain_from_an_empty_installation(chromium, tmp_path, record_property):
+    klubba = Installation(tmp_path)
+    house = acts.House(chromium, klubba.address, lambda _page: None, scripts=True)
+    director = house.visitor()
+    counter = Counter(director)
+    with closing(house):
+        with klubba.running("2027-02-10T09:00+01:00"):
+            set_up(director)
+            read_people(director, counter, BOARD + SUBSTITUTES, GROUP)
+            open_call(director)
+            apply(house.visitor(), klubba)
+            ask_for_opinions(director)
+            for name, _ in GROUP[:3]:
+                assert give_opinion(house.visitor(), klubba, name).clicks <= 2  # and the e-mail's
+            report_and_propose(director)
+            before = counter.total
+            plan(director)
+            write_agenda(director, counter)
+            send_summons(director)
+            summons = counter.total - before
+        with klubba.running("2027-02-24T12:10+01:00"):
+            director.goto("/logga-in")
+            log_in(director, address_of(DIRECTOR))
+            before = counter.total
+            write_minutes(director)
+            lock(director)
+            minutes = counter.total - before
+            for name in ("Bengt Alvik", "Kjell Asp"):
+                assert sign_from_email(house.visitor(), klubba, name).pages <= 4
+            sign(director, klubba)
+            announce_and_publish(director)
+            send_letter_and_agreement(director)
+            total = counter.total
+
+    record_property("effort", f"summons {summons}, minutes {minutes}, in all {total}")
+    assert 13 < summons.clicks + minutes.clicks <= 40
+    assert total.clicks <= 100
+    assert total.pages <= 70
+
+
+def test_a_small_association_holds_a_meeting(open_house, clock, record_property):
+    clock.stop("2027-02-10T09:00")
+    director = open_house(nothing).visitor()
+    counter = Counter(director)
+    set_up(director, without="Ansökningar och insatser")
+    read_people(director, counter, BOARD)
+    director.menu("Översikt")
+    before = counter.total
+
+    plan(director)
+    add_items(director, list(ITEMS)[:3])
+    for number in (5, 6, 7):
+        with agenda.changing(director):
+            director.page.get_by_label(f"Rubrik, ärende {number}").press("Enter")
+        acts.clauses(director, ["godkänna förslaget"])
+    send_summons(director)
+    summons = counter.total - before
+    clock.stop("2027-02-25T09:00")
+    director.goto("/logga-in")
+    log_in(director, address_of(DIRECTOR))
+    before = counter.total
+    director.link("Skriv protokollet från sammanträdet")
+    director.press("Påbörja protokollet", "Protokoll")
+    choose_attester(director)
+    director.press("Allt enligt förslagen")
+    lock(director)
+    with director.page.expect_download():
+        director.page.get_by_role("link", name="Hämta dokumentet som Word").click()
+    counter.choose_file(director.field("Skannad underskriven sida"), "sida.pdf", one_page_pdf("1"))
+    director.press("Registrera att alla har skrivit under", "Anslag")
+    director.press("Registrera anslaget på alla tavlor")
+    minutes = counter.total - before
+
+    director.told("Anslagen är registrerade.")
+    record_property("effort", f"summons {summons}, minutes to notice {minutes}")
+    assert 10 < summons.clicks + minutes.clicks <= 15
+
+
+def pick(visitor, words):
+    visitor.page.get_by_role("radio", name=re.compile(f"^{words}")).first.check()
+
+
+def choose_password(visitor, button):
+    for field in visitor.page.locator("input[type=password]").all():
+        field.fill(PASSWORD)
+    visitor.press(button)
+
+
+def give_name(visitor, name):
+    visitor.fill("Förnamn", name.split()[0])
+    visitor.fill("Efternamn", name.split()[1])
+    visitor.fill("E-postadress", address_of(name))
+
+
+def set_up(director, without=""):
+    director.goto("/")
+    director.link("Börja")
+    director.fill("Förbundets namn", "Samordningsförbundet Älvsta")
+    director.fill("Organisationsnummer", "222000-0000")
+    director.fill("Ort", "Älvsta")
+    director.press("Spara och fortsätt")
+    director.fill("Region", REGION)
+    director.fill("Kommuner", KOMMUN)
+    director.press("Spara och fortsätt")
+    director.page.get_by_label("Förvaltningsrätt").fill("Förvaltningsrätten i Umeå")
+    director.press("Spara och fortsätt")
+    if without:
+        director.page.get_by_label(without).uncheck()
+    director.press("Spara och fortsätt")
+    give_name(director, DIRECTOR)
+    director.press("Spara och fortsätt")
+    choose_password(director, "Lägg upp förbundet")
+
+
+def read_people(director, counter, board, group=()):
+    director.link("Flytta in")
+    counter.choose_file(director.field("Filer"), "Personer.docx", list_in_word(board, group))
+    director.press("Läs och visa")
+    if group:
+        director.page.get_by_label("Uppdrag").locator("visible=true").first.select_option(
+            label="Gruppmedlem"
+        )
+        with director.turning():
+            director.page.get_by_role("button", name="Fyll i samma för de andra").last.click()
+    director.press("Spara allt", "Inflyttningen är sparad")
+
+
+def open_call(director):
+    director.place("Ansökningar och insatser", "Utlysningar")
+    director.link("Skriv en utlysning")
+    director.fill("Rubrik", "Medel 2027")
+    director.fill("Vad man kan söka för", "Insatser som ger samordnat stöd.")
+    pick(director, "Filen är ansökan")
+    director.press("Spara utlysningen")
+    director.press("Publicera utlysningen")
+
+
+def apply(applicant, klubba):
+    applicant.goto("/sok-medel")
+    applicant.link("Medel 2027")
+    applicant.link("Börja på en ansökan")
+    give_name(applicant, APPLICANT)
+    applicant.press("Skicka länken")
+    applicant.goto(klubba.find_link(address_of(APPLICANT), "/sok-medel/borja/"))
+    applicant.press("Gå vidare")
+    choose_password(applicant, "Spara lösenordet")
+    applicant.link("Fortsätt skriva")
+    applicant.fill("Organisationens namn", "Älvsta folkhögskola")
+    applicant.press("Spara och fortsätt")
+    applicant.page.get_by_role("button", name="Lägg till person").click()
+    for row, role in enumerate(("Kontaktperson", "Behörig firmatecknare")):
+        applicant.field(role).nth(row).check()
+        applicant.field("Namn").nth(row).fill(APPLICANT)
+        applicant.field("E-postadress").nth(row).fill(address_of(APPLICANT))
+    applicant.press("Spara och fortsätt")
+    applicant.fill("Insatsens namn", INITIATIVE)
+    applicant.choose("Individinriktad")
+    applicant.choose("Älvsta")
+    applicant.fill("Startdatum", "2027-05-01")
+    applicant.fill("Slutdatum", "2027-12-31")
+    applicant.press("Spara och fortsätt")
+    applicant.choose("Stödja samverkan mellan parterna")
+    applicant.press("Spara och fortsätt")
+    applicant.fill("År, rad 1", "2027")
+    applicant.fill("Sökt belopp i kronor, rad 1", "600 000")
+    applicant.press("Spara och fortsätt")
+    file = {"name": "Ansökan.pdf", "mimeType": "application/pdf", "buffer": one_page_pdf("A")}
+    applicant.field("Filer").set_input_files(file)
+    applicant.press("Lägg till bilagan")
+    applicant.link("Kontrollera hela ansökan")
+    applicant.link("Gå till inskickning")
+    applicant.choose("Jag har läst igenom ansökan och får skicka in den för organisationen")
+    applicant.press("Skicka in ansökan")
+
+
+def ask_for_opinions(director):
+    director.menu("Översikt")
+    director.link(f"Registrera ansökan {INITIATIVE}")
+    director.press("Registrera ansökan")
+    director.link("Lämna till beredning")
+    director.fill("Gruppens möte", "2027-02-10")
+    director.press("Be gruppen bereda ansökan")
+
+
+def give_opinion(member, klubba, name):
+    counter = Counter(member)
+    member.goto(klubba.find_link(address_of(name), "/svara/yttrande/"))
+    pick(member, "Tillstyrker")
+    member.press("Skicka yttrandet")
+    member.told("Yttrandet är lämnat.")
+    return counter.total
+
+
+def report_and_propose(director):
+    director.link(f"Möte i {GROUP_NAME}")
+    director.told("3 av 4 har svarat")
+    director.select("Gruppens ställningstagande", "Tillstyrker")
+    director.press("Spara och skapa rapporten")
+    director.menu("Översikt")
+    director.link(re.compile(f"förslag.*{INITIATIVE}"))
+    director.press("Spara förslaget")
+
+
+def plan(director):
+    director.menu("Möten")
+    director.link("Planera sammanträde")
+    director.fill("Dag", "2027-02-24")
+    director.fill("Börjar", "9")
+    director.fill("Slutar", "12")
+    director.fill("Plats", "Kansliet")
+    director.press("Planera sammanträdet", "Dagordning")
+
+
+def add_items(director, headings):
+    with agenda.changing(director):
+        director.fill("Nytt ärende", "\n".join(headings))
+        director.field("Nytt ärende").press("Enter")
+
+
+def write_agenda(director, counter):
+    add_items(director, [*ITEMS, REPORT])
+    for heading, files in ITEMS.items():
+        agenda.open_item(director, heading)
+        director.fill("Bakgrund", f"Kansliet redovisar {heading.lower()}.")
+        acts.clauses(director, ["godkänna förslaget"])
+        for name in files:
+            with agenda.changing(director):
+                counter.choose_file(director.page.locator("#file"), name, one_page_pdf(name))
+    agenda.open_item(director, REPORT)
+    director.select("Vad ärendet gäller", "Rapport från beredande grupp")
+    director.press(re.compile(f"^Lägg till.*{INITIATIVE}"))
+    director.press("Bifoga")
+    assert len(agenda.headings(director)) == 13
+    expect(director.page.locator("a.file")).to_have_count(7)
+
+
+def send_summons(director):
+    director.link("Skicka kallelsen", "Granska kallelsen")
+    director.press(re.compile(r"^Skicka kallelsen till \d+ personer$"))
+
+
+def choose_attester(director):
+    with director.turning():
+        director.select("Justerare", "Kjell Asp")
+
+
+def write_minutes(director):
+    """A member is absent, a grant is lowered, and every other § is pressed by itself."""
+    director.link("Öppna sammanträdet")
+    director.press("Öppna sammanträdet", "Protokoll")
+    for name in ("Sara Holm", "Moa Gran"):
+        with director.turning():
+            director.field(name).click()
+    director.told("för Sara Holm")
+    choose_attester(director)
+    director.open_paragraph(INITIATIVE)
+    director.fill("Belopp 2027", "500 000")
+    director.press("Klar, gå till")
+    director.fill("Bakgrund", "Förbundschefen berättar om årets konferens.")
+    director.press("Klar, gå till")
+    director.press(re.compile("^Klar$"))
+    while (buttons := director.page.locator(".entry-asks button[name=do]")).count():
+        with director.turning():
+            buttons.first.click()
+    director.told("13 av 13 paragrafer klara")
+
+
+def lock(director):
+    director.link("Lås protokollet")
+    director.press(re.compile("ås protokollet och numrera"), "Justering")
+
+
+def sign(signer, klubba):
+    secret = signer.page.locator(".secret-key code").inner_text().replace(" ", "")
+    signer.fill("Kod från kodappen", strong.code_at(secret, code_counter(klubba.now())))
+    signer.press("Justera protokollet §§ 1–13", "reservkoder")
+
+
+def sign_from_email(signer, klubba, name):
+    counter = Counter(signer)
+    signer.goto(klubba.find_link(address_of(name), "/svara/konto/"))
+    choose_password(signer, "Spara lösenordet")
+    sign(signer, klubba)
+    return counter.total
+
+
+def announce_and_publish(director):
+    director.menu("Översikt")
+    director.link("Registrera medlemmarnas anslag")
+    director.press("Registrera anslaget på alla tavlor")
+    director.menu("Översikt")
+    director.link("Publicera protokollet")
+    director.link("Förhandsgranska och publicera")
+    director.press(re.compile("^Publicera"))
+
+
+def send_letter_and_agreement(director):
+    director.menu("Översikt")
+    director.link("Skicka beslutsmeddelandet")
+    director.told(re.compile(r"med högst 500\s000\skr"))
+    director.press(re.compile("^Skicka till"))
+    director.link("Skriv överenskommelsen")
+    director.press("Skriv överenskommelsen")
+    director.fill("Undertecknar för huvudmannen", APPLICANT)
+    director.fill("Undertecknar för förbundet", "Bengt Alvik")
+    director.press("Spara överenskommelsen")
+    director.press("Skicka för underskrift")
+    director.told(re.compile(r"500\s000"))

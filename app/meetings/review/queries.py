@@ -68,8 +68,6 @@ def open_comments_by_paragraph(
     return by_paragraph
 
 
-
-
 def _comments(session: Session, which: ColumnElement[bool]) -> Sequence[models.ReviewComment]:
     statement = select(models.ReviewComment).outerjoin(models.ReviewComment.version).where(which)
     return session.scalars(

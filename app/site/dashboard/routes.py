@@ -28,7 +28,7 @@ from app.kernel.http.web import ViewResponse, download_xlsx, redirect_to
 from app.kernel.ops import startup
 from app.kernel.text.table_writer import to_xlsx
 from app.meetings.agenda.domain import STATE_WORDS, UNSENT, journey, replying
-from app.meetings.agenda.policies import READ_AGENDA
+from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
 from app.meetings.agenda.queries.replies import replies_ahead
 from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.reader import queries as reader
@@ -84,6 +84,7 @@ def index() -> ViewResponse:
         date=day,
         today=today if everything else [],
         meetings=meetings,
+        may_open_meetings=require_actor().may(PLAN_MEETINGS),
         uses_meetings=uses_meetings,
         cards=[] if everything else _cards(session, actor, [*today, *meetings], day),
         words=STATE_WORDS,

@@ -162,8 +162,13 @@ _SUMMON_AGAIN = NextStep(
 RECORD_HELD = NextStep(
     "Skriv protokollet",
     "minutes.record_held",
-    "Dagen har passerat. Registrera att sammanträdet har hållits. Ingen kallelse skickas.",
+    "Dagen har passerat. Registrera att sammanträdet har hållits. Inget skickas.",
 )
+
+
+def awaits_minutes(state: MeetingState, last_day: date, today: date) -> bool:
+    """Say whether the meeting's day has passed and nobody has begun its minutes."""
+    return state in domain.AGENDA_OPEN and last_day < today
 
 
 def awaits_record(state: MeetingState, last_day: date, today: date) -> bool:

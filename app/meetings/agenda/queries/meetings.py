@@ -432,10 +432,8 @@ def years(session: Session) -> tuple[int, ...]:
     return db.list_years(session, Meeting.held_on)
 
 
-def meetings_to_summon(session: Session, today: date, until: date) -> list[MeetingRow]:
-    """Return the meetings up to a day whose summons is not sent, and those ahead that have one."""
+def meetings_to_summon(session: Session, until: date) -> list[MeetingRow]:
+    """Return the meetings up to a day whose summons is not sent, and all that wait to be opened."""
     unsent = and_(Meeting.state.in_(domain.UNSENT), Meeting.held_on <= until)
-    wanted = or_(
-        unsent, and_(Meeting.state == domain.MeetingState.SUMMONED, Meeting.held_on >= today)
-    )
-    return db.fetch_all(session, MeetingRow, _rows().where(wanted))
+    summoned = Meeting.state == domain.MeetingState.SUMMONED
+    return db.fetch_all(session, MeetingRow, _rows().where(or_(unsent, summoned)))

@@ -28,12 +28,14 @@ def summons_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     days = organisation_queries.charter(session).summons_days
     until = today + AHEAD + timedelta(days=days)
     found = []
-    for row in meetings_to_summon(session, today, until):
+    for row in meetings_to_summon(session, until):
         day = ui.short_date(row.held_on)
-        if journey.awaits_record(row.state, row.hours.last_day, today):
+        if journey.awaits_minutes(row.state, row.hours.last_day, today):
             href = url_for("minutes.record_held", day=row.held_on)
             found.append(Task(f"Skriv protokollet från sammanträdet {day}", href))
             continue
+        if row.state is MeetingState.SUMMONED and row.held_on < today:
+            continue  # it goes on for several days
         text, due = f"Skicka kallelsen till sammanträdet {day}", last_summons_day(row.held_on, days)
         rule = f"{days} dagar före sammanträdet enligt arbetsordningen"
         if row.state is MeetingState.SUMMONED:

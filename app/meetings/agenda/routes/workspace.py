@@ -189,7 +189,7 @@ def _next(meeting: Meeting, panels: Sequence[Panel], *, office: bool) -> dict[st
     begins = journey.can_be_led(meeting.state, meeting.held_on, clock.today())
     if begins and policies.chairs_its_body(require_actor(), meeting):
         found = journey.LEAD
-    if office and journey.awaits_record(meeting.state, meeting.hours.last_day, clock.today()):
+    if office and journey.awaits_minutes(meeting.state, meeting.hours.last_day, clock.today()):
         found = journey.RECORD_HELD
     if found is None or not may_open(found.endpoint, meeting):
         return None

@@ -203,8 +203,6 @@ METHOD_SHORT = {
 ATTESTED = frozenset({MeetingState.ATTESTED, MeetingState.POSTED, MeetingState.FINAL})
 
 
-
-
 @dataclass(frozen=True, slots=True)
 class ParagraphPanel:
     """What another package shows in an open §, and links that add to it."""

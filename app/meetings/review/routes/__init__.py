@@ -333,8 +333,6 @@ def _since(reading: domain.ReadingRow | None, version: MinutesVersion) -> str:
 _SHOWN = frozenset({MeetingState.FROZEN, MeetingState.MINUTES_DRAFTING})
 
 
-
-
 def record_signer_reading(session: Session, version: MinutesVersion, actor: Actor) -> None:
     """Note that a signer reads a version where it is signed."""
     if request.method == "GET":  # a refused form holds the database that the note would wait for
