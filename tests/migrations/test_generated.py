@@ -66,7 +66,7 @@ CHANGES = (
     ("from sqlalchemy.orm import", r"from typing import Any\n\g<0>"),
     (r"NOT \(chairs AND attests\)", "NOT (attests AND chairs)"),
     (r"clock: Mapped\[time \| None\]", "clock: Mapped[time]"),
-    (r"(notes: Mapped\[str)\]", r"\1 | None]"),
+    (r"(dispatch_to: Mapped\[str)\]", r"\1 | None]"),
     ("case_id: Mapped", "matter_id: Mapped"),
 )
 RENAMED = "paragraph.case_id:matter_id"  # it points at a case and has an index
