@@ -193,7 +193,7 @@ def read_people(director, counter, board, group=()):
 
 
 def open_call(director):
-    director.place("Ansökningar och insatser", "Utlysningar")
+    director.place("Ansökningar", "Utlysningar")
     director.link("Skriv en utlysning")
     director.fill("Rubrik", "Medel 2027")
     director.fill("Vad man kan söka för", "Insatser som ger samordnat stöd.")

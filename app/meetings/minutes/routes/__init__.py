@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from datetime import date
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
-from flask import Blueprint, abort, flash, redirect, request, url_for
+from flask import Blueprint, Response, abort, flash, redirect, request, url_for
 
 from app.kernel.core.actor import Permission
 from app.kernel.core.errors import NotFound
@@ -116,7 +116,7 @@ def back_to_paragraph(
 
 
 def see_other(address: str) -> ViewResponse:
-    return redirect(address, HTTPStatus.SEE_OTHER)
+    return cast("Response", redirect(address, HTTPStatus.SEE_OTHER))
 
 
 def act_address(day: date, place: int | None, part: str, row_id: int) -> str:
