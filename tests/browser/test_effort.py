@@ -317,7 +317,7 @@ def write_minutes(director):
     director.press("Öppna sammanträdet", "Protokoll")
     for name in ("Sara Holm", "Moa Gran"):
         with director.turning():
-            director.field(name).click()
+            director.page.get_by_role("checkbox", name=name).click()
     director.told("för Sara Holm")
     choose_attester(director)
     director.open_paragraph(INITIATIVE)
