@@ -95,8 +95,8 @@ class PrintedTextField(LongTextField):
 
     def _value(self) -> str:
         """Show posted text again with the empty cells that it began with."""
-        posted = self.raw_data[0] if self.raw_data else ""
-        return "\t" * (len(posted) - len(posted.lstrip("\t"))) + super()._value()
+        posted: str = self.raw_data[0] if self.raw_data else ""
+        return "\t" * (len(posted) - len(posted.lstrip("\t"))) + (self.data or "")
 
 
 class ApprovalReasonField(LongTextField):
