@@ -175,7 +175,7 @@ def test_rule_unl_a_signer_sends_the_minutes_back_and_the_secretary_sees_why(
     assert "Kent Arvidsson skickade tillbaka det" in office.get("/oversikt").text
     written = office.get("/sammantraden/2016-11-18/protokoll/skriv?oppen=5").text
     assert "Klockslaget stämmer inte." in written
-    assert "Bo Almqvist, " in written
+    assert "<strong>Bo Almqvist</strong>" in written
     workspace = office.get("/sammantraden/2016-11-18").text
     assert "1 kommentar är inte avslutad" in workspace
     assert "Tillbaka hos sekreteraren" in office.get("/sammantraden/2016-11-18/efter").text
@@ -191,7 +191,7 @@ def test_the_secretary_sees_to_a_comment_where_the_paragraph_is_written(db_sessi
 
     answer = office.post(f"{PAGE}/kommentar/{kept.id}/atgardad")
 
-    assert answer.headers["Location"].endswith("/sammantraden/2016-11-18/protokoll/skriv/5")
+    assert answer.headers["Location"].endswith("/protokoll/skriv?oppen=5#rad-5")
     assert "Klockslaget stämmer inte." not in office.get(answer.headers["Location"]).text
     assert "av Maj Lindell" in office.get(page).text
     office.post(f"{PAGE}/kommentar/{kept.id}/oppna")
