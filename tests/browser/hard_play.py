@@ -152,12 +152,12 @@ def recuse(
 def exception(maj: Visitor, name: str, kind: str, heading: str, *, replaces: str = "") -> None:
     """Write down what somebody did at one § only."""
     maj.goto(ATTENDANCE, "Närvaro")
-    maj.link(re.compile(f"undantag för {name}$"), f"Undantag för {name}")
+    maj.link(re.compile(f"närvaroändring för {name}$"), f"Närvaroändringar för {name}")
     maj.choose(kind)
     maj.select("Paragraf", heading)
     if replaces:
         maj.select("Tjänstgjorde för", replaces)
-    maj.press("Lägg till undantaget", f"Undantag för {name}")
+    maj.press("Lägg till närvaroändringen", f"Närvaroändringar för {name}")
 
 
 def budget(maj: Visitor) -> None:

@@ -18,7 +18,7 @@ from app.funding.reports import queries
 from app.funding.reports.domain import Period
 from app.funding.reports.models import ProgressReport
 from app.funding.reports.queries import Schedule
-from app.kernel.core import clock, settings
+from app.kernel.core import clock
 from app.kernel.text import sensitive
 from app.kernel.text.swedish import format_day
 
@@ -35,14 +35,14 @@ def _letter(
     session: Session, initiative: Initiative, period: Period, heading: str, text: str
 ) -> ReminderLetter:
     name = sensitive.mask_personal_numbers(initiative.name)
-    link = settings.absolute_url(place(initiative, period.number))
     return ReminderLetter(
         people=queries.recipients(session, initiative),
         heading=heading.format(f"{period.name.lower()}en om {name}"),
         text=(
-            f"{period.name}en för {period.span} {text}\n\nÖppna rapporten här: {link}\n\n"
-            "Hör av dig till kansliet om du saknar inloggning."
+            f"{period.name}en för {period.span} {text}\n\n"
+            "Hör av dig till kansliet om du inte kommer in. Öppna rapporten här:"
         ),
+        page=place(initiative, period.number),
         why=f"du rapporterar om insatsen {name.rstrip('.')}",
     )
 

@@ -7,7 +7,7 @@ from functools import partial
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.accounts.services.entry_links import issue_link
+from app.association.accounts.services.entry_links import issue_link, issue_link_by_address
 from app.association.organisation.queries import get_association, seats_at
 from app.association.organisation.services import name_of
 from app.association.reminders.services import Awaited, ReminderLetter
@@ -50,13 +50,20 @@ def exchanged(session: Session, found: YearDocument, body_id: int, held_on: date
         [(one.name, accounts.person(session, one.person_id).email) for one in seats],
         f"Ny version: {found.title}",
         f"{found.title} har ändrats sedan kallelsen till sammanträdet den {format_day(held_on)}. "
-        f"Det är den nya versionen som styrelsen ska besluta om:\n\n{absolute_url(found.path)}",
+        "Det är den nya versionen som styrelsen ska besluta om:",
         "du är kallad till sammanträdet",
+        page=found.path,
     )
 
 
 def covering(
-    session: Session, found: YearDocument, adopted_on: date, *, member_id: int | None, message: str
+    session: Session,
+    found: YearDocument,
+    adopted_on: date,
+    *,
+    member_id: int | None,
+    address: str,
+    message: str,
 ) -> tuple[str, str]:
     """Return heading and text of the mail that carries the document; an auditor is no member."""
     association = name_of(session)
@@ -67,7 +74,7 @@ def covering(
             f"Styrelsen fastställde den i {domain.decided_in(found.paragraph_label, adopted_on)}."
         ),
         found.replaces and f"Den är rättad och ersätter den som fastställdes i {found.replaces}.",
-        _asked(session, found, member_id),
+        _asked(session, found, member_id, address),
         message,
         f"Med vänlig hälsning\n{association}\n",
     ]
@@ -82,7 +89,7 @@ def name_papers(document: YearDocument, title: str) -> str:
     return f"{title} och revisionsberättelse{'r' if document.audits[1:] else ''}"
 
 
-def _asked(session: Session, found: YearDocument, member_id: int | None) -> str:
+def _asked(session: Session, found: YearDocument, member_id: int | None, address: str) -> str:
     if found.kind is not PaperKind.ANNUAL:
         return ""
     if found.audit_id:
@@ -93,9 +100,11 @@ def _asked(session: Session, found: YearDocument, member_id: int | None) -> str:
             "" if done else f" {_answer(session, found)}"
         )
     if member_id is None:
+        way_in = issue_link_by_address(
+            session, email=address, target=f"/aret/{found.year}/revision"
+        )
         return (
-            "Saldon, utbetalningar och protokoll finns här:\n"
-            f"{absolute_url(f'/aret/{found.year}/revision')}\n\n"
+            f"Saldon, utbetalningar och protokoll finns här:\n{way_in}\n\n"
             "Revisionsberättelsen lämnar du här, eller till kansliet:\n"
             f"{absolute_url(f'{found.path}/revisionsberattelse')}"
         )

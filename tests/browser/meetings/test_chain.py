@@ -142,11 +142,13 @@ def hold(helena):
     mark(helena, "Rolf Hedqvist", present=True)
     helena.page.get_by_label("Rolf Hedqvist tjänstgör för").select_option(label="Anneli Nyhlén")
     helena.press("Spara närvaron", "Närvaro")
-    helena.link("Lägg till undantag för Östen Forsmark", "Undantag för Östen Forsmark")
+    helena.link(
+        "Lägg till närvaroändring för Östen Forsmark", "Närvaroändringar för Östen Forsmark"
+    )
     helena.choose("Kom före paragrafen")
     helena.select("Paragraf", OWN[1].heading)
     helena.fill("Klockslag", "09:40")
-    helena.press("Lägg till undantaget", "Undantag för Östen Forsmark")
+    helena.press("Lägg till närvaroändringen", "Närvaroändringar för Östen Forsmark")
     helena.link("Till närvaron", "Närvaro")
     helena.link("Ändra uppdrag och tider", "Uppdrag och tider")
     helena.choose("Karin Wallmark")

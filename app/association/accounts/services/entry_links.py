@@ -7,7 +7,7 @@ signs anybody in to an existing login, and it never touches a second factor.
 
 import secrets
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts import domain, queries, services
@@ -55,6 +55,15 @@ def issue_link(session: Session, *, actor: Actor | None, person_id: int, target:
         )
     )
     return _FIRST_TIME.format(url=absolute_url(f"{PATH}/{token}"))
+
+
+def issue_link_by_address(session: Session, *, email: str, target: str) -> str:
+    """Do ``issue_link`` for the one person with this address. Anybody else gets the page's URL."""
+    address = domain.fold_email(email)
+    owners = session.scalars(select(Person.id).where(func.lower(Person.email) == address)).all()
+    if len(owners) != 1:
+        return absolute_url(target)
+    return issue_link(session, actor=None, person_id=owners[0], target=target)
 
 
 def find_link(session: Session, token: str) -> EntryLink | None:

@@ -33,6 +33,7 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import sender_name
+from app.association.accounts.services.entry_links import issue_link_by_address
 from app.association.organisation.queries import hidden_features
 from app.association.reminders import queries
 from app.association.reminders.domain import USUAL_DAYS, is_time, next_day
@@ -58,6 +59,8 @@ class ReminderLetter:
     why: str
     # A last paragraph by lower-case address. It may hold a secret link, so it is only mailed.
     personal: Mapping[str, str] = field(default_factory=dict)
+    # The path of a page that needs a login. Each recipient's way to it ends the letter.
+    page: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -174,7 +177,8 @@ def queue_letter(
     people = {email.lower(): name for name, email in letter.people if email}
     sender = sender_name(session)
     for email, name in people.items():
-        text = "\n\n".join(filter(None, (letter.text, letter.personal.get(email))))
+        way_in = letter.page and issue_link_by_address(session, email=email, target=letter.page)
+        text = "\n\n".join(filter(None, (letter.text, letter.personal.get(email), way_in)))
         queue_mail(
             session,
             recipient=email,

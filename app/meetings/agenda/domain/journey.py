@@ -176,7 +176,9 @@ def awaits_record(state: MeetingState, last_day: date, today: date) -> bool:
     return state in domain.UNSENT and last_day < today
 
 
-LEAD = NextStep("Led mötet", "minutes.lead", "Ärendet, yrkandena och orden att säga, ett i taget.")
+LEAD = NextStep(
+    "Öppna ordförandeläget", "minutes.lead", "Ärendet, yrkandena och orden att säga, ett i taget."
+)
 
 
 def can_be_led(state: MeetingState, held_on: date, today: date) -> bool:

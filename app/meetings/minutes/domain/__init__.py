@@ -63,7 +63,7 @@ SENTENCES = {
         "Någon kommer, går eller tjänstgör vid den här paragrafen. Ändra det i närvaron först."
     ),
     "minutes.breaks_attendance": (
-        "Flytten gör att ett undantag i närvaron slutar innan det börjar. Ändra närvaron först."
+        "Flytten gör att en närvaroändring slutar innan den börjar. Ändra närvaron först."
     ),
     "minutes.no_agenda_paragraph": "Protokollet har ingen paragraf om dagordningen.",
     "minutes.no_additions": "Inget ärende har lagts till på sammanträdet.",
@@ -99,7 +99,7 @@ SENTENCES = {
         "annan."
     ),
     "attendance.duty_taken": (
-        "{other} {does} redan {span}. Ta bort det undantaget först, eller välj andra paragrafer."
+        "{other} {does} redan {span}. Ta bort den ändringen först, eller välj andra paragrafer."
     ),
     "attendance.already_recused": (
         "Frågan om jäv för {name} är redan antecknad vid {span}. Ta bort den först om den ska "

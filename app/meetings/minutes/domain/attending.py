@@ -75,7 +75,7 @@ def _while_away(facts: MinutesFacts, person: Attendee, change: Change) -> Iterat
             "freeze.duty_while_away",
             places[0],
             f"{person.name} ska {verb} {facts.spans(places)} men {why} då. Välj någon annan "
-            "eller ta bort undantaget.",
+            "eller ta bort närvaroändringen.",
             MendedAt.ATTENDANCE,
             attendee_id=person.id,
         )
@@ -115,7 +115,7 @@ def _in_vain(facts: MinutesFacts, person: Attendee, change: Change) -> Iterator[
             "freeze.serves_in_vain",
             places[0],
             f"{person.name} ska tjänstgöra vid {facts.spans(places)} men {why} då. "
-            "Ange vem som inte var med, eller ta bort undantaget.",
+            "Ange vem som inte var med, eller ta bort närvaroändringen.",
             MendedAt.ATTENDANCE,
             attendee_id=person.id,
         )

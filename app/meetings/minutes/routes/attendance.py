@@ -299,7 +299,7 @@ def remove_change(day: date, attendance_id: int, change_id: int) -> ViewResponse
     """Remove an exception."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     routes.do(changes.remove_change, meeting, attendance_id=attendance_id, change_id=change_id)
-    return _to_person("Undantaget är borttaget.", day, attendance_id)
+    return _to_person("Närvaroändringen är borttagen.", day, attendance_id)
 
 
 def _to_person(sentence: str, day: date, attendance_id: int) -> ViewResponse:

@@ -69,7 +69,7 @@ def _in_session(meeting: Meeting, *, writes: bool) -> Panel:
 
 def _writing(meeting: Meeting) -> list[PanelLink]:
     day = meeting.day
-    leads = [PanelLink("Led mötet", url_for("minutes.lead", day=day))]
+    leads = [PanelLink("Ordförandeläge", url_for("minutes.lead", day=day))]
     return [
         *(leads if meeting.state is MeetingState.IN_SESSION else ()),
         PanelLink("Mötesläge", url_for("minutes.room", day=day)),

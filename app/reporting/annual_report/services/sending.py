@@ -103,6 +103,7 @@ def _mail(
         found,
         db.or_404(found.adopted_on),
         member_id=to.member_id,
+        address=to.address,
         message=message,
     )
     queued = outbox.queue_mail(

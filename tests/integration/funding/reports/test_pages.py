@@ -10,6 +10,7 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
+from app.association.accounts.models import EntryLink
 from app.association.register.models import Record
 from app.association.reminders.services import send_due
 from app.devtools.demo.reporting import invented
@@ -238,7 +239,9 @@ def test_rule_late_reminders_go_before_on_and_after_the_day(
                 yield day
 
     assert list(days_with_letters("2017-08", range(1, 26))) == [1, 15, 22]
-    assert f"/insatser/{found.id}/rapporter/1" in outbox()[-1].body
+    assert "/svara/konto/" in outbox()[-1].body  # she has no login yet
+    targets = set(db_session.scalars(select(EntryLink.target)))
+    assert targets == {f"/insatser/{found.id}/rapporter/1"}
     assert list(days_with_letters("2018-01", (2, 3))) == [2]  # the next one is near
     for _ in range(2):
         send_report(db_session, office, found)

@@ -124,7 +124,7 @@ def test_an_exception_is_added_and_removed_on_a_persons_own_page(
 ) -> None:
     sign_in(client, opened.user("helena"))
     address = f"{PAGE}/{opened.attendee('osten')}"
-    assert client.get(address).heading == "Undantag för Östen Forsmark"
+    assert client.get(address).heading == "Närvaroändringar för Östen Forsmark"
     assert client.post(address, data={}).status_code == 422
     data = {"kind": "arrived", "from_paragraph": opened.paragraph(61), "at": "10.15"}
     page = client.post(address, data=data, follow_redirects=True)
@@ -132,7 +132,7 @@ def test_an_exception_is_added_and_removed_on_a_persons_own_page(
     person = opened.facts.attendee(opened.attendee("osten"))
     assert person is not None
     page = client.post(f"{address}/{person.changes[0].id}/ta-bort", follow_redirects=True)
-    assert "Inga undantag" in page.words
+    assert "Inga närvaroändringar" in page.words
 
 
 def test_a_substitute_serves_for_a_span_from_her_own_page(

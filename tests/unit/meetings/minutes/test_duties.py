@@ -128,7 +128,8 @@ def test_rule_att_nobody_leads_while_away_or_recused(kind: ChangeKind, why: str)
     assert made.table.chair(3) == goran
     assert [one.code for one in found] == ["freeze.duty_while_away"]
     assert found[0].sentence == (
-        f"Göran Lidgren ska leda § 58 men {why} då. Välj någon annan eller ta bort undantaget."
+        f"Göran Lidgren ska leda § 58 men {why} då. "
+        "Välj någon annan eller ta bort närvaroändringen."
     )
     assert found[0].place is MendedAt.ATTENDANCE
 
@@ -218,7 +219,7 @@ def test_rule_sub_somebody_who_serves_in_vain_is_pointed_out() -> None:
     def told_of(made: MinutesFacts) -> list[str]:
         return [one.sentence for one in freezing_problems(made)]
 
-    ends = "Ange vem som inte var med, eller ta bort undantaget."
+    ends = "Ange vem som inte var med, eller ta bort närvaroändringen."
     assert told_of(serving()) == [
         f"Rolf Hedqvist ska tjänstgöra vid § 58 men Anneli Nyhlén är själv med då. {ends}"
     ]
