@@ -182,6 +182,16 @@ def list_report_provisions(session: Session, meeting: GroupMeeting) -> list[str]
     return sorted(filter(None, session.scalars(provisions)))
 
 
+def list_marked_reports(session: Session, checksums: Collection[str]) -> set[str]:
+    """Return those of the files that are groups' reports with a provision on secrecy today."""
+    rows = session.execute(
+        select(FileVersion.sha256, GroupMeeting)
+        .join(GroupMeeting, GroupMeeting.file_version_id == FileVersion.id)
+        .where(FileVersion.sha256.in_(checksums))
+    ).all()
+    return {sha256 for sha256, report in rows if list_report_provisions(session, report)}
+
+
 def _of_day(day: date) -> ColumnElement[bool]:
     return and_(Seat.valid_from <= day, or_(Seat.valid_to.is_(None), Seat.valid_to >= day))
 

@@ -5,6 +5,7 @@ from flask import Flask
 from app.association.register import services as register
 from app.funding.applications.domain import STANCE_WORDS
 from app.funding.preparation import domain
+from app.funding.preparation.queries import list_marked_reports
 from app.funding.preparation.routes import (
     agenda,
     by_link,
@@ -18,7 +19,7 @@ from app.funding.preparation.services import rounds as round_services
 from app.funding.preparation.services.matter import find_application_matter
 from app.funding.preparation.services.offers import offer_group_reports
 from app.kernel.core import errors
-from app.meetings.agenda.services import annex_offers
+from app.meetings.agenda.services import annex_offers, marked_documents
 
 
 def init_app(app: Flask) -> None:
@@ -29,3 +30,4 @@ def init_app(app: Flask) -> None:
     register.matters_waiting.subscribe(agenda_services.waiting)
     register.recusal_hints.subscribe(round_services.board_hints)
     annex_offers.subscribe(offer_group_reports)
+    marked_documents.subscribe(list_marked_reports)

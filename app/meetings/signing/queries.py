@@ -1,6 +1,6 @@
 """Questions about signing: documents with signatures, and what services have been asked."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
 from sqlalchemy import and_, func, or_, select, union
@@ -64,19 +64,35 @@ def last_attested_before(session: Session, meeting: Meeting) -> tuple[Meeting, i
     return (row.Meeting, row.attested_id, row.frozen_id) if row else None
 
 
-def list_provisions(session: Session, meeting: Meeting, file_version_id: int) -> list[str]:
+def list_provisions(session: Session, meeting: Meeting, *file_ids: int) -> list[str]:
     """Return the provisions on secrecy of a meeting's items, cases and registered minutes."""
     case_ids = select(Paragraph.case_id).where(Paragraph.meeting_id == meeting.id)
+    record_ids = select(RecordFile.record_id).where(RecordFile.file_version_id.in_(file_ids))
+    registered_in = select(Record.case_id).where(Record.id.in_(record_ids))
     provisions = union(
         select(AgendaItem.secrecy).where(AgendaItem.meeting_id == meeting.id),
         select(Case.confidentiality_provision).where(
-            or_(Case.id == meeting.case_id, Case.id.in_(case_ids))
+            or_(Case.id == meeting.case_id, Case.id.in_(case_ids), Case.id.in_(registered_in))
         ),
-        select(Record.confidentiality_provision)
-        .join(RecordFile, RecordFile.record_id == Record.id)
-        .where(RecordFile.file_version_id == file_version_id),
+        select(Record.confidentiality_provision).where(Record.id.in_(record_ids)),
     )
     return sorted(filter(None, session.scalars(provisions)))
+
+
+def list_marked_minutes(session: Session, checksums: Collection[str]) -> set[str]:
+    """Return those of the files that are attested minutes with a provision on secrecy today."""
+    rows = session.execute(
+        select(FileVersion.sha256, FileVersion.id, MinutesVersion.file_version_id, Meeting)
+        .join(AttestedDocument, AttestedDocument.file_version_id == FileVersion.id)
+        .join(MinutesVersion, MinutesVersion.id == AttestedDocument.minutes_version_id)
+        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
+        .where(FileVersion.sha256.in_(checksums))
+    ).all()
+    return {
+        sha256
+        for sha256, attested_id, frozen_id, meeting in rows
+        if list_provisions(session, meeting, attested_id, frozen_id)
+    }
 
 
 def version_behind(session: Session, file_version_id: int) -> MinutesVersion | None:

@@ -8,7 +8,7 @@ from app.documents.sealing.services import may_read_pdf
 from app.kernel.core import errors
 from app.kernel.database.audit_chain import verifications
 from app.kernel.jobs import worker
-from app.meetings.agenda.services import annex_offers
+from app.meetings.agenda.services import annex_offers, marked_documents
 from app.meetings.minutes.services import attested, attested_immediately, unlocked
 from app.meetings.signing import queries, routes, services
 from app.meetings.signing.domain import SENTENCES
@@ -27,6 +27,7 @@ def init_app(app: Flask) -> None:
     signed_copies.subscribe(queries.signed_copies)
     attested_immediately.subscribe(services.make_attested_document)
     annex_offers.subscribe(offers.offer_previous_minutes)
+    marked_documents.subscribe(queries.list_marked_minutes)
     unlocked.subscribe(services.cancel_all)
     may_read_pdf.subscribe(routes.may_read_pdf)
     verifications.subscribe(returned.verify)

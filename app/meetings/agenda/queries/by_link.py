@@ -14,12 +14,16 @@ from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.documents.screening import queries as screening
 from app.kernel.core import clock
+from app.kernel.core.hooks import Hook
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.domain.by_link import LASTS, Withheld, annexes_in
 from app.meetings.agenda.domain.journey import finds_in_summons
 from app.meetings.agenda.models import Annex, Meeting, Summons
 from app.meetings.agenda.queries.agenda import agenda
 from app.meetings.agenda.queries.sending import invitees
+
+marked_documents: Hook[[Session, Collection[str]], set[str]] = Hook()
+"""Answers with those of the files (SHA-256) that tell of something that is marked as secret now."""
 
 
 def readers(session: Session, meeting: Meeting) -> set[int]:
@@ -94,7 +98,7 @@ def withheld(session: Session, meeting: Meeting, context: Mapping[str, Any]) -> 
 
 
 def _marked_files(session: Session, among: Collection[str], items: Collection[int]) -> set[str]:
-    """Return the files that are marked as annexes, by their items, or anywhere in the register."""
+    """Return the files that are marked as annexes, by their items, in the register or by source."""
     as_annex = select(Annex.file_version_id).where(
         (Annex.secrecy != "") | Annex.agenda_item_id.in_(items)
     )
@@ -106,7 +110,7 @@ def _marked_files(session: Session, among: Collection[str], items: Collection[in
     )
     marked = FileVersion.id.in_(as_annex) | FileVersion.id.in_(registered)
     asked = select(FileVersion.sha256).where(FileVersion.sha256.in_(among), marked)
-    return set(session.scalars(asked))
+    return set(session.scalars(asked)).union(*marked_documents(session, among))
 
 
 def waiting_for_packet(session: Session, meeting_id: int) -> Sequence[OutboxMessage]:

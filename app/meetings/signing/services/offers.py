@@ -24,5 +24,5 @@ def offer_previous_minutes(
     if item is None or attested is None:
         return []
     earlier, attested_file_id, frozen_file_id = attested
-    secrecy = ", ".join(queries.list_provisions(session, earlier, frozen_file_id))
+    secrecy = ", ".join(queries.list_provisions(session, earlier, attested_file_id, frozen_file_id))
     return [AnnexOffer(item.id, f"Protokoll {earlier.day.text}", attested_file_id, secrecy)]

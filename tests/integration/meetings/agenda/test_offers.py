@@ -3,10 +3,16 @@
 from datetime import date
 
 import pytest
+from sqlalchemy import select
 
+from app.association.register import services as register
+from app.association.register.domain import Confidentiality
+from app.association.register.models import Record, RecordFile
+from app.kernel.core.clock import today
 from app.meetings.agenda import services
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.agenda.queries import agenda
+from app.meetings.agenda.services import by_link, offers
 from app.meetings.signing.queries import attested_document
 from tests.factories import cycle
 from tests.factories import meetings as make
@@ -47,3 +53,34 @@ def test_the_attested_minutes_are_attached_once_with_their_secrecy(
 def test_minutes_that_wait_for_signatures_are_not_offered(db_session, world):
     cycle.frozen(db_session, world)
     assert offers_of(db_session, make.create_meeting(db_session, world)) == []
+
+
+@pytest.mark.parametrize("marked", ["record", "case", "item"])
+def test_a_later_mark_keeps_the_attached_minutes_from_the_link(
+    db_session, world, director, client, marked
+):
+    earlier, version = cycle.attested(db_session, world)
+    meeting = make.create_meeting(db_session, world)
+    (offer,) = offers_of(db_session, meeting)
+    offers.accept_offer(db_session, actor=director, meeting=meeting, key=offer.key)
+    by_link.turn_on_links(db_session, actor=director)
+    sent = make.send_summons(db_session, world, meeting)
+    link = by_link.links(db_session, meeting)[world.chair.person_id]
+    db_session.commit()
+    assert client.get(f"{link}/bilaga/1").status_code == 200
+
+    mark = Confidentiality("28 kap. 12 § OSL", "Förbundet", today())
+    record = db_session.scalars(
+        select(Record).join(RecordFile).where(RecordFile.file_version_id == version.file_version_id)
+    ).one()
+    if marked == "item":
+        earlier.items[-1].secrecy = mark.provision
+    else:
+        serial = record.serial if marked == "record" else None
+        register.mark_case(
+            db_session, actor=director, case_id=record.case_id, mark=mark, serial=serial
+        )
+    db_session.commit()
+
+    assert client.get(f"{link}/bilaga/1").status_code == 404
+    assert by_link.obstacle(db_session, meeting, sent.data).code == "summons.packet_secret"
