@@ -82,16 +82,19 @@ def list_provisions(session: Session, meeting: Meeting, *file_ids: int) -> list[
 def list_marked_minutes(session: Session, checksums: Collection[str]) -> set[str]:
     """Return those of the files that are attested minutes with a provision on secrecy today."""
     rows = session.execute(
-        select(FileVersion.sha256, FileVersion.id, MinutesVersion.file_version_id, Meeting)
+        select(
+            FileVersion.sha256,
+            FileVersion.id,
+            MinutesVersion.file_version_id.label("frozen_id"),
+            Meeting,
+        )
         .join(AttestedDocument, AttestedDocument.file_version_id == FileVersion.id)
         .join(MinutesVersion, MinutesVersion.id == AttestedDocument.minutes_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
         .where(FileVersion.sha256.in_(checksums))
     ).all()
     return {
-        sha256
-        for sha256, attested_id, frozen_id, meeting in rows
-        if list_provisions(session, meeting, attested_id, frozen_id)
+        row.sha256 for row in rows if list_provisions(session, row.Meeting, row.id, row.frozen_id)
     }
 
 

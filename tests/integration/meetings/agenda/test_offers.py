@@ -71,8 +71,11 @@ def test_a_later_mark_keeps_the_attached_minutes_from_the_link(
 
     mark = Confidentiality("28 kap. 12 § OSL", "Förbundet", today())
     record = db_session.scalars(
-        select(Record).join(RecordFile).where(RecordFile.file_version_id == version.file_version_id)
-    ).one()
+        select(Record)
+        .join(RecordFile)
+        .where(RecordFile.file_version_id == version.file_version_id)
+        .order_by(Record.id)
+    ).first()
     if marked == "item":
         earlier.items[-1].secrecy = mark.provision
     else:
