@@ -40,6 +40,7 @@ from app.meetings.agenda.models import (
     SummonsOpening,
     SummonsRecipient,
 )
+from app.meetings.agenda.queries.addresses import SENT_AGAIN
 from app.meetings.agenda.queries.agenda import AUTOSAVED
 from app.meetings.agenda.queries.meetings import (
     Convened,
@@ -316,6 +317,17 @@ def _has_got(session: Session, person_id: int, *wanted: ColumnElement[bool]) -> 
     return session.scalar(found) is not None
 
 
+def _newest_message_id() -> ColumnElement[int | None]:
+    """Select a recipient's e-mail: the one to a corrected address, if there is one."""
+    again = aliased(OutboxMessage)
+    newest = (
+        select(func.max(again.id))
+        .where(again.subject_type == SENT_AGAIN, again.subject_id == SummonsRecipient.id)
+        .correlate(SummonsRecipient)
+    )
+    return func.coalesce(newest.scalar_subquery(), SummonsRecipient.outbox_message_id)
+
+
 def deliveries(session: Session, summons_id: int) -> list[RecipientRow]:
     """Return everybody who got a sending, in the order of the document."""
     earlier, opened = aliased(Summons), aliased(SummonsOpening)
@@ -332,7 +344,7 @@ def deliveries(session: Session, summons_id: int) -> list[RecipientRow]:
             before.label("opened_earlier"),
         )
         .join(Summons, Summons.id == SummonsRecipient.summons_id)
-        .outerjoin(OutboxMessage, OutboxMessage.id == SummonsRecipient.outbox_message_id)
+        .outerjoin(OutboxMessage, OutboxMessage.id == _newest_message_id())
         .outerjoin(
             SummonsOpening,
             and_(

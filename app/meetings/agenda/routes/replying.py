@@ -7,6 +7,7 @@ from typing import Any
 from flask import make_response, render_template, request, url_for
 from sqlalchemy.orm import Session
 
+from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind
 from app.kernel.core import clock
@@ -153,7 +154,8 @@ def way_to_answer(meeting: Meeting, person_id: int) -> list[PanelLink]:
         return []
     if not may_answer(meeting.state, meeting.held_on, clock.today()):
         return []
-    href = url_for("meetings.reply", token=replying.token_for(meeting.id, person_id, own.asked_for))
+    email = accounts.person_entity(db.session(), person_id).email
+    href = url_for("meetings.reply", token=replying.seal_token(meeting, person_id, email))
     if own.answer is None:
         return [PanelLink("Svara om du kommer", href)]
     return [PanelLink("Ändra ditt svar", href, f"Ditt svar: {ANSWER_WORDS[own.answer]}.")]

@@ -30,7 +30,7 @@ from app.meetings.agenda.queries.by_link import can_log_in, readers
 from app.meetings.agenda.queries.meetings import RecipientRow
 from app.meetings.agenda.queries.sent import sent_papers
 from app.meetings.agenda.routes import meeting_for, pages, parts
-from app.meetings.agenda.services import by_link, summoning
+from app.meetings.agenda.services import by_link, resending, summoning
 from app.meetings.agenda.services.replying import reply_link
 from app.meetings.packets import routes as packet_routes
 
@@ -105,6 +105,21 @@ def remind_unopened(day: date) -> ViewResponse:
         summoning.set_reminder(session, actor=require_actor(), meeting=meeting, wanted=wanted)
     words = "Påminnelsen är påslagen." if wanted else "Påminnelsen är avslagen."
     return flash_and_redirect(words, "meetings.summons", day=day)
+
+
+@pages.post(f"{_SUMMONS}/skicka-igen")
+@requires(PLAN_MEETINGS)
+def resend_summons(day: date) -> ViewResponse:
+    """Send the summons to corrected addresses; a second click sends nothing."""
+    meeting = meeting_for(day, PLAN_MEETINGS)
+    link = absolute_url(url_for("meetings.workspace", day=day))
+    with db.transaction() as session:
+        people = resending.resend_summons(
+            session, actor=require_actor(), meeting=meeting, link=link
+        )
+    addresses = ", ".join(person.email for person in people)
+    message = f"Kallelsen skickas till {addresses}." if people else "Inget nytt behövde skickas."
+    return flash_and_redirect(message, "meetings.summons", day=day)
 
 
 @pages.post(f"{_SUMMONS}/egna-lankar")
@@ -202,6 +217,7 @@ def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         and require_actor().may(MANAGE_ASSOCIATION),
         no_packet=no_packet and format_error(no_packet),
         rows=rows,
+        unreached=resending.list_unreached(session, meeting),
         read_by=f"{opened} av {len(rows)} har öppnat kallelsen i Klubba.",
         reminder=reminder(meeting),
         sendings=[*map(parts.sending_shown, whole.summonses)],

@@ -9,14 +9,17 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind, in_text
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Task
 from app.kernel.http import ui
 from app.meetings.agenda import queries, services
 from app.meetings.agenda.domain import MeetingState, journey, last_summons_day, replying
+from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries.meetings import meetings_to_summon
 from app.meetings.agenda.queries.replies import AheadRow, called_by_seats, replies_ahead
+from app.meetings.agenda.services.resending import list_unreached
 
 AHEAD = timedelta(days=30)  # how long before its last day a summons is something to do
 
@@ -39,13 +42,27 @@ def summons_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
         text, due = f"Skicka kallelsen till sammanträdet {day}", last_summons_day(row.held_on, days)
         rule = f"{days} dagar före sammanträdet enligt arbetsordningen"
         if row.state is MeetingState.SUMMONED:
-            if not services.summons_data(session, queries.meeting(session, row.id))["andringar"]:
+            meeting = queries.meeting(session, row.id)
+            found += _resending_tasks(session, meeting)
+            if not services.summons_data(session, meeting)["andringar"]:
                 continue  # it still says what the agenda does, and whom the meeting calls
             text, due = f"Skicka en reviderad kallelse till sammanträdet {day}", row.held_on
             rule = "Något har ändrats sedan kallelsen skickades"
         href = url_for("meetings.summons", day=row.held_on)
         found.append(Task(text=text, href=href, due=due, rule=rule))
     return found
+
+
+def _resending_tasks(session: Session, meeting: Meeting) -> list[Task]:
+    return [
+        Task(
+            text=f"Skicka kallelsen till {person.name}, som har ny e-postadress",
+            href=url_for("meetings.summons", day=meeting.day),
+            due=clock.today(),
+            rule=f"Kallelsen till sammanträdet {ui.short_date(meeting.day)} har inte nått fram",
+        )
+        for person in list_unreached(session, meeting)
+    ]
 
 
 def reply_tasks(session: Session, actor: Actor, today: date) -> list[Task]:

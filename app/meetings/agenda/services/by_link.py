@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import hmac
-from base64 import urlsafe_b64encode
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
+from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.services import change_settings
 from app.documents.files.domain import format_size
@@ -17,12 +17,13 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
-from app.kernel.core.settings import absolute_url, settings
+from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log
 from app.meetings.agenda import notifications, queries
 from app.meetings.agenda.domain.by_link import LARGEST_PACKET
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import agenda, by_link
+from app.meetings.agenda.services import tokens
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -35,30 +36,29 @@ packet_wanted: Hook[[Session, Actor | None, Meeting], None] = Hook()
 _note = audit_log.Recorder("meeting")
 
 
-def signed(text: str) -> str:
-    """Return what nobody can make without the installation's secret; nothing of it is kept."""
-    made = hmac.digest(settings().secret_key.encode(), text.encode(), "sha256")
-    return urlsafe_b64encode(made).rstrip(b"=").decode()
-
-
-def _token(meeting: Meeting, person_id: int) -> str:
-    return signed(f"papers:{meeting.calendar_uid}:{person_id}")
+def key_for(meeting: Meeting, person_id: int) -> str:
+    return tokens.sign(f"papers:{meeting.calendar_uid}:{person_id}")
 
 
 def links(session: Session, meeting: Meeting) -> dict[int, str]:
-    """Return the whole addresses by person id: the same in every letter about the meeting."""
-    return {person_id: _link(meeting, person_id) for person_id in by_link.readers(session, meeting)}
+    """Return the links by person id: the same in every letter about the meeting to one address."""
+    return {
+        person_id: _link(session, meeting, person_id)
+        for person_id in by_link.readers(session, meeting)
+    }
 
 
-def _link(meeting: Meeting, person_id: int) -> str:
-    return absolute_url(PATH.format(meeting_id=meeting.id, token=_token(meeting, person_id)))
+def _link(session: Session, meeting: Meeting, person_id: int) -> str:
+    email = accounts.person_entity(session, person_id).email
+    token = tokens.seal(key_for(meeting, person_id), email)
+    return absolute_url(PATH.format(meeting_id=meeting.id, token=token))
 
 
 def own_link(session: Session, meeting: Meeting, actor: Actor) -> str | None:
     """Return the link of somebody who is logged in; for them it holds whatever the setting."""
     has_papers = queries.last_document(session, meeting.id) is not None
     is_entitled = has_papers and actor.person_id in by_link.entitled(session, meeting)
-    return _link(meeting, actor.person_id) if is_entitled else None
+    return _link(session, meeting, actor.person_id) if is_entitled else None
 
 
 def turn_on_links(session: Session, *, actor: Actor | None) -> None:
@@ -71,9 +71,11 @@ def reader(session: Session, meeting: Meeting, token: str, actor: Actor | None) 
     person_ids = by_link.readers(session, meeting)
     if actor is not None:
         person_ids |= {actor.person_id} & by_link.entitled(session, meeting)
-    for one in person_ids:
-        if hmac.compare_digest(_token(meeting, one).encode(), token.encode()):
-            return one
+    key = tokens.get_key(token).encode()
+    for person_id in person_ids:
+        if hmac.compare_digest(key_for(meeting, person_id).encode(), key):
+            fits = tokens.fits_address(session, token, meeting_id=meeting.id, person_id=person_id)
+            return person_id if fits else None
     return None
 
 

@@ -31,7 +31,7 @@ from app.meetings.agenda.queries.replies import (
     reply_rows,
     reply_with,
 )
-from app.meetings.agenda.services.by_link import signed
+from app.meetings.agenda.services import tokens
 
 _ASKED = """Hej {name}
 
@@ -75,12 +75,17 @@ _note = audit_log.Recorder("reply")
 
 
 def token_for(meeting_id: int, person_id: int, day: date) -> str:
-    """Return the token of a person's link: the same in every letter about a meeting on that day.
+    """Return the key of a person's link: the same in every letter about a meeting on that day.
 
     It is made from the installation's secret, so that it can be written in a later letter although
     only its hash is kept; a meeting that is moved gets other links.
     """
-    return signed(f"reply:{meeting_id}:{person_id}:{day.isoformat()}")
+    return tokens.sign(f"reply:{meeting_id}:{person_id}:{day.isoformat()}")
+
+
+def seal_token(meeting: Meeting, person_id: int, email: str) -> str:
+    """Return the token of a person's link for an e-mail to this address."""
+    return tokens.seal(token_for(meeting.id, person_id, meeting.held_on), email)
 
 
 def reply_link(token: str) -> str:
@@ -107,7 +112,10 @@ def ask(
     _settle(session, meeting, link_of=link_of)
     if link_of is None:
         return {}
-    return {n: link_of(token_for(meeting.id, n, meeting.held_on)) for n in wanted}
+    return {
+        person.person_id: link_of(seal_token(meeting, person.person_id, person.email))
+        for person in people
+    }
 
 
 def _asked(session: Session, meeting: Meeting, person_id: int, row: Reply | None) -> None:
@@ -246,7 +254,7 @@ class _Post:
         """Return the person's own link after the words; nothing without links."""
         if self.link_of is None:
             return ""
-        token = token_for(self.meeting.id, row.person_id, self.meeting.held_on)
+        token = seal_token(self.meeting, row.person_id, row.person.email)
         return f"\n{words}: {self.link_of(token)}\n"
 
     def _send(self, to: Reply, heading: str, text: str, **words: str) -> None:
@@ -283,8 +291,11 @@ def reply_behind(session: Session, *, token: str, address: str) -> Reply:
     since = clock.now() - FAILURE_WINDOW
     if len(accounts_queries.failures(session, _key(address), since=since)) >= FAILURES_PER_ADDRESS:
         raise DomainError("reply.too_many")
-    found = reply_with(session, token_hash=hash_token(token)) or _before_the_move(session, token)
-    if found is None:
+    key = tokens.get_key(token)
+    found = reply_with(session, token_hash=hash_token(key)) or _before_the_move(session, key)
+    if found is None or not tokens.fits_address(
+        session, token, meeting_id=found.meeting_id, person_id=found.person_id
+    ):
         raise DomainError("reply.unknown")
     return found
 

@@ -175,7 +175,7 @@ def send_summons(
     kind = SummonsKind.REVISED if before else SummonsKind.FIRST
     sent = _record(session, actor, meeting, kind, version, who.letters, file=file, late=late)
     closed = _stays_inside(session, actor, meeting, context, release_reason)
-    letter = _letter(session, meeting, kind, link, before)
+    letter = build_letter(session, meeting, kind, link, before)
     letter = replace(letter, context=context, closed=closed, file=None if closed else file)
     links = ask(session, meeting=meeting, called=called, link_of=reply_link)
     _mail(session, meeting, sent, letter, who.told, links, who.new)
@@ -292,7 +292,7 @@ def _record(
     return sent
 
 
-def _letter(
+def build_letter(
     session: Session, meeting: Meeting, kind: SummonsKind, link: str, before: Summons | None
 ) -> Letter:
     association = organisation_queries.get_association(session)
@@ -395,7 +395,7 @@ def cancel_meeting(
     people = who_got(newest.recipients)
     sent = _record(session, actor, meeting, kind, newest.version + 1, len(people))
     before = queries.last_document(session, meeting.id)
-    _mail(session, meeting, sent, _letter(session, meeting, kind, link, before), people)
+    _mail(session, meeting, sent, build_letter(session, meeting, kind, link, before), people)
     summons_sent(session, actor, meeting)
 
 

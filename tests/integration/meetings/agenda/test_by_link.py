@@ -151,7 +151,8 @@ def test_the_reminder_has_the_link_which_leads_to_the_answer_and_tells_of_a_move
     meeting.held_on = date(2017, 2, 24)
     summoning.remind_unopened(db_session)
     assert "Du har inte öppnat den" in outbox()[-1].body
-    assert link_of(outbox, world.chair) == link
+    assert client.get(link).status_code == 410  # it went to the former address
+    link = link_of(outbox, world.chair)
 
     page = client.get(link)
     assert "flyttas" not in page.words

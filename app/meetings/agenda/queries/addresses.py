@@ -1,0 +1,58 @@
+"""Which addresses the summons to a meeting has gone to."""
+
+from typing import NamedTuple
+
+from sqlalchemy import and_, func, or_, select
+from sqlalchemy.orm import Session
+
+from app.association.accounts.domain import fold_email
+from app.association.accounts.models import Person
+from app.kernel.mail.outbox import OutboxMessage
+from app.meetings.agenda.models import Summons, SummonsRecipient
+
+SENT_AGAIN = SummonsRecipient.__tablename__  # what a repeated summons is filed under in the outbox
+
+
+class Addressee(NamedTuple):
+    """Somebody who has been summoned. The addresses are folded, and ``sent_to`` is oldest first."""
+
+    present: str
+    sent_to: tuple[str, ...]
+    last_message_id: int | None
+
+    @property
+    def is_unchanged(self) -> bool:
+        """Say whether there has been e-mail, and all of it has gone to the present address."""
+        return set(self.sent_to) == {self.present}
+
+
+def list_addressees(session: Session, meeting_id: int) -> dict[int, Addressee]:
+    """Return them by person id. An e-mail that was redirected before it left counts as it went."""
+    is_theirs = or_(
+        OutboxMessage.id == SummonsRecipient.outbox_message_id,
+        and_(
+            OutboxMessage.subject_type == SENT_AGAIN,
+            OutboxMessage.subject_id == SummonsRecipient.id,
+        ),
+    )
+    rows = session.execute(
+        select(
+            Person.id,
+            Person.email,
+            func.coalesce(OutboxMessage.recipient, SummonsRecipient.email).label("address"),
+            OutboxMessage.id.label("message_id"),
+        )
+        .select_from(SummonsRecipient)
+        .join(Summons, Summons.id == SummonsRecipient.summons_id)
+        .join(Person, Person.id == SummonsRecipient.person_id)
+        .outerjoin(OutboxMessage, is_theirs)
+        .where(Summons.meeting_id == meeting_id)
+        .order_by(func.coalesce(OutboxMessage.id, 0), SummonsRecipient.id)
+    )
+    addressees: dict[int, Addressee] = {}
+    for row in rows:
+        sent_to = addressees[row.id].sent_to if row.id in addressees else ()
+        if row.address:
+            sent_to += (fold_email(row.address),)
+        addressees[row.id] = Addressee(fold_email(row.email), sent_to, row.message_id)
+    return addressees

@@ -1,0 +1,96 @@
+"""The summons once more, to somebody whose e-mail address has changed since it was sent."""
+
+from dataclasses import replace
+
+from sqlalchemy.orm import Session
+
+from app.documents.screening import queries as screening
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.database import audit_log
+from app.kernel.mail.outbox import OutboxMessage
+from app.meetings.agenda import notifications, queries
+from app.meetings.agenda.domain import MeetingState, SummonsKind
+from app.meetings.agenda.domain.journey import finds_in_summons
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries import sending
+from app.meetings.agenda.queries.addresses import SENT_AGAIN, Addressee, list_addressees
+from app.meetings.agenda.queries.by_link import withheld
+from app.meetings.agenda.queries.meetings import Convenee
+from app.meetings.agenda.queries.replies import reply_with
+from app.meetings.agenda.queries.sent import is_moved
+from app.meetings.agenda.services import by_link, replying, summoning, tokens
+
+_note = audit_log.Recorder("meeting")
+
+
+def list_unreached(session: Session, meeting: Meeting) -> list[Convenee]:
+    """Return the summoned who have no summons with working links at their present address."""
+    if meeting.state is not MeetingState.SUMMONED or meeting.hours.last_day < clock.today():
+        return []
+    person_ids = {
+        person_id
+        for person_id, addressee in list_addressees(session, meeting.id).items()
+        if addressee.present and not _is_reached(session, meeting, person_id, addressee)
+    }
+    sent = queries.last_document(session, meeting.id) if person_ids else None
+    if sent is None or sent.outside or is_moved(meeting, sent):  # a move needs a revision
+        return []
+    person_ids &= {row.person_id for row in sent.recipients}
+    everybody = sending.convened(session, meeting).everybody
+    return [person for person in everybody if person.person_id in person_ids]
+
+
+def _is_reached(session: Session, meeting: Meeting, person_id: int, addressee: Addressee) -> bool:
+    if addressee.is_unchanged:
+        return True
+    if addressee.last_message_id is None or addressee.sent_to[-1] != addressee.present:
+        return False
+    # It may have been written for another address, and redirected before it left.
+    body = session.get_one(OutboxMessage, addressee.last_message_id).body
+    keys = (
+        by_link.key_for(meeting, person_id),
+        replying.token_for(meeting.id, person_id, meeting.held_on),
+    )
+    return all(tokens.seal(key, addressee.present) in body for key in keys if key in body)
+
+
+def resend_summons(
+    session: Session, *, actor: Actor | None, meeting: Meeting, link: str
+) -> list[Convenee]:
+    """Send the newest summons to those whom it has not reached, and return them."""
+    queries.lock_meeting(session, meeting.id)
+    people = list_unreached(session, meeting)
+    sent = queries.last_document(session, meeting.id)
+    if sent is None or not people:
+        return []
+    closed = bool(
+        screening.list_unapproved_findings(session, finds_in_summons(sent.data))
+        or withheld(session, meeting, sent.data).items
+    )
+    letter = replace(
+        summoning.build_letter(session, meeting, SummonsKind.FIRST, link, None),
+        context=sent.data,
+        closed=closed,
+        file=None if closed else sent.file_version,
+    )
+    own_links = by_link.links(session, meeting)
+    row_ids = {row.person_id: row.id for row in sent.recipients}
+    for person in people:
+        person_id = person.person_id
+        is_asked = reply_with(session, meeting_id=meeting.id, person_id=person_id) is not None
+        token = replying.seal_token(meeting, person_id, person.email)
+        message = notifications.send(
+            session,
+            meeting=meeting,
+            letter=replace(
+                letter, link=own_links.get(person_id, link), own_link=person_id in own_links
+            ),
+            person=person,
+            sent=sent,
+            reply_link=replying.reply_link(token) if is_asked else "",
+        )
+        message.subject_type, message.subject_id = SENT_AGAIN, row_ids[person_id]
+        sentence = f"skickade kallelsen till den nya adressen för {person.name}"
+        _note(session, actor, meeting, "summons_resent", sentence, email=person.email)
+    return people

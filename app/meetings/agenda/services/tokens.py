@@ -1,0 +1,45 @@
+"""The secrets in personal links. A link belongs to the address that it was sent to.
+
+A token is a key, which names the person and the meeting, and a seal, which names the address.
+Releases 1 and 2 sent the key alone.
+"""
+
+import hmac
+from base64 import urlsafe_b64encode
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts
+from app.association.accounts.domain import fold_email
+from app.kernel.core.settings import settings
+from app.meetings.agenda.queries.addresses import list_addressees
+
+_SEPARATOR = "."
+_SEAL_LENGTH = 16
+
+
+def sign(text: str) -> str:
+    """Return what nobody can make without the installation's secret; nothing of it is kept."""
+    digest = hmac.digest(settings().secret_key.encode(), text.encode(), "sha256")
+    return urlsafe_b64encode(digest).rstrip(b"=").decode()
+
+
+def seal(key: str, email: str) -> str:
+    """Return the token for an e-mail to this address."""
+    return key + _SEPARATOR + sign(f"address:{key}:{fold_email(email)}")[:_SEAL_LENGTH]
+
+
+def get_key(token: str) -> str:
+    return token.partition(_SEPARATOR)[0]
+
+
+def fits_address(session: Session, token: str, *, meeting_id: int, person_id: int) -> bool:
+    """Say whether a token with this person's key belongs to the address that they have now."""
+    expected = seal(get_key(token), accounts.person_entity(session, person_id).email)
+    if hmac.compare_digest(expected.encode(), token.encode()):
+        return True
+    addressee = list_addressees(session, meeting_id).get(person_id)
+    if addressee is None or not addressee.is_unchanged:
+        return False
+    # The key alone, or a seal from before the e-mail was redirected to a corrected address.
+    return len(token) in {len(get_key(token)), len(expected)}
