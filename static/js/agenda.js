@@ -74,7 +74,7 @@ function onKey(page, event) {
   } else if (key === "Enter" && field.matches("[data-heading]")) {
     event.preventDefault();
     const toggle = row.querySelector(".entry-toggle");
-    if (row.matches(".entry-open")) toggle.focus();
+    if (row.matches(".entry-open")) row.querySelector("running-text :is([contenteditable=true], textarea:not([hidden]))").focus();
     else toggle.click();
   }
 }

@@ -16,13 +16,20 @@ export function start(page) {
   page.addEventListener("input", ({ target }) => {
     if (target.matches("textarea, input[type=text]") && target.form?.matches(SAVED_BY_HAND)) typed.add(target);
   });
-  page.addEventListener("submit", (event) => {
-    const left = [...typed].filter((one) => one.isConnected && one.form !== event.target && one.value !== one.defaultValue);
+  /** @param {Event} event @param {Element} source the form that is sent, or the head of a row that is opened */
+  function warn(event, source) {
+    const left = [...typed].filter((field) => field.isConnected && field.form !== source && field.value !== field.defaultValue
+      && !field.closest("[data-keep]"));
     if (!left.length) return;
     event.preventDefault();
     event.stopPropagation();
-    left.forEach((one) => typed.delete(one));
-    event.target.after(notice);
+    left.forEach((field) => typed.delete(field));
+    source.after(notice);
     notice.scrollIntoView({ block: "nearest" });
+  }
+
+  page.addEventListener("submit", (event) => warn(event, event.target), { capture: true });
+  page.addEventListener("click", (event) => {
+    if (event.target.closest(".entry-toggle")) warn(event, event.target.closest(".entry-head"));
   }, { capture: true });
 }

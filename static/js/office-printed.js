@@ -58,6 +58,28 @@ function markHiddenColumns(table, lookOf) {
   });
 }
 
+/** In these fonts Word stores a sign as the letter that has its place. */
+const SIGNS = {
+  symbol: { "£": "≤", "³": "≥", "¹": "≠", "»": "≈", "´": "×", "¸": "÷", "®": "→", "¬": "←", "-": "−", "·": "•", m: "µ", S: "Σ", D: "Δ" },
+  wingdings: { "à": "→", "è": "→", "ß": "←", "ç": "←", "á": "↑", "â": "↓", "ü": "✓", "û": "✗", J: "☺", L: "☹" },
+};
+
+/**
+ * @param {Element} element is given the signs that its font shows
+ * @param {(element: Element) => string} lookOf
+ * @returns {boolean} whether one was unknown, and left out
+ */
+function translateSigns(element, lookOf) {
+  const font = /(?:^|;)\s*font-family:\s*["']?(symbol|wingdings)/i.exec(lookOf(element))?.[1].toLowerCase();
+  const isLabel = (each) => each && /mso-list:\s*ignore/i.test(lookOf(each));
+  if (!font || [element, element.parentElement, ...element.querySelectorAll("*")].some(isLabel)) return false;
+  const same = font === "symbol" ? /[\s\d.,:;+=<>%()/±°]/ : /\s/;
+  const signs = [...element.textContent].map((letter) => String.fromCharCode(letter.charCodeAt(0) % 0xf000))
+    .map((letter) => SIGNS[font][letter] ?? (same.test(letter) ? letter : ""));
+  element.textContent = signs.join("");
+  return signs.includes("");
+}
+
 /**
  * @param {HTMLElement} body is changed
  * @param {(element: Element) => string} lookOf
@@ -87,8 +109,10 @@ export function removeUnprinted(body, lookOf) {
       if (node instanceof Text && node.data.trim()) followsStruck = false;
       if (!(node instanceof Element) || node.matches("colgroup")) continue;
       if (node.matches("table")) markHiddenColumns(node, lookOf);
-      if (!isUnprinted(node)) visit(node);
-      else if (node.matches("tr")) { // it stays for the sake of merged cells, which count their rows
+      if (!isUnprinted(node)) {
+        visit(node);
+        if (translateSigns(node, lookOf)) kinds.add("symboler");
+      } else if (node.matches("tr")) { // it stays for the sake of merged cells, which count their rows
         node.hidden = true;
         for (const cell of node.cells) cell.replaceChildren();
       } else if (node.matches("td, th") || (node.matches("li") && !node.hidden && !HIDDEN_LOOK.test(lookOf(node)))) {

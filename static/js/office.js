@@ -47,11 +47,18 @@ function trimRuns(runs) {
   return kept;
 }
 
-/** A cell holds one line. @param {Node[]} blocks @returns {Node} */
+/** A cell holds one line. Numbers that stood apart get a semicolon, or 100 and 200 would read 100 200. @param {Node[]} blocks @returns {Node} */
 export function joinBlocks(blocks) {
   const runsOf = (node) => (node.text ? [node] : [
-    { type: "text", text: node.type === "point" ? ` ${formatLabel(node.attrs)}` : " " }, ...(node.content ?? []).flatMap(runsOf)]);
-  return { type: "paragraph", content: trimRuns(blocks.flatMap(runsOf)) };
+    { type: "text", text: "\t" }, { type: "text", text: node.type === "point" ? formatLabel(node.attrs) : "" }, ...(node.content ?? []).flatMap(runsOf)]);
+  const runs = blocks.flatMap(runsOf);
+  const join = (part) => part.map(({ text }) => text).join("");
+  const joined = runs.map((run, index) => {
+    if (run.text !== "\t") return run;
+    const partsNumbers = /\d *$/.test(join(runs.slice(Math.max(index - 4, 0), index))) && /^\s*[-–−]?\s*\d/.test(join(runs.slice(index + 1, index + 6)));
+    return { ...run, text: partsNumbers ? "; " : " " };
+  });
+  return { type: "paragraph", content: trimRuns(joined) };
 }
 
 /** @param {string} html @returns {{blocks: Node[], message: string}} the message says what was left out */
@@ -109,6 +116,10 @@ export function readOffice(html) {
         });
       }
       if (!(node instanceof Element)) return;
+      if (lookOf(node).includes("mso-tab-count")) {
+        runs.push({ type: "text", text: "\t" });
+        return;
+      }
       const format = readFormat(node, lookOf(node), outer);
       const [isBlock, isHeading] = [node.matches(BLOCKS), node.matches(HEADINGS)];
       if (isBlock || node.matches("br, table")) endLine();

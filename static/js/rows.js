@@ -11,14 +11,16 @@
  *   Within one that stays, only the parts with an id and `data-renewed` are replaced.
  * - Focus goes to the row that `data-then` on the button or form names, or the link's anchor ("oppen" is
  *   the open row): to its `[data-focus]` if it has one. Otherwise it stays where it was.
+ * - Whoever leaves a text field by a key goes on writing in the open row's running text.
  * @module rows
  */
 import { enliven } from "./alive.js";
 import { flush } from "./autosave.js";
 import { released } from "./released.js";
 import { say } from "./saying.js";
+import { catchTyping, isTextField } from "./type-ahead.js";
 
-const NO_CONTACT = "Ingen kontakt med Klubba. Det du skriver sparas på den här enheten.";
+const NO_CONTACT = "Ingen kontakt med Klubba, så det sista du gjorde gick inte igenom. Försök igen.";
 const OPEN_ROW = "oppen"; // where a link without an anchor leads
 const FOCUSABLE = "a[href], button:not([role=toolbar] *), select, textarea:not([hidden]), [contenteditable], summary, input:not([type=hidden])";
 
@@ -68,6 +70,24 @@ function moveFocus(page, rowId, formerIds) {
   return target?.focus({ preventScroll: Boolean(row) });
 }
 
+/**
+ * Returns the open row's running text, unfolded if there is something to type into it.
+ * @param {HTMLElement} page
+ * @param {boolean} isNeeded
+ */
+function findWritingField(page, isNeeded) {
+  const field = page.querySelector(".entry-open running-text")?.querySelector("[contenteditable=true], textarea:not([hidden])");
+  const fold = field?.closest("details:not([open])");
+  if (fold && isNeeded) fold.open = true;
+  return field?.checkVisibility() ? field : null;
+}
+
+/** @param {Element} source a link or form that is used while the caret may be in its row */
+function catchTypingAt(source) {
+  const row = source.closest("[data-keep]") ? null : source.closest(".entry");
+  return isTextField(document.activeElement) && row?.contains(document.activeElement) ? catchTyping(row) : null;
+}
+
 /** @param {Element | null} element */
 const idsAround = (element) => (element ? [element.id, ...idsAround(element.parentElement)].filter(Boolean) : []);
 
@@ -75,6 +95,8 @@ const idsAround = (element) => (element ? [element.id, ...idsAround(element.pare
 export function start(page) {
   let queue = Promise.resolve();
   let waiting = 0;
+  /** @type {ReturnType<typeof catchTypingAt>} caught while autosave holds back a form that was sent */
+  let earlyTyping = null;
 
   /**
    * @param {Element} fresh the page as the server gave it
@@ -119,11 +141,22 @@ export function start(page) {
 
   /** @type {typeof load} */
   function enqueue(source, url, body, rowId) {
+    const origin = document.activeElement;
+    const typing = earlyTyping ?? catchTypingAt(source);
+    earlyTyping = null;
     waiting += 1;
     page.setAttribute("aria-busy", "true");
-    queue = queue.then(() => load(source, url, body, rowId)).then(() => "unsaved" in page.dataset && say(page, "", "saved"), () => {
+    queue = queue.then(() => load(source, url, body, rowId)).then(() => {
+      if ("unsaved" in page.dataset) say(page, "", "saved");
+      if (!typing) return;
+      const hasErrors = document.querySelector("[data-error-summary]") && !typing.hasText();
+      const same = rowId ? null : document.getElementById(origin.id);
+      typing.release(hasErrors ? null : same ?? findWritingField(page, typing.hasText()));
+    }, () => {
       say(page, NO_CONTACT, "offline");
       if (source.closest("[data-keep]")) refill(source, body);
+      else if (body?.has("changed")) source.reset();
+      typing?.release(origin);
     }).finally(() => {
       waiting -= 1;
       if (!waiting) page.removeAttribute("aria-busy");
@@ -141,6 +174,14 @@ export function start(page) {
   });
   page.addEventListener("submit", (event) => {
     const { target: form, submitter } = event;
+    if (event.defaultPrevented && form.matches("[data-autosave]") && !earlyTyping) {
+      const origin = document.activeElement;
+      earlyTyping = catchTypingAt(form);
+      flush(form).then(() => {
+        earlyTyping?.release(origin); // the form was not sent after all
+        earlyTyping = null;
+      });
+    }
     if (event.defaultPrevented || form.method !== "post" || "leaves" in form.dataset || submitter?.matches("[data-leaves]")) return;
     event.preventDefault();
     const url = submitter?.getAttribute("formaction") || form.getAttribute("action") || location.href;

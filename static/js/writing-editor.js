@@ -106,9 +106,10 @@ export function createEditor(host) {
   if (hadFocus) view.focus();
 
   return {
-    insertText(text) {
+    insertText(text, { atEnd = false } = {}) {
+      const { tr, doc, selection } = view.state;
       view.focus();
-      view.dispatch(view.state.tr.insertText(text));
+      view.dispatch((atEnd ? tr.setSelection(selection.constructor.atEnd(doc)) : tr).insertText(text));
     },
     destroy() {
       listening.abort();

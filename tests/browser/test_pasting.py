@@ -55,6 +55,11 @@ OUTLOOK = """<style>@list l1:level1 {mso-level-text:"%1\\)";}</style><b style="f
 <ul><li>a<ol start=2 style="list-style-type:lower-alpha"><li>b</li><li><p>c</p></li></ol></li></ul>
 <ol type=I><li>Ett</li></ol><ol><li style='mso-list:l1 level1 lfo1'>Först</li></ol>
 <p><a href="javascript:alert(1)">Ingen länk</a></p></td></tr></table></b><script>x</script>"""
+TAB = "<span style='mso-tab-count:1'>&nbsp;&nbsp; </span>"
+NUMBERS_AND_SIGNS = f"""<p>Lön{TAB}2027{TAB}450 000</p>
+<p>Kostnad <span style='font-family:Symbol'>£</span> 50 <span
+style='font-family:Wingdings'>à!</span> klart</p>
+<table><tr><td>Rad</td><td><p>100</p><p>200</p></td></tr></table>"""
 PASTE = """(editor, [html, text]) => {
   const clipboardData = new DataTransfer();
   clipboardData.setData("text/plain", text);
@@ -121,6 +126,14 @@ def test_a_paste_keeps_what_would_print_and_names_the_rest(page, app):
     expect(status).to_contain_text(
         "kommentarer, dold text, bilder och överstruken text (”600 000”)"
     )
+    get_host(page).get_by_role("textbox").blur()
+    expect_saved(page, app)
+
+    paste(page, NUMBERS_AND_SIGNS)
+    assert [block["stycke"] for block in read_blocks(page)] == [
+        *("Lön\t2027\t450 000", "Kostnad ≤ 50 → klart", "Rad\t100; 200")
+    ]
+    expect(status).to_contain_text("symboler")
     get_host(page).get_by_role("textbox").blur()
     expect_saved(page, app)
 

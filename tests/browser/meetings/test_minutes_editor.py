@@ -40,10 +40,13 @@ def secretary(app: Any) -> Any:
         return found
 
 
-def clauses(app: Any, place: int) -> tuple[str, ...]:
-    """Return the stored decision of a place."""
+def paragraph(app: Any, place: int) -> Any:
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        return queries.minutes_whole(session, 1).at(place).clauses
+        return queries.minutes_whole(session, 1).at(place)
+
+
+def clauses(app: Any, place: int) -> tuple[str, ...]:
+    return paragraph(app, place).clauses
 
 
 @pytest.fixture
@@ -71,8 +74,25 @@ def test_the_keys_lead_through_the_paragraphs_and_save(writing: Any, app: Any, a
     for key, number in (("Control+Enter", 63), ("Alt+ArrowDown", 64), ("Alt+ArrowUp", 63)):
         page.keyboard.press(key)
         expect(opened).to_contain_text(f"§ {number}")
-        expect(opened).to_be_focused()
+        expect(page.locator(".entry-open").get_by_label("Bakgrund")).to_be_focused()
         expect(opened).to_be_in_viewport()
+
+
+def test_what_is_typed_while_the_next_paragraph_opens_goes_into_it(writing: Any, app: Any) -> None:
+    page = writing()
+    page.goto(f"{WRITE}/13")
+    expect(page.locator("html.js-ready")).to_be_attached()
+    before = paragraph(app, 14).background.words
+    page.get_by_label("Bakgrund").fill("Första texten.")
+
+    page.keyboard.press("Control+Enter")
+    page.keyboard.type("Andra texten, skriven direkt.", delay=20)
+
+    expect(page.locator(".entry-open h2").first).to_contain_text("§ 70")
+    expect(page.get_by_label("Bakgrund")).to_contain_text("Andra texten, skriven direkt.")
+    expect(page.locator("form[data-unsaved], [aria-busy]")).to_have_count(0)
+    assert paragraph(app, 13).background == "Första texten."
+    assert paragraph(app, 14).background == f"{before}Andra texten, skriven direkt."
 
 
 def test_one_key_takes_each_proposal_and_ticks_are_saved_as_they_are_made(writing: Any) -> None:
@@ -90,6 +110,12 @@ def test_one_key_takes_each_proposal_and_ticks_are_saved_as_they_are_made(writin
         sara.press("Space")
     expect(page.locator("[aria-busy]")).to_have_count(0)
     page.reload()
+    expect(sara).to_be_checked()
+
+    expect(page.locator("html.js-ready")).to_be_attached()
+    page.context.set_offline(True)
+    sara.click()
+    expect(page.locator("[data-save-state]")).to_contain_text("gick inte igenom")
     expect(sara).to_be_checked()
 
 

@@ -56,7 +56,13 @@ def undo_paste(day: date) -> web.ViewResponse:
     """Remove the items of one paste; like any removed item, they can be put back."""
     meeting, form = meeting_for(day, PLAN_MEETINGS), Form()
     item_ids = request.form.getlist("item_id", type=int)
-    if form.run_on_submit(headings.remove_items, meeting=meeting, item_ids=item_ids):
+    kept = form.run_for_result(
+        headings.remove_items, actor=require_actor(), meeting=meeting, item_ids=item_ids
+    )
+    if kept:
+        names = join_words(f"”{heading}”" for heading in kept)
+        flash(f"{names} står kvar, eftersom någon har skrivit där. Resten är borttaget.", "warning")
+    elif kept is not None:
         flash("De inklistrade ärendena är borttagna.", "success")
     form.flash_errors()
     return web.redirect_to("meetings.agenda", day=day, _anchor="nytt-arende")

@@ -57,9 +57,12 @@ def add_headings(
 
 def remove_items(
     session: Session, *, actor: Actor | None, meeting: Meeting, item_ids: Collection[int]
-) -> None:
-    """Remove those of the items that are still on the agenda."""
+) -> list[str]:
+    """Remove those of the items that are still only headings, and return the others' headings."""
     queries.lock_meeting(session, meeting.id)
-    present = [item.id for item in item_queries.items(session, meeting.id) if item.id in item_ids]
-    for item_id in present:
-        agenda.remove_item(session, actor=actor, meeting=meeting, item_id=item_id)
+    present = [item for item in item_queries.items(session, meeting.id) if item.id in item_ids]
+    written = [item for item in present if item.background or item.clauses or item.annexes]
+    for item in present:
+        if item not in written:
+            agenda.remove_item(session, actor=actor, meeting=meeting, item_id=item.id)
+    return [item.heading for item in written]

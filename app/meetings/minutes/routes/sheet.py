@@ -23,6 +23,7 @@ from app.meetings.minutes.forms import NewParagraphForm
 from app.meetings.minutes.policies import FREEZE_MINUTES
 from app.meetings.minutes.routes.problems import listed
 from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.rulings import FIELD_PREFIX
 from app.meetings.review import queries as review
 
 if TYPE_CHECKING:
@@ -56,10 +57,13 @@ def render_sheet(
     **context: Any,
 ) -> ViewResponse:
     """Render the page, or a template that extends it, with ``paragraph`` open."""
-    rows = [_describe_row(facts, each) for each in facts.paragraphs]
+    # Checking a ruling against its matter takes queries, so an unchanged one waits for the lock.
+    checked = [each for each in facts.paragraphs if each is paragraph or _has_changed_ruling(each)]
+    problems = freezing.missing(db.session(), facts, only=checked)
+    faulty = {each.position for each in problems if each.field.startswith(FIELD_PREFIX)}
+    rows = [_describe_row(facts, each, is_faulty=each.place in faulty) for each in facts.paragraphs]
     unfinished = [row.paragraph for row in rows if row.mark.state != "done"]
     current = paragraph or next(iter([*unfinished, *facts.paragraphs]), None)
-    problems = freezing.missing(db.session(), facts, only=[paragraph] if paragraph else [])
     quick = [row.paragraph for row in rows if row.shortcut]
     sheet = {
         "rows": rows,
@@ -99,15 +103,20 @@ def render_in_paragraph(
     return render_sheet(template, form, meeting, facts, paragraph, has_task=True, **context)
 
 
-def _describe_row(facts: MinutesFacts, paragraph: ParagraphFacts) -> Row:
+def _has_changed_ruling(paragraph: ParagraphFacts) -> bool:
+    ruling = paragraph.ruling
+    return ruling is not None and not ruling.has_same_effect(paragraph.proposed_ruling)
+
+
+def _describe_row(facts: MinutesFacts, paragraph: ParagraphFacts, *, is_faulty: bool) -> Row:
     elects = paragraph.standing is StandingPart.ATTESTERS and not paragraph.immediate_version
     clause = sentences.attesters_clause([person.name for person in facts.attesters] or ["…"])
     usual = {clause} if facts.attesters else set(paragraph.proposal)
     naming = (index for index, text in enumerate(paragraph.clauses) if text in usual)
     return Row(
         paragraph=paragraph,
-        mark=mark_of(facts, paragraph),
-        shortcut=shortcuts.find_shortcut(facts, paragraph),
+        mark=Mark("missing", "beslutet behöver rättas") if is_faulty else mark_of(facts, paragraph),
+        shortcut=None if is_faulty else shortcuts.find_shortcut(facts, paragraph),
         is_as_proposed=shortcuts.is_decided_as_proposed(paragraph),
         may_take_back=shortcuts.may_take_back(paragraph),
         sentences=documents.composed_sentences(facts, paragraph.place),

@@ -36,6 +36,20 @@ def test_one_undo_takes_back_a_paste_and_nothing_else(office, db_session, meetin
         assert headings(db_session, meeting) == before
 
 
+def test_undo_leaves_a_pasted_item_that_somebody_has_written_in(office, db_session, meeting):
+    page = office.post(f"{AGENDA}/rubriker", data={"headings": "Ett\nTvå"}, follow_redirects=True)
+    undo = page.form(f"{AGENDA}/angra")
+    item = f"{AGENDA}/{undo['item_id'][1]}"
+    form = office.get(item, follow_redirects=True).form(item)
+    office.post(item, data=form | {"background": "Kollegans text"})
+
+    office.post(f"{AGENDA}/angra", data=undo)
+
+    assert headings(db_session, meeting)[3:6] == [
+        *("4 Val av justerare", "5 Två", "6 Informationsärenden")
+    ]
+
+
 def test_a_heading_under_other_questions_gets_a_letter(office, db_session, meeting):
     path = f"{AGENDA}/rubriker?under=ovriga"
     form = office.get(f"{AGENDA}?under=ovriga").form(path)
