@@ -67,7 +67,9 @@ def list_links(page: Page, prefix: str) -> list[str]:
 
 
 def submit(client: HtmlClient, path: str, action: str | None = None, **values: Any) -> None:
-    answer = client.post(action or path, data=client.get(path).form(action) | values)
+    answer = client.post(
+        action or path, data=client.get(path, follow_redirects=True).form(action) | values
+    )
     assert answer.status_code in {302, 303}, answer.words
 
 

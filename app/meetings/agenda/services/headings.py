@@ -61,7 +61,8 @@ def remove_items(
     """Remove those of the items that are still only headings, and return the others' headings."""
     queries.lock_meeting(session, meeting.id)
     present = [item for item in item_queries.items(session, meeting.id) if item.id in item_ids]
-    written = [item for item in present if item.background or item.clauses or item.annexes]
+    with_annexes = {annex.agenda_item_id for annex in meeting.annexes}
+    written = [i for i in present if i.background or i.clauses or i.id in with_annexes]
     for item in present:
         if item not in written:
             agenda.remove_item(session, actor=actor, meeting=meeting, item_id=item.id)

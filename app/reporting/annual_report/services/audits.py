@@ -8,7 +8,6 @@ from sqlalchemy.orm import Session
 from app.association.reminders.services.arriving import arrived
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
-from app.documents.screening.services.scanning import scan_stored_file
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -105,6 +104,9 @@ def remove_audit(session: Session, *, actor: Actor, document_id: int, file_id: i
 
 def list_findings(session: Session, report: AuditReport) -> list[SensitiveFinding]:
     """Return what keeps a report off the web, such as a personnummer in an e-signature."""
+    # Imported late: it loads the PDF libraries, which a web process seldom needs.
+    from app.documents.screening.services.scanning import scan_stored_file  # noqa: PLC0415
+
     findings = scan_stored_file(report.file.sha256, report.file.media_type, report.file.filename)
     return screening_queries.list_unapproved_findings(session, findings)
 

@@ -69,15 +69,15 @@ def test_a_withdrawn_paragraph_is_not_locked_while_it_gives_a_commission(
 def test_a_commission_is_given_at_a_paragraph_and_shown_there(db_session, world, meeting, as_user):
     browser = as_user(world.director)
     place = place_of(db_session, meeting)
-    assert "Ge ett uppdrag" in browser.get(f"{DAY}/{place}").words
+    assert "Ge ett uppdrag" in browser.get(f"{DAY}?oppen={place}").words
     page = give(browser, place, due_on="2017-01-31", person=str(world.chair.person_id))
-    assert page.location.endswith(f"/{place}")
-    page = browser.get(f"{DAY}/{place}")
+    assert page.location.endswith(f"#rad-{place}")
+    page = browser.get(f"{DAY}?oppen={place}")
     assert "uppdra till kansliet att ta fram en plan" in page.text
     assert "senast 2017-01-31" in page.words
     assert "/uppdrag/" in page.text
     assert (
-        "/uppdrag/" not in as_user(world.chair).get(f"{DAY}/{place}").text
+        "/uppdrag/" not in as_user(world.chair).get(f"{DAY}?oppen={place}").text
     )  # not hers to read yet
     row = only(db_session)
     page = browser.get(f"/uppdrag/{row.id}")

@@ -638,7 +638,7 @@ class Office:
     def open_editors(self, paragraph):
         address = self._build_address(paragraph)
         for writer in WRITERS:
-            form = self.get_writer(writer).get(address).form(address)
+            form = self.get_writer(writer).get(address, follow_redirects=True).form(address)
             if f"ruling_ore_{YEAR}_0" in form:
                 self.editors[writer] = (paragraph, form)
 

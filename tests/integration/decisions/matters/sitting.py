@@ -51,6 +51,7 @@ class Sitting:
         self.place = [p.place for p in facts.paragraphs if p.case_id == case_id][-1]
         self.chair_id = next(p.id for p in facts.attendees if p.person_id == world.chair.person_id)
         self.editor = f"{self.home}/protokoll/skriv/{self.place}"
+        self.opened = f"{self.home}/protokoll/skriv?oppen={self.place}"
 
     @property
     def facts(self):
@@ -102,7 +103,7 @@ class Sitting:
         assert page.status_code == 422
         assert self.meeting.state is MeetingState.MINUTES_DRAFTING
         if field:
-            assert page.tree.find(f".//main//a[@href='{self.editor}#{field}']") is not None
+            assert page.tree.find(f".//main//a[@href='{self.opened}#{field}']") is not None
             assert (
                 self.office.get(self.editor, follow_redirects=True).tree.find(
                     f".//*[@id='{field}']"

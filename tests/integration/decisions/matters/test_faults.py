@@ -174,7 +174,7 @@ def test_as_proposed_is_one_press(db_session, world, office):
 
     answer = sitting.save(do="as_proposed")
 
-    assert answer.location.endswith(f"/skriv/{sitting.place + 1}")
+    assert answer.location.endswith(f"#rad-{sitting.place + 1}")
     assert sitting.list_problems() == []
     assert (sitting.paragraph.outcome, sum_ruling(sitting.paragraph.ruling)) == (
         Outcome.DECIDED,
@@ -249,7 +249,7 @@ def test_the_old_decision_page_leads_to_the_paragraph_and_saves_nothing(applicat
 
     answers = sitting.office.get(address), sitting.office.post(address, data=old_form)
 
-    assert [answer.location for answer in answers] == [f"{sitting.editor}#ruling_verdict"] * 2
+    assert [answer.location for answer in answers] == [f"{sitting.opened}#ruling_verdict"] * 2
     assert sitting.paragraph == before
     sitting.attest()
     assert sitting.office.get(address).location.startswith(f"{sitting.home}/protokoll#")

@@ -87,7 +87,7 @@ def test_the_old_buttons_of_a_budget_lead_to_the_paragraph(on_budget):
         sitting.office.post(BUDGET, data={"do": do}) for do in ("faststall", "faststall-inte")
     ]
 
-    assert [answer.location for answer in answers] == [f"{sitting.editor}#ruling_verdict"] * 2
+    assert [answer.location for answer in answers] == [f"{sitting.opened}#ruling_verdict"] * 2
     assert budget.state is BudgetState.PROPOSED
 
 
@@ -106,7 +106,7 @@ def test_an_annual_report_is_referred_back_by_its_ruling_and_not_by_words(
     sitting = Sitting(db_session, world, as_user(world.director), meeting, report.case_id)
     old_page = f"{report.path}/beslut"
     answers = sitting.office.get(old_page), sitting.office.post(old_page, data={"adopts": "yes"})
-    assert [answer.location for answer in answers] == [f"{sitting.editor}#ruling_verdict"] * 2
+    assert [answer.location for answer in answers] == [f"{sitting.opened}#ruling_verdict"] * 2
     sitting.save("återremittera ärendet")
     sitting.assert_lock_refuses("unconfirmed", "bekrafta")
 

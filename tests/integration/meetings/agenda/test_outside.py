@@ -85,7 +85,7 @@ def test_last_weeks_meeting_goes_straight_to_its_minutes(
     planned |= {"body_id": world.board.id, "version": "1"}
     assert office.post("/sammantraden/nytt?hallet=1", data=planned).location == f"{MEETING}/hallet"
     response = office.post(f"{MEETING}/hallet", data={**HOURS, "sent_on": sent_on})
-    assert response.location == f"{MEETING}/narvaro"
+    assert response.location == f"{MEETING}/protokoll/skriv"
 
     meeting = queries.meeting_on(db_session, date(2017, 2, 24))
     assert meeting.state is MeetingState.MINUTES_DRAFTING

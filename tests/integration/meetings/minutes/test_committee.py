@@ -50,7 +50,7 @@ def test_a_committee_meets_with_a_quorum_words_and_numbers_of_its_own(
     assert "Vilka som sammanträder" in office.get("/sammantraden/nytt").words
 
     answer = office.post("/sammantraden/nytt", data=NEW | {"body_id": str(committee.id)})
-    assert answer.headers["Location"] == PAGE
+    assert answer.headers["Location"] == f"{PAGE}/dagordning#nytt-arende"
     meeting = agenda_queries.meeting_on(db_session, date(2017, 2, 24), committee.id)
     make.send_summons(db_session, world, meeting)
     db_session.commit()

@@ -63,7 +63,7 @@ def test_one_submit_makes_the_recusal_and_lets_the_substitute_serve_rule_k12_sub
     assert facts.table.quorum(8).serving == 5
     assert told(facts, 65) == []
     page = client.get(f"{EDITOR}?oppen=8")
-    assert "Göran Lidgren Jäv" in page.words
+    assert "Jäv Göran Lidgren" in page.words
     assert "Göran Lidgren jäv" in page.words
 
 
@@ -82,7 +82,7 @@ def test_whom_the_board_finds_not_recused_keeps_the_seat_and_it_is_printed_rule_
     ]
     assert facts.table.quorum(8).serving == 5
     page = client.get(f"{EDITOR}?oppen=8")
-    assert "Göran Lidgren Prövat, ej jäv" in page.words
+    assert "Prövat, ej jäv Göran Lidgren" in page.words
     assert "prövat, ej jäv" in page.words
 
 

@@ -61,14 +61,16 @@ def test_the_checklist_leads_to_each_place_and_shows_no_button(db_session, world
     page = office.get(f"{DAY}/las")
     links = {a.get("href").split("#")[0]: "".join(a.itertext()) for a in page.tree.iter("a")}
 
-    assert links[f"{DAY}/protokoll/skriv/5"] == ("§ 5: beslutet saknas. Skriv minst en att-sats.")
+    assert links[f"{DAY}/protokoll/skriv?oppen=5"] == (
+        "§ 5: beslutet saknas. Skriv minst en att-sats."
+    )
     assert "Lås protokollet och numrera" not in page.words
     refused = office.post(f"{DAY}/las", data={"version": "whatever"})
     assert refused.status_code == 422
     assert "§ 5: beslutet saknas." in refused.words
 
 
-def test_the_checklist_of_an_open_meeting_leads_to_duties_closing_and_attendance(
+def test_the_checklist_of_an_open_meeting_leads_to_duties_and_attendance(
     db_session, world, as_user
 ):
     meeting = cycle.summoned(db_session, world)
@@ -77,7 +79,8 @@ def test_the_checklist_of_an_open_meeting_leads_to_duties_closing_and_attendance
     page = as_user(world.director).get(f"{DAY}/las")
 
     links = {a.get("href").split("#")[0] for a in page.tree.iter("a")}
-    assert {f"{DAY}/narvaro/uppdrag", f"{DAY}/narvaro/avsluta"} <= links
+    assert f"{DAY}/narvaro/uppdrag" in links
+    assert f"{DAY}/narvaro/avsluta" not in links  # the lock closes the meeting
     assert "Ingen är utsedd att justera." in page.words
     assert as_user(world.director).get(f"{DAY}/narvaro/uppdrag").status_code == 200
 

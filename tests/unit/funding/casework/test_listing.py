@@ -125,7 +125,12 @@ def test_sums_are_merged_by_label_with_nought_where_one_lacks_it():
 
 @pytest.mark.parametrize(
     ("asked", "span", "first"),
-    [("", Span.FIVE, 2013), ("10", Span.TEN, 2008), ("alla", Span.ALL, 1), ("-3", Span.FIVE, 2013)],
+    [
+        ("", Span.FIVE, 2013),
+        ("10", Span.TEN, 2008),
+        ("alla", Span.ALL, 1990),
+        ("-3", Span.FIVE, 2013),
+    ],
 )
 def test_the_charts_go_as_far_back_as_one_asks_for_with_this_year_as_the_last(asked, span, first):
     assert span_of(asked) is span

@@ -214,7 +214,7 @@ class TestActs:
         assert office.post(address, data=page.form()).status_code == 422
         answer = office.post(address, data=page.form() | {"reason": "Förstudie."})
         assert answer.headers["Location"].endswith("/parter")
-        assert "redan godtagen" in office.get(address).words
+        assert "redan medgivet" in office.get(address).words
 
     def test_rule_f5_the_applicant_learns_where_to_turn(self, office, applicant, make):
         one_slag = full_answers()["parties"]["parties"][:1] * 2
