@@ -157,17 +157,14 @@ def register_posting(
         DomainError: on ``posted_on``; ``posting.already_up``, ``posting.no_such_board``,
             ``attest.not_done``.
     """
-    agenda_queries.lock_meeting(session, meeting_id)
-    minutes = attested_of(session, meeting_id, paragraph_id)
-    board = _board(session, board_id)
-    posted = queries.postings_about(session, meeting_id, paragraph_id)
-    if any(one.notice_board_id == board.id for one in posted):
-        raise DomainError("posting.already_up", board=board.name)
-    _check_day(minutes, board, posted_on)
-    _require_member_notices(session, minutes)  # minutes that were attested elsewhere
-    made = _put_up(session, actor, minutes, board, posted_on)
-    _step_when_on_every_board(session, actor, minutes)
-    return made
+    return register_postings(
+        session,
+        actor=actor,
+        meeting_id=meeting_id,
+        board_ids=[board_id],
+        posted_on=posted_on,
+        paragraph_id=paragraph_id,
+    )[0]
 
 
 def register_postings(
@@ -178,17 +175,26 @@ def register_postings(
     board_ids: Sequence[int],
     posted_on: date,
     paragraph_id: int | None = None,
-) -> None:
-    """Register the same day on several boards, all or none; raises as ``register_posting``."""
+) -> list[Posting]:
+    """Register the same day on several boards, all or none; raises as ``register_posting``.
+
+    The proofs are made last, since the last day to appeal depends on every board.
+    """
+    agenda_queries.lock_meeting(session, meeting_id)
+    minutes = attested_of(session, meeting_id, paragraph_id)
+    _require_member_notices(session, minutes)  # minutes that were attested elsewhere
+    postings = []
     for board_id in board_ids:
-        register_posting(
-            session,
-            actor=actor,
-            meeting_id=meeting_id,
-            board_id=board_id,
-            posted_on=posted_on,
-            paragraph_id=paragraph_id,
-        )
+        board = _board(session, board_id)
+        posted = queries.postings_about(session, meeting_id, paragraph_id)
+        if any(posting.notice_board_id == board.id for posting in posted):
+            raise DomainError("posting.already_up", board=board.name)
+        _check_day(minutes, board, posted_on)
+        postings.append(_add_posting(session, actor, minutes, board, posted_on))
+    for posting in postings:
+        prove_posting(session, actor, posting, minutes, again=False)
+    _step_when_on_every_board(session, actor, minutes)
+    return postings
 
 
 def post_anew(
@@ -287,6 +293,20 @@ def _put_up(
     *,
     anew: bool = False,
 ) -> Posting:
+    posting = _add_posting(session, actor, minutes, board, posted_on, anew=anew)
+    prove_posting(session, actor, posting, minutes, again=anew)
+    return posting
+
+
+def _add_posting(
+    session: Session,
+    actor: Actor | None,
+    minutes: AttestedMinutes,
+    board: NoticeBoard,
+    posted_on: date,
+    *,
+    anew: bool = False,
+) -> Posting:
     days = domain.period(posted_on)
     made = Posting(
         notice_board=board,
@@ -310,7 +330,6 @@ def _put_up(
         f"med {days.last_day.isoformat()}"
     )
     _note(session, actor, minutes.meeting_id, "posted", sentence, posting=made.id)
-    prove_posting(session, actor, made, minutes, again=anew)
     return made
 
 

@@ -6,6 +6,7 @@ from io import BytesIO
 
 import pytest
 
+from app.decisions.notice_board import queries as notice_queries
 from app.documents.sealing import queries as sealing
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError, NotFound
@@ -173,3 +174,9 @@ def test_three_pages_lead_from_an_open_meeting_to_the_posted_notice(
     version = minutes.current_version(db_session, meeting.id)
     assert version.data["plats_och_tid"].endswith("14.00")
     assert (len(version.attestations), meeting.state.value) == (3, "posted")
+    postings = notice_queries.postings_about(db_session, meeting.id)
+    by_members = [row for row in postings if not row.notice_board.digital]
+    assert len(by_members) > 1
+    assert {row.proof.data["overklagande_sista_dag"] for row in by_members} == {
+        by_members[0].last_day.isoformat()
+    }
