@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
 from flask import render_template, request
 from sqlalchemy.orm import Session
 
-from app.association.accounts.services.send_check import check_before_send
+from app.association.accounts.services.send_check import SendCheck, check_before_send
 from app.association.organisation.queries import charter
 from app.documents import kinds
 from app.documents.screening import queries as screening_queries
@@ -38,7 +39,7 @@ from app.kernel.mail.statuses import UNDELIVERED_STATES, MailState
 from app.kernel.text.sensitive import SensitiveFinding, scan_data
 
 if TYPE_CHECKING:
-    from app.funding.rulings.models import ApplicationDecision, DecisionLetter
+    from app.funding.rulings.models import ApplicationDecision
 
 
 _AGREEMENT = f"{routes.ONE}/overenskommelse"
@@ -62,10 +63,12 @@ def letter(found: Application, _: Access) -> ViewResponse:
         outcome = " och skickat." if settings.settings().smtp_host else "."
         message = routes.if_sent(found, f"Beslutsmeddelandet är registrerat{outcome}")
         return routes.see_page("applications.letter", found.id, message)
-    recipients = [person for person in notifications.recipients(session, found) if person.email]
+    recipients = _list_recipients(found)
     inside = _inside(found, context)
-    states = _mail_states(session, found, sent) if sent else set()
-    waits_in_vain = MailState.COMING in states and not settings.settings().smtp_host
+    states: set[MailState] = set()
+    if sent:
+        made_at = sent.file_version.created_at
+        states = _mail_states(found, made_at, sent.sent_at or made_at)
     return render_template(
         "funding/agreements/letter.html",
         version=version,
@@ -73,15 +76,9 @@ def letter(found: Application, _: Access) -> ViewResponse:
         d=context,
         row=row,
         sent=sent,
-        kept_as_file=waits_in_vain or MailState.KEPT in states,
+        kept_as_file=MailState.KEPT in states,
         undelivered=not states.isdisjoint(UNDELIVERED_STATES),
-        # The letter is attached, so it needs a login only when it is held back.
-        send_check=check_before_send(
-            session,
-            names_by_address={person.email: person.name for person in recipients}
-            if inside
-            else None,
-        ),
+        send_check=_check_send(recipients, is_held_back=bool(inside)),
         recipients=recipients,
         lacks_court=bool(context["overklagande"]) and not charter(session).appeal_court,
         granting=found.outcome in domain.GRANTED,
@@ -91,18 +88,25 @@ def letter(found: Application, _: Access) -> ViewResponse:
     )
 
 
-def _mail_states(
-    session: Session, application: Application, sent: DecisionLetter
-) -> set[MailState]:
+def _list_recipients(application: Application) -> list[notifications.Recipient]:
+    return [row for row in notifications.recipients(db.session(), application) if row.email]
+
+
+def _check_send(recipients: Sequence[notifications.Recipient], *, is_held_back: bool) -> SendCheck:
+    """The document is attached, so it needs a login only when it is held back."""
+    names = {person.email: person.name for person in recipients} if is_held_back else None
+    return check_before_send(db.session(), names_by_address=names)
+
+
+def _mail_states(application: Application, since: datetime, until: datetime) -> set[MailState]:
+    """Return how the e-mails of that time fared. Without a server, one that waits will be kept."""
     messages = outbox.messages_about(
-        session, subject_type=notifications.SUBJECT, subject_id=application.id
+        db.session(), subject_type=notifications.SUBJECT, subject_id=application.id
     )
-    made_at = sent.file_version.created_at
-    return {
-        outbox.get_status(message).state
-        for message in messages
-        if made_at <= message.created_at <= (sent.sent_at or made_at)
-    }
+    states = {outbox.get_status(row).state for row in messages if since <= row.created_at <= until}
+    if MailState.COMING in states and not settings.settings().smtp_host:
+        states.add(MailState.KEPT)
+    return states
 
 
 def _finds(application: Application, context: documents.Context) -> list[SensitiveFinding]:
@@ -195,6 +199,8 @@ def _writing(application: Application, row: Agreement, form: AgreementForm) -> V
     session = db.session()
     faults = [] if form.is_submitted() else services.faults(session, application, row)
     effect = ruling_queries.effect(session, application.id)
+    recipients = _list_recipients(application)
+    inside = _inside(application, services.agreement_context(session, application, row))
     return form.render(
         "funding/agreements/agreement.html",
         clauses=ruling_queries.get_clauses(*effect) if effect else (),
@@ -204,7 +210,9 @@ def _writing(application: Application, row: Agreement, form: AgreementForm) -> V
         sums=form.to_terms().budget.by_period(),
         planned=sum(one.ore for one in form.to_terms().payments),
         faults=[format_error(fault) for fault in faults],
-        inside=_inside(application, services.agreement_context(session, application, row)),
+        inside=inside,
+        recipients=recipients,
+        send_check=_check_send(recipients, is_held_back=bool(inside)),
         let_out_form=LetOutForm(formdata=None),
     )
 
@@ -213,8 +221,16 @@ def _reading(application: Application, row: Agreement) -> ViewResponse:
     initiative = initiative_routes.initiative_link(
         db.session(), application.extends_id or application.id, require_actor()
     )
+    mail: set[MailState] = set()
+    if row.state is AgreementState.OFFERED and row.file_version:
+        made_at = row.file_version.created_at
+        offered_at = queries.find_offered_at(db.session(), row)
+        mail = _mail_states(application, made_at, offered_at or made_at)
     return render_template(
         "funding/agreements/agreement_read.html",
+        mailed=bool(mail),
+        kept_as_file=MailState.KEPT in mail,
+        undelivered=not mail.isdisjoint(UNDELIVERED_STATES),
         application=application,
         agreement=row,
         d=services.agreement_context(db.session(), application, row),
@@ -225,11 +241,17 @@ def _reading(application: Application, row: Agreement) -> ViewResponse:
     )
 
 
-_STEPS: dict[str, tuple[Callable[..., Agreement], str]] = {
-    "offer": (services.offer_agreement, "Överenskommelsen är skickad för underskrift."),
+# The service, and what is said with and without a mail server.
+_STEPS: dict[str, tuple[Callable[..., Agreement], str, str]] = {
+    "offer": (
+        services.offer_agreement,
+        "Överenskommelsen är skickad för underskrift.",
+        "Överenskommelsen är låst och registrerad.",
+    ),
     "recall": (
         services.recall_agreement,
         "Överenskommelsen kan ändras igen. Sökanden får ett brev om det.",
+        "Överenskommelsen kan ändras igen. Meddela sökanden själv: ingen e-postserver är inställd.",
     ),
 }
 
@@ -246,10 +268,11 @@ def agreement_step(found: Application, _: Access) -> ViewResponse:
         raise NotFound
     if act == "offer" and VersionForm(version=_agreement(found).version_id).is_stale():
         return routes.see_page("applications.agreement", found.id)
-    step, told = _STEPS[act]
+    step, with_server, without_server = _STEPS[act]
+    message = with_server if settings.settings().smtp_host else without_server
     with db.transaction() as session:
         step(session, actor=require_actor(), application_id=found.id)
-    return routes.see_page("applications.agreement", found.id, routes.if_sent(found, told))
+    return routes.see_page("applications.agreement", found.id, routes.if_sent(found, message))
 
 
 @routes.view(f"{_AGREEMENT}/lat-falla", HANDLE_APPLICATION, GET_POST)

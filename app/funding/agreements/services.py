@@ -11,6 +11,7 @@ from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.organisation import queries as organisation
 from app.association.register.domain import RecordDirection
+from app.association.register.domain.wording import inside
 from app.documents import kinds
 from app.documents.files import services as files
 from app.documents.files.domain import JPEG, PDF, PNG
@@ -38,11 +39,11 @@ from app.funding.applications.models import Application
 from app.funding.applications.notifications import letter_place
 from app.funding.applications.services import Colleague
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.domain import inside
 from app.kernel.core import clock, money
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
+from app.kernel.core.settings import settings
 from app.kernel.database import audit_log, db, editing
 from app.kernel.text.swedish import capfirst
 from app.meetings.minutes import queries as minutes
@@ -322,7 +323,7 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         after=row.file_version,
     )
     address = organisation.get_association(session).email
-    notifications.mail(
+    mailed = notifications.mail(
         session,
         application,
         f"Överenskommelse om insatsen {application.name}",
@@ -336,6 +337,8 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
     content = "Överenskommelse för underskrift"
     services.put_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
     sentence = "skickade överenskommelsen för underskrift"
+    if not (mailed and settings().smtp_host):
+        sentence = "registrerade överenskommelsen för underskrift, utan att någon e-post gick i väg"
     _step(session, actor, row, AgreementEvent.OFFER, "offered", sentence)
     return row
 

@@ -27,7 +27,7 @@ from app.funding.rulings.documents import (
 from app.funding.rulings.domain import Ruling, clauses
 from app.funding.rulings.domain.frame import FrameYear, YearWith
 from app.kernel.core import clock, money
-from app.kernel.text.swedish import format_day
+from app.kernel.text.swedish import format_day, join_words
 
 _SHORT = 280  # characters of one opinion in the brief; the whole opinion lies in the case
 
@@ -79,12 +79,17 @@ def _matter(number: int, found: Preparation) -> Context:
 
 
 def _list_receipts(round_: Preparation) -> list[dict[str, str]]:
-    """Say which opinions the office entered. Their stances alone would give a skewed picture."""
-    return [
-        {"stycke": f"Yttrande från {opinion.organisation}: {opinion.receipt}"}
-        for opinion in round_.opinions
-        if opinion.by_office and opinion.state is OpinionState.SENT
+    """Say which opinions the office entered, after naming every member that gave one."""
+    sent = [opinion for opinion in round_.opinions if opinion.state is OpinionState.SENT]
+    receipts = [
+        {"stycke": f"Yttrandet från {opinion.organisation}: {opinion.receipt}"}
+        for opinion in sent
+        if opinion.by_office
     ]
+    if not receipts:
+        return []
+    members = join_words(opinion.organisation for opinion in sent)
+    return [{"stycke": f"{members} har yttrat sig."}, *receipts]
 
 
 def position_clause(found: Preparation, name: str) -> str:

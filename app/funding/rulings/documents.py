@@ -118,7 +118,7 @@ def letter_context(
         "belopp": format_amounts_by_year(ruling.by_year) if ruling.total and not table else [],
         "summa": money.format_kronor(ruling.total) if ruling.total and not table else "",
         "andring": format_comparison(table),
-        "skal": parse_prose(" ".join(ruling.reasons.split())),
+        "skal": [{"stycke": " ".join(ruling.reasons.split())}] if ruling.reasons else [],
         "nu": list(_get_next_steps(session, row, is_change=table is not None)),
         # Rule A5: whoever is refused something is told how to appeal; the charter has the words.
         "overklagande": _how_to_appeal(charter.how_to_appeal, appeal_ends)

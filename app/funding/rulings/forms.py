@@ -113,9 +113,12 @@ class RulingForm(NumbersForm, forms.EditForm):
 
 
 def ruling_form(
-    lines: Sequence[AppliedLine], ruling: Ruling | None, version: int, new_end: date | None = None
+    lines: Sequence[AppliedLine], ruling: Ruling, version: int, new_end: date | None = None
 ) -> RulingForm:
-    """Return the form with one field for each line and year, filled from a ruling."""
+    """Return the form with one field for each line and year, filled from a ruling.
+
+    A grant in part without amounts leaves them to be typed.
+    """
     fields = {
         domain.cell_name(year, line.position): forms.MoneyField(f"{line.text} {year}")
         for line in lines
@@ -123,14 +126,16 @@ def ruling_form(
         if domain.can_be_parted(lines)
     }
 
-    shown = ruling or Ruling(DecisionKind.GRANT, domain.in_full(lines))
-    amounts = shown.amounts or domain.in_full(lines)
+    applied = domain.in_full(lines)
+    amounts = {cell: ruling.amounts.get(cell, 0) for cell in applied} if ruling.amounts else applied
+    if ruling.kind is DecisionKind.GRANT_IN_PART and not ruling.amounts:
+        amounts = {}
     data = {
-        **asdict(replace(shown, amounts={})),
-        "conditions": "\n".join(shown.conditions),
-        "ends_on": shown.ends_on or new_end,
+        **asdict(replace(ruling, amounts={})),
+        "conditions": "\n".join(ruling.conditions),
+        "ends_on": ruling.ends_on or new_end,
         "version": version,
-        **{domain.cell_name(*cell): amounts.get(cell, 0) for cell in domain.in_full(lines)},
+        **{domain.cell_name(*cell): ore for cell, ore in amounts.items()},
     }
     form = RulingForm.with_fields({**fields, "lines": tuple(lines), "new_end": new_end}, data=data)
     if not form.cells:

@@ -12,6 +12,7 @@ from sqlalchemy import ColumnElement, Label, and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from app.association.organisation.models import Body, NoticeBoard
+from app.association.register.domain.wording import inside
 from app.association.register.models import Case, RecordFile
 from app.decisions.notice_board.models import Posting
 from app.decisions.public_minutes.models import PublishedVersion
@@ -20,7 +21,6 @@ from app.funding.applications import domain
 from app.funding.applications.domain.changes import TOPIC_WORDS, Topic
 from app.funding.applications.models import Application, Submission
 from app.funding.applications.queries import TOPIC
-from app.funding.rulings.domain import inside
 from app.funding.rulings.models import ApplicationDecision
 from app.funding.rulings.queries.open_data import goes_on_from_marked
 from app.kernel.database import db

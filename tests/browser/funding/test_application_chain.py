@@ -227,8 +227,9 @@ def say(house, key, stance, ore=""):
 def recuse(house):
     maj = at_the_form(house, "maj")
     maj.told("Kan det finnas jäv?")
+    expect(maj.page.locator(".for-recusal")).to_be_hidden()
     pick(maj, "Vi anmäler jäv")
-    maj.page.get_by_text("Bara om ni anmäler jäv").click()
+    expect(maj.page.locator(".for-recusal")).to_be_visible()
     pick(maj, "Företräder sökanden")
     maj.fill("Skäl", "Jag har skrivit på ansökan.")
     maj.press("Läs igenom och skicka", "Läs igenom yttrandet")

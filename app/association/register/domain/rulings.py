@@ -11,20 +11,6 @@ Terms = Mapping[str, int | str | None]
 """The values of a ruling's fields by name: whole öre, text, or an ISO date."""
 
 
-CONDITION_LEAD = "beslutet gäller på villkor att "
-_CONDITION_LEAD_IN_RELEASE_2 = "som villkor ange att "
-
-
-def word_as_release_2(generated: Sequence[str]) -> tuple[str, ...]:
-    """Return generated att-satser as releases 1 and 2 worded them, to recognise stored ones."""
-    return tuple(
-        _CONDITION_LEAD_IN_RELEASE_2 + clause.removeprefix(CONDITION_LEAD)
-        if clause.startswith(CONDITION_LEAD)
-        else clause
-        for clause in generated
-    )
-
-
 class Verdict(StrEnum):
     ADOPT = "adopt"
     REJECT = "reject"

@@ -11,7 +11,8 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.register.domain import DecisionRecorded
-from app.association.register.domain.rulings import MatterRuling, word_as_release_2
+from app.association.register.domain.rulings import MatterRuling
+from app.association.register.domain.wording import word_as_release_2
 from app.decisions.assignments import queries as assignments
 from app.decisions.matters import queries
 from app.decisions.matters.domain import FindingKind
@@ -149,7 +150,8 @@ def _check_wording(
 def _list_wordings(ruling: MatterRuling) -> list[tuple[str, ...]]:
     """A postponement could also be worded by the §'s outcome."""
     if not ruling.verdict.postpones:
-        return [ruling.clauses, word_as_release_2(ruling.clauses)]
+        reasons = str(ruling.terms.get("reasons") or "")
+        return [ruling.clauses, word_as_release_2(ruling.clauses, reasons)]
     ending = Ending.from_ruling(ruling)
     variants = (ending, replace(ending, at_meeting=False))
     return [ruling.clauses, *((endings.outcome_clause(each),) for each in variants)]

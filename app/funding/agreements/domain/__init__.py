@@ -8,10 +8,10 @@ from datetime import date, timedelta
 from enum import StrEnum
 from typing import Protocol, TypeVar
 
+from app.association.register.domain.wording import inside
 from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
 from app.funding.applications.domain.changes import Grant, Line, by_year, difference
 from app.funding.applications.domain.tailoring import Rhythm
-from app.funding.rulings.domain import inside
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.core.state_machine import StateMachine, Transition

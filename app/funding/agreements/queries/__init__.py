@@ -1,17 +1,18 @@
 """The agreements of an application."""
 
 from collections.abc import Sequence
-from datetime import date
+from datetime import date, datetime
 
 from sqlalchemy import and_, func, or_, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
-from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.domain import AgreementEvent, AgreementState
 from app.funding.agreements.models import Agreement, AgreementReport
 from app.funding.applications import domain as application_domain
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.queries import chain
+from app.kernel.database.audit_log import StateChange
 
 
 def last_signatory(session: Session) -> str:
@@ -85,3 +86,14 @@ def list_draft_changes(session: Session, application_ids: Sequence[int]) -> Sequ
         )
         .order_by(Application.id)
     ).all()
+
+
+def find_offered_at(session: Session, row: Agreement) -> datetime | None:
+    """Return when an agreement was last offered for signing."""
+    return session.scalar(
+        select(func.max(StateChange.at)).where(
+            StateChange.subject_type == Agreement.__tablename__,
+            StateChange.subject_id == row.id,
+            StateChange.event == AgreementEvent.OFFER,
+        )
+    )

@@ -14,8 +14,8 @@ from app.association.register.domain.rulings import (
     TermField,
     Terms,
     Verdict,
-    word_as_release_2,
 )
+from app.association.register.domain.wording import word_as_release_2
 from app.decisions.matters.services import Effect, Matter
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
@@ -218,7 +218,7 @@ class ApplicationMatter(Matter):
     def _list_wordings(self, ruling: Ruling) -> list[MatterRuling]:
         """Return the ruling as it is worded now, and as earlier releases did if that differs."""
         current = self._word(ruling)
-        former = replace(current, clauses=word_as_release_2(current.clauses))
+        former = replace(current, clauses=word_as_release_2(current.clauses, ruling.reasons))
         return [current] if former == current else [current, former]
 
     def list_printed_rulings(self) -> list[MatterRuling]:

@@ -6,14 +6,13 @@ its part of the costs that are paid together, or the whole amount when the budge
 Every clause is written without its leading "att".
 """
 
-import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
 from enum import StrEnum
 from types import MappingProxyType
 
-from app.association.register.domain.rulings import CONDITION_LEAD
+from app.association.register.domain.wording import CONDITION_LEAD, inside, motivated
 from app.funding.applications import domain
 from app.funding.applications.domain import (
     ApplicationKind,
@@ -310,18 +309,6 @@ def tidied(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> Ruling:
     )
 
 
-# Words that begin a sentence of their own and are no names: small inside another sentence.
-_STARTERS = re.compile(
-    "Ansökan|Beloppet|Budgeten|De|Deltagarna|Den|Det|Ekonomin|Ett|En|Flera|Förbundet|"
-    "Förbundets|Huvudmannen|I|Ingen|Insatsen|Insatsens|Kostnaderna|Medel|Medlen|Målgruppen|"
-    "Pengarna|På|Ramen|Sökanden|Styrelsen|Underlaget|Utvärderingen|Vid|Årets|Överenskommelse|"
-    "Överenskommelsen|Redovisning|Redovisningen|Rapport|Rapportering|Resultatet|Resultaten|"
-    "Lägesrapport|Slutrapport|Minst|Ny|Nya|Nytt|Högst|Alla|Behovet|Frågan|Frågor|Ärendet|"
-    "Till|För|Efter|Innan|När|Om|Att"
-)
-_SEVERAL = re.compile(r"[.!?]\s+\S|\n")
-
-
 @dataclass(frozen=True, slots=True)
 class Matter:
     """What a ruling is about, as its sentences name it."""
@@ -489,13 +476,6 @@ def _reject(ruling: Ruling, matter: Matter, _lines: Sequence[AppliedLine]) -> It
     yield f"{what} {motivated(ruling.reasons)}"
 
 
-def motivated(reasons: str) -> str:
-    """Return reasons as the end of a sentence (rule A5): "med motiveringen att insatsen …"."""
-    if _SEVERAL.search(reasons.strip()):
-        return f"med följande motivering: {' '.join(reasons.split())}".rstrip(".")
-    return f"med motiveringen att {inside(reasons)}"
-
-
 def _refer_back(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
     where = inside(ruling.refer_to)
     link = "" if where.startswith(("till ", "för ")) else "för att "
@@ -542,13 +522,6 @@ def _by_year(ruling: Ruling) -> str:
     return ", fördelat med " + join_words(
         f"{format_kronor(ore)} {year}" for year, ore in years.items()
     )
-
-
-def inside(sentence: str) -> str:
-    """Return a sentence as part of another one: no leading "att", no full stop, small first."""
-    text = re.sub(r"^att\s+", "", " ".join(sentence.split()), flags=re.IGNORECASE).rstrip(".")
-    first = text.split(" ", 1)[0]
-    return text[:1].lower() + text[1:] if _STARTERS.fullmatch(first) else text
 
 
 OUTCOME_SENTENCES = {

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body
-from app.association.register.domain.rulings import word_as_release_2
+from app.association.register.domain.wording import word_as_release_2
 from app.decisions.matters.queries import is_ruled
 from app.funding.applications.domain import DecisionKind, changes, form
 from app.funding.applications.domain.budget import budget_of
@@ -162,7 +162,7 @@ def find_ground(session: Session, decision: ApplicationDecision) -> str:
         matter_of(decision.application),
         lines_of(session, decision.application_id),
     )
-    is_this_one = entry.details.get("clauses") == list(word_as_release_2(clauses))
+    is_this_one = entry.details.get("clauses") == list(word_as_release_2(clauses, decision.reasons))
     return f"{entry.actor_name} {entry.sentence}" if is_this_one else ""
 
 

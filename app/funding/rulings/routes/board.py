@@ -13,9 +13,11 @@ from app.funding.rulings.domain import (
     Ruling,
     in_full,
 )
+from app.funding.rulings.domain.positions import Position, draft_proposal
 from app.funding.rulings.forms import RulingForm, ruling_form
 from app.funding.rulings.models import ApplicationDecision
 from app.funding.rulings.queries import frame as frame_queries
+from app.funding.rulings.queries.positions import find_position
 from app.funding.rulings.services import proposals
 from app.funding.rulings.services.proposals import agenda_notices
 from app.kernel.core.errors import DomainError
@@ -27,14 +29,17 @@ from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
 def proposal(found: Application, _: Access) -> ViewResponse:
     """Write the proposal; its att-satser are shown before it is saved."""
     row = queries.proposal(db.session(), found.id)
-    form = _form(found, row)
+    position = find_position(db.session(), found.id)
+    form = _form(found, row, position)
     if _saves(form) and form.saves(proposals.save_proposal, found) is not None:
         done = "Förslaget är sparat."
         for text, category in agenda_notices(db.session(), found, done):
             flash(text, category)
         return redirect_to("applications.put_on_agenda", application_id=found.id)
     may = found.state in proposals.PROPOSABLE
-    return _ruling_page("funding/rulings/proposal.html", found, form, may=may, row=row)
+    saved = queries.ruling_of(row) if row else None
+    page = "funding/rulings/proposal.html"
+    return _ruling_page(page, found, form, may=may, row=row, saved=saved, position=position)
 
 
 def _saves(form: RulingForm) -> bool:
@@ -42,9 +47,11 @@ def _saves(form: RulingForm) -> bool:
     return form.validate_on_submit() and request.form.get("do") == "save"
 
 
-def _form(application: Application, row: ApplicationDecision | None) -> RulingForm:
+def _form(
+    application: Application, row: ApplicationDecision | None, position: Position | None
+) -> RulingForm:
     lines = queries.lines_of(db.session(), application.id)
-    ruling = queries.ruling_of(row) if row else None
+    ruling = queries.ruling_of(row) if row else draft_proposal(position, lines)
     return ruling_form(
         lines, ruling, row.version_id if row else 0, queries.matter_of(application).new_end
     )

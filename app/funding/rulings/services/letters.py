@@ -5,6 +5,7 @@ from __future__ import annotations
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import RecordDirection
+from app.association.register.domain.wording import inside
 from app.decisions.notice_board import services as notice_board
 from app.documents import kinds
 from app.documents.files import services as files
@@ -17,7 +18,6 @@ from app.funding.applications.models import Application
 from app.funding.applications.services import advance, note, put_in_case
 from app.funding.rulings import documents as papers
 from app.funding.rulings import queries
-from app.funding.rulings.domain import inside
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -50,7 +50,8 @@ def _gist(context: Context, row: ApplicationDecision) -> str:
     """Return what was decided and why, for those who do not open the document."""
     decided = "\n".join(f"att {clause}" for clause in context["beslut"])
     reasons = queries.ruling_of(row).reasons
-    why = f"Skäl\n{reasons}\n\n" if reasons and inside(reasons) not in decided else ""
+    is_quoted = inside(reasons).casefold() in decided.casefold()
+    why = "" if is_quoted else f"Skäl\n{reasons}\n\n"
     return f"Beslut\n{decided}\n\n{why}Beslutsmeddelandet är bifogat som Word-dokument."
 
 

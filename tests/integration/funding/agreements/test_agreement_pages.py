@@ -19,6 +19,7 @@ from app.funding.agreements.services import terms_of, usual_terms
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.queries import total_granted
+from app.funding.rulings.services import letters
 from tests.factories import board, decisions, earlier_release
 from tests.factories.meetings import PDF
 from tests.factories.people import create_person, create_world
@@ -283,3 +284,29 @@ def test_the_agreement_has_the_rulings_conditions_and_shows_the_whole_decision(
     row = queries.agreement(db_session, application.id)
     assert row.terms.startswith("Styrelsens villkor:\n- En utvärdering görs\n\n")
     assert all(clause in page for clause in clauses)
+
+
+@pytest.mark.parametrize("smtp_host", ["", "mail.example"])
+def test_the_agreement_is_called_sent_only_with_a_mail_server(
+    app, monkeypatch, office, db_session, world, application, smtp_host
+):
+    board.decided(db_session, world, application=application)
+    url = _agreed(office, application)
+    office.post(url, data=_values(queries.agreement(db_session, application.id)))
+    settings = replace(app.extensions["settings"], smtp_host=smtp_host)
+    monkeypatch.setitem(app.extensions, "settings", settings)  # mail is only queued here
+
+    before = office.get(url)
+    after = office.post(f"{url}/steg", data=before.form(f"{url}/steg"), follow_redirects=True)
+    workspace = office.get(f"/ansokningar/{application.id}")
+
+    assert ["Ingen e-postserver" in page.words for page in (before, after)] == [not smtp_host] * 2
+    assert ("skickad för underskrift" in after.words.lower()) is bool(smtp_host)
+    assert ("skickade överenskommelsen" in workspace.words) is bool(smtp_host)
+
+
+def test_reasons_that_begin_with_a_minus_are_no_list_in_the_letter(db_session, world, application):
+    reasons = "- 120 000 kr i underskott"
+    board.decided(db_session, world, DecisionKind.REJECT, application=application, reasons=reasons)
+
+    assert letters.letter(db_session, application)[1]["skal"] == [{"stycke": reasons}]

@@ -15,7 +15,7 @@ from app.funding.rulings.services import proposals
 from app.kernel.core.errors import DomainError
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_world
-from tests.integration.funding.preparation.preparing_acts import office, standing
+from tests.integration.funding.preparation.preparing_acts import answer, office, standing
 
 pytestmark = pytest.mark.usefixtures("clock")
 
@@ -25,10 +25,10 @@ def world(db_session):
     return create_world(db_session)
 
 
-def take_position(session, world, application):
+def take_position(session, world, application, stance=Stance.GRANT, **values):
     version = standing(session, application).version_id
     about = {"actor": office(world), "application_id": application.id}
-    rounds.set_position(session, **about, version=version, stance=Stance.GRANT)
+    rounds.set_position(session, **about, version=version, stance=stance, **values)
 
 
 def propose(session, world, application):
@@ -88,3 +88,57 @@ def test_the_meetings_own_page_can_take_it_up(db_session, world, application):
     )
     assert not standing(db_session, application).open
     assert application.state is ApplicationState.ON_AGENDA
+
+
+def test_one_press_proposes_the_rejection_that_the_group_stands_for(
+    client, sign_in, db_session, world, application
+):
+    take_position(db_session, world, application, Stance.REJECT, text="Överlappar annan insats.")
+    sign_in(client, world.director)
+    url = f"/ansokningar/{application.id}/forslag"
+
+    client.post(url, data=client.get(url).form() | {"do": "save"})
+
+    saved = rulings.ruling_of(rulings.proposal(db_session, application.id))
+    assert saved == Ruling(DecisionKind.REJECT, reasons="Överlappar annan insats.")
+
+
+def test_a_total_is_left_to_be_divided_and_another_total_is_pointed_out(
+    client, sign_in, db_session, world, application
+):
+    take_position(db_session, world, application, Stance.GRANT_IN_PART, ore=20_000_000, text="Dyr.")
+    sign_in(client, world.director)
+    url, agenda_url = (f"/ansokningar/{application.id}/{end}" for end in ("forslag", "dagordning"))
+
+    def save(**amounts):
+        return client.post(url, data=client.get(url).form() | amounts | {"do": "save"}).status_code
+
+    def count_warnings():
+        pages = (client.get(address) for address in (url, agenda_url))
+        return sum(page.tree.find(".//*[@id='avvikelse']") is not None for page in pages)
+
+    page = client.get(url)
+    assert page.tree.find(".//*[@id='att-fordela']/strong").text == "200\xa0000\xa0kr"
+    assert {value for name, value in page.form().items() if name.startswith("ore_")} == {""}
+    assert save() != 303
+    assert (save(ore_2017_0="100 000"), count_warnings()) == (303, 2)
+    assert (save(ore_2018_0="100 000"), count_warnings()) == (303, 0)
+
+
+def test_nobody_is_waited_for_once_the_preparation_is_closed(
+    client, sign_in, db_session, world, application
+):
+    answer(db_session, world, application, 0)
+    take_position(db_session, world, application)
+    sign_in(client, world.director)
+    meeting_url = f"/ansokningar/grupper/{standing(db_session, application).meeting_id}"
+
+    def count_words():
+        pages = (
+            client.get(url) for url in (meeting_url, f"/ansokningar/{application.id}/beredning")
+        )
+        return [(page.words.count("Väntar"), page.words.count("Inte lämnat")) for page in pages]
+
+    assert count_words() == [(4, 0), (4, 0)]
+    rounds.close(db_session, actor=office(world), application_id=application.id)
+    assert count_words() == [(0, 4), (0, 4)]

@@ -176,3 +176,11 @@ def test_a_crash_does_not_log_the_secret(app, client, db_session, application, m
     assert client.get(url).status_code == 500
     assert caplog.text
     assert url.rpartition("/")[2] not in caplog.text
+
+
+def test_the_ground_of_a_recusal_is_not_folded_away(client, db_session, application):
+    page = client.get(list_links(db_session)[0]).tree
+
+    assert len(page.findall(".//*[@class='for-recusal']//input[@name='ground']")) == 5
+    assert page.findall(".//details//input[@name='ground']") == []
+    assert page.find(".//input[@name='stance'][@value='Jäv']") is not None  # forms.css names it

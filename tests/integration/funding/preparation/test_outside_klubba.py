@@ -50,13 +50,15 @@ def test_an_opinion_by_telephone_is_marked_in_brief_and_report(
     assert client.post(url, data=values).status_code == 303
     assert client.post(url, data=values).status_code == 422
 
+    assert not db_session.scalars(select(OutboxMessage)).all()
+    answer(db_session, world, application, 1)
     round_ = standing(db_session, application)
     row = briefs.brief(db_session, application)["yttranden"][0]
     assert (row["yttrande"], row["skal"]) == ("Avstyrker", f"För dyr.\n{RECEIPT}")
     assert documents.report_context(db_session, round_.meeting)["arenden"][0]["anteckningar"] == [
-        {"stycke": f"Yttrande från Arbetsförmedlingen: {RECEIPT}"}
+        {"stycke": f"Arbetsförmedlingen och {round_.opinions[1].organisation} har yttrat sig."},
+        {"stycke": f"Yttrandet från Arbetsförmedlingen: {RECEIPT}"},
     ]
-    assert not db_session.scalars(select(OutboxMessage)).all()
     sign_in(client, world.group_users[1])
     assert client.get(url).status_code == 403
 

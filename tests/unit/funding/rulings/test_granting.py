@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from app.association.register.domain.rulings import word_as_release_2
+from app.association.register.domain.wording import inside, word_as_release_2
 from app.funding.applications.domain import ApplicationKind, DecisionKind
 from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
 from app.funding.rulings.domain import (
@@ -20,8 +20,6 @@ from app.funding.rulings.domain import (
     check_ruling,
     clauses,
     in_full,
-    inside,
-    motivated,
     tidied,
 )
 from app.kernel.core.errors import DomainError
@@ -195,8 +193,8 @@ def test_what_a_kind_has_no_use_for_is_left_out():
             (),
             [
                 (
-                    "avslå ansökan från A om medfinansiering av insatsen B med motiveringen att "
-                    "insatsen ryms inte i ramen"
+                    "avslå ansökan från A om medfinansiering av insatsen B med följande "
+                    "motivering: Insatsen ryms inte i ramen"
                 )
             ],
         ),
@@ -230,14 +228,23 @@ def test_a_ruling_is_said_in_official_swedish(ruling, matter, lines, said):
     assert list(clauses(ruling, matter, lines)) == said
 
 
-def test_rule_a5_reasons_become_part_of_the_sentence():
+@pytest.mark.parametrize(
+    ("reasons", "quoted", "in_release_2"),
+    [
+        ("Överlappar annat.", "Överlappar annat", "med motiveringen att Överlappar annat"),
+        ("Medel saknas.", "Medel saknas", "med motiveringen att medel saknas"),
+        ("Att det är dyrt", "Att det är dyrt", "med motiveringen att det är dyrt"),
+        ("Dyrt. Oklart.", "Dyrt. Oklart", "med följande motivering: Dyrt. Oklart"),
+        ("Dyrt\nOklart", "Dyrt Oklart", "med följande motivering: Dyrt Oklart"),
+    ],
+)
+def test_rule_a5_reasons_are_quoted_and_the_former_wording_is_known(reasons, quoted, in_release_2):
     """Rule A5."""
-    assert motivated("Arbetsförmedlingen deltar inte.") == (
-        "med motiveringen att Arbetsförmedlingen deltar inte"
-    )
-    assert motivated("Ramen är slut. Behovet är oklart.") == (
-        "med följande motivering: Ramen är slut. Behovet är oklart"
-    )
+    start = "avslå ansökan från A om medfinansiering av insatsen B"
+    generated = clauses(Ruling(DecisionKind.REJECT, reasons=reasons), Matter("A", "B"))
+
+    assert generated == (f"{start} med följande motivering: {quoted}",)
+    assert word_as_release_2(generated, reasons) == (f"{start} {in_release_2}",)
 
 
 def test_parts_of_sentences():

@@ -1,0 +1,44 @@
+"""How typed words join a generated att-sats, now and in releases 1 and 2. Pure."""
+
+import re
+from collections.abc import Sequence
+
+CONDITION_LEAD = "beslutet gäller på villkor att "
+_CONDITION_LEAD_IN_RELEASE_2 = "som villkor ange att "
+
+# Words that begin a sentence of their own and are no names: small inside another sentence.
+_STARTERS = re.compile(
+    "Ansökan|Beloppet|Budgeten|De|Deltagarna|Den|Det|Ekonomin|Ett|En|Flera|Förbundet|"
+    "Förbundets|Huvudmannen|I|Ingen|Insatsen|Insatsens|Kostnaderna|Medel|Medlen|Målgruppen|"
+    "Pengarna|På|Ramen|Sökanden|Styrelsen|Underlaget|Utvärderingen|Vid|Årets|Överenskommelse|"
+    "Överenskommelsen|Redovisning|Redovisningen|Rapport|Rapportering|Resultatet|Resultaten|"
+    "Lägesrapport|Slutrapport|Minst|Ny|Nya|Nytt|Högst|Alla|Behovet|Frågan|Frågor|Ärendet|"
+    "Till|För|Efter|Innan|När|Om|Att"
+)
+_SEVERAL = re.compile(r"[.!?]\s+\S|\n")
+
+
+def inside(sentence: str) -> str:
+    """Return a sentence as part of another one: no leading "att", no full stop, small first."""
+    text = re.sub(r"^att\s+", "", " ".join(sentence.split()), flags=re.IGNORECASE).rstrip(".")
+    first = text.split(" ", 1)[0]
+    return text[:1].lower() + text[1:] if _STARTERS.fullmatch(first) else text
+
+
+def motivated(reasons: str) -> str:
+    """Return reasons as the end of an att-sats, in a way that any text fits (rule A5)."""
+    return f"med följande motivering: {' '.join(reasons.split())}".rstrip(".")
+
+
+def word_as_release_2(generated: Sequence[str], reasons: str = "") -> tuple[str, ...]:
+    """Return generated att-satser as releases 1 and 2 worded them, to recognise stored ones."""
+    return tuple(_word_clause_as_release_2(clause, reasons) for clause in generated)
+
+
+def _word_clause_as_release_2(clause: str, reasons: str) -> str:
+    if clause.startswith(CONDITION_LEAD):
+        return _CONDITION_LEAD_IN_RELEASE_2 + clause.removeprefix(CONDITION_LEAD)
+    ending = motivated(reasons)
+    if clause.endswith(ending) and not _SEVERAL.search(reasons.strip()):
+        return f"{clause.removesuffix(ending)}med motiveringen att {inside(reasons)}"
+    return clause

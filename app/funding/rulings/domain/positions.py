@@ -1,0 +1,44 @@
+"""A preparatory group's position, as the start of a proposal and as its yardstick. Pure."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from app.funding.applications.domain import DecisionKind, Stance
+from app.funding.applications.domain.opinions import position_sentence
+from app.funding.rulings.domain import AppliedLine, Ruling, in_full
+
+_KINDS = {
+    Stance.GRANT: DecisionKind.GRANT,
+    Stance.GRANT_IN_PART: DecisionKind.GRANT_IN_PART,
+    Stance.REJECT: DecisionKind.REJECT,
+    Stance.REFER_BACK: DecisionKind.REFER_BACK,
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Position:
+    """Where a group stands; only a grant in part has an amount."""
+
+    group: str
+    stance: Stance
+    ore: int | None = None
+    reasons: str = ""
+
+    @property
+    def sentence(self) -> str:
+        return position_sentence(self.group, self.stance, self.ore)
+
+    def differs_from(self, ruling: Ruling) -> bool:
+        """Compare the verdict and the total, which is all that a position holds as facts."""
+        return ruling.kind is not _KINDS[self.stance] or self.ore not in {None, ruling.total}
+
+
+def draft_proposal(position: Position | None, lines: Sequence[AppliedLine]) -> Ruling:
+    """Return what a first proposal starts from. A total is never split over lines or years."""
+    applied = in_full(lines)
+    if position is None or position.stance is Stance.GRANT:
+        return Ruling(DecisionKind.GRANT, applied)
+    if position.stance is Stance.REFER_BACK:
+        return Ruling(DecisionKind.REFER_BACK)
+    amounts = dict.fromkeys(applied, position.ore) if position.ore and len(applied) == 1 else {}
+    return Ruling(_KINDS[position.stance], amounts, reasons=position.reasons)

@@ -1,0 +1,45 @@
+"""A first proposal starts from the group's position, and a saved one is held against it."""
+
+import pytest
+
+from app.funding.applications.domain import DecisionKind, Stance
+from app.funding.rulings.domain import AppliedLine, Ruling
+from app.funding.rulings.domain.positions import Position, draft_proposal
+
+SINGLE = [AppliedLine(0, "Medfinansiering", {2027: 600})]
+YEARS = [AppliedLine(0, "Medfinansiering", {2027: 300, 2028: 300})]
+LINES = [AppliedLine(1, "Lön", {2027: 500}), AppliedLine(2, "Lokal", {2027: 100})]
+IN_PART = Position("LSG", Stance.GRANT_IN_PART, 400, "För dyr.")
+OPPOSED = Position("LSG", Stance.REJECT, reasons="Överlappar.")
+FULL = Ruling(DecisionKind.GRANT, {(2027, 0): 600})
+
+
+@pytest.mark.parametrize(
+    ("position", "lines", "expected"),
+    [
+        (None, SINGLE, FULL),
+        (Position("LSG", Stance.GRANT, reasons="Bra."), SINGLE, FULL),
+        (IN_PART, SINGLE, Ruling(DecisionKind.GRANT_IN_PART, {(2027, 0): 400}, reasons="För dyr.")),
+        (IN_PART, YEARS, Ruling(DecisionKind.GRANT_IN_PART, reasons="För dyr.")),
+        (IN_PART, LINES, Ruling(DecisionKind.GRANT_IN_PART, reasons="För dyr.")),
+        (OPPOSED, SINGLE, Ruling(DecisionKind.REJECT, reasons="Överlappar.")),
+        (Position("LSG", Stance.REFER_BACK), SINGLE, Ruling(DecisionKind.REFER_BACK)),
+    ],
+)
+def test_a_first_proposal_starts_from_the_position(position, lines, expected):
+    assert draft_proposal(position, lines) == expected
+
+
+@pytest.mark.parametrize(
+    ("position", "ruling", "differs"),
+    [
+        (IN_PART, FULL, True),
+        (IN_PART, Ruling(DecisionKind.GRANT_IN_PART, {(2027, 0): 399}), True),
+        (IN_PART, Ruling(DecisionKind.GRANT_IN_PART, {(2027, 0): 100, (2028, 0): 300}), False),
+        (OPPOSED, FULL, True),
+        (OPPOSED, Ruling(DecisionKind.REJECT, reasons="Andra skäl."), False),
+        (Position("LSG", Stance.GRANT), FULL, False),
+    ],
+)
+def test_a_proposal_differs_by_verdict_or_total(position, ruling, differs):
+    assert position.differs_from(ruling) is differs
