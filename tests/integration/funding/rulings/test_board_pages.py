@@ -235,7 +235,7 @@ def test_the_lock_page_names_a_paragraph_until_its_decision_is_stated(
 
     editor = field.partition("#")[0]
     stated = {"ruling_verdict": "adopt", "clauses-0": ""}
-    office.post(editor, data=office.get(editor, follow_redirects=True).form(editor) | stated)
+    office.post(editor.replace("?oppen=", "/"), data=office.get(editor).form() | stated)
 
     assert editor not in office.get(lock).text
     assert len(board.clauses_of(db_session, meeting, application.case_id)) == 1

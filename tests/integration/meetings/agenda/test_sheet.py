@@ -40,7 +40,7 @@ def test_undo_leaves_a_pasted_item_that_somebody_has_written_in(office, db_sessi
     page = office.post(f"{AGENDA}/rubriker", data={"headings": "Ett\nTvå"}, follow_redirects=True)
     undo = page.form(f"{AGENDA}/angra")
     item = f"{AGENDA}/{undo['item_id'][1]}"
-    form = office.get(item, follow_redirects=True).form(item)
+    form = office.get(item, follow_redirects=True).form()
     office.post(item, data=form | {"background": "Kollegans text"})
 
     office.post(f"{AGENDA}/angra", data=undo)

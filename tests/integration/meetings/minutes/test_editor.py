@@ -15,7 +15,7 @@ from tests.support.html_client import HtmlClient, Page, number_in
 
 WRITE = "/sammantraden/2016-11-18/protokoll/skriv"
 JSON = {"Accept": "application/json"}
-STATEMENTS = 20
+STATEMENTS = 21
 
 
 def held(session: Session) -> list[UnsavedText]:
