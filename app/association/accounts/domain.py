@@ -89,6 +89,14 @@ SENTENCES = {
     "accounts.email_taken": (
         "E-postadressen används redan av {name}. Två personer kan inte logga in med samma adress."
     ),
+    "accounts.namesake": (
+        "{name} finns redan i personregistret ({namesakes}). Välj om det är samma person, eller "
+        "ange personens e-postadress."
+    ),
+    "accounts.address_reserved": (
+        "E-postadressen finns redan i förbundets personregister. Be kansliet om en inbjudan till "
+        "ett konto, och öppna sedan den här länken igen."
+    ),
     "accounts.email_missing": "Fyll i en e-postadress. Personen loggar in med den.",
     "accounts.name_missing": "Fyll i efternamnet.",
     "accounts.login_used": (

@@ -27,6 +27,8 @@ class Person(Base):
     telephone: Mapped[str] = mapped_column(default="")
     title: Mapped[str] = mapped_column(default="")  # printed after the name: "rektor"
     organisation: Mapped[str] = mapped_column(default="")  # where the person works
+    # Came in by sign-up or an applicant's invitation, so the office never chose the name.
+    self_registered: Mapped[bool] = mapped_column(default=False)
     version_id: Mapped[int] = mapped_column()
 
     user: Mapped[User | None] = relationship(back_populates="person")

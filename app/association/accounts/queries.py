@@ -1,9 +1,8 @@
 """Every question about people and logins, with a deterministic order."""
 
-import re
-import unicodedata
+from collections import Counter
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import StrEnum
 from typing import Any
@@ -53,6 +52,28 @@ class PersonRow:
     login_email: str | None
     password_hash: str | None
     closed_at: datetime | None
+    self_registered: bool
+    has_namesake: bool = False  # set in lists only
+
+    @property
+    def addresses(self) -> set[str]:
+        return {self.email.lower(), self.login_email or ""} - {""}
+
+    @property
+    def description(self) -> str:
+        """What tells the person from others of the same name."""
+        address = self.login_email or self.email
+        details = [address] if address else [self.title, self.organisation, f"nr {self.id}"]
+        return ", ".join(filter(None, [*details, "självregistrerad" * self.self_registered]))
+
+    @property
+    def label_suffix(self) -> str:
+        return f" ({self.description})" if self.has_namesake or self.self_registered else ""
+
+    @property
+    def label(self) -> str:
+        """The name as a list to choose from shows it."""
+        return self.name + self.label_suffix
 
     @property
     def name(self) -> str:
@@ -99,6 +120,7 @@ def _people() -> Select[*tuple[Any, ...]]:
             User.email.label("login_email"),
             User.password_hash,
             User.closed_at,
+            Person.self_registered,
         )
         .outerjoin(User, User.person_id == Person.id)
         .order_by(Person.sort_key, Person.id)
@@ -107,35 +129,14 @@ def _people() -> Select[*tuple[Any, ...]]:
 
 def people(session: Session) -> list[PersonRow]:
     """Return everybody in the register, by Swedish alphabet."""
-    return db.fetch_all(session, PersonRow, _people())
+    rows = db.fetch_all(session, PersonRow, _people())
+    counts = Counter(row.sort_key for row in rows)
+    return [replace(row, has_namesake=True) if counts[row.sort_key] > 1 else row for row in rows]
 
 
 def person(session: Session, person_id: int) -> PersonRow:
     """Return one person; raises NotFound."""
     return db.or_404(db.fetch_first(session, PersonRow, _people().where(Person.id == person_id)))
-
-
-def same_person(session: Session, name: str, email: str) -> PersonRow | None:
-    """Return somebody in the register who is this one.
-
-    That is who has the name, unless each has an address of its own; or who has the address and
-    the name with a word more or less. Several people may be reached at an office's one address.
-    """
-    words, address = set(re.findall(r"\w+", name.casefold())), email.lower()
-    for one in people(session):
-        theirs = set(re.findall(r"\w+", one.name.casefold()))
-        addresses = {one.email.lower(), one.login_email or ""} - {""}
-        mine, hers = _undotted(words), _undotted(theirs)
-        if address in addresses and (mine <= hers or hers <= mine):
-            return one
-        if words == theirs and not (address and addresses):
-            return one
-    return None
-
-
-def _undotted(words: set[str]) -> set[str]:
-    """Return names as a system without å, ä, ö and é writes them."""
-    return {re.sub("[\u0300-\u036f]", "", unicodedata.normalize("NFD", one)) for one in words}
 
 
 def person_entity(session: Session, person_id: int) -> Person:

@@ -80,6 +80,7 @@ class SeatRow(SeatFacts):
     body_name: str | None
     party_type: PartyType | None
     order_of_call: int
+    self_registered: bool
 
     @property
     def role_word(self) -> str:
@@ -202,6 +203,7 @@ def _seats() -> Select[*tuple[Any, ...]]:
             Body.name.label("body_name"),
             MemberOrganisation.party_type,
             Seat.order_of_call,
+            Person.self_registered,
         )
         .join(Person, Person.id == Seat.person_id)
         .outerjoin(Body, Body.id == Seat.body_id)

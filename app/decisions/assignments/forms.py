@@ -37,7 +37,7 @@ class CommissionForm(Form):
         """Return the form with everybody in the register to choose among."""
         form = cls()
         form.person.choices = {str(NOBODY): "Ingen vald"} | {
-            str(person.id): person.name for person in people
+            str(person.id): person.label for person in people
         }
         return form
 

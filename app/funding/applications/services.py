@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.accounts import services as people
+from app.association.accounts.services import matching
 from app.association.organisation import queries as organisation
 from app.association.organisation.services import SeatValues, add_seat
 from app.association.register import services as register
@@ -225,27 +226,41 @@ def let_in(
     actor: Actor | None,
     colleague: Colleague,
     link_of: Callable[[str], str],
+    self_service: bool = False,
 ) -> Person:
-    """Return the person behind an e-mail address as an applicant, made with a login when unknown.
+    """Return the person behind an e-mail address as an applicant, invited to a login if need be.
 
     Raises:
-        DomainError: on ``email`` or ``family_name``; ``application.login_closed``.
+        DomainError: as :func:`find_or_create_colleague`.
     """
-    person, newcomer = _person(session, actor, colleague)
-    today = clock.today()
-    held = organisation.seats_of_person(session, person.id, today)
-    if not any(role is Role.APPLICANT for role, _ in held):
-        values = SeatValues(person_id=person.id, role=Role.APPLICANT, valid_from=today)
-        add_seat(session, actor=actor, values=values)
-    if newcomer:
+    person = find_or_create_colleague(session, actor, colleague, self_service=self_service)
+    ensure_applicant_seat(session, actor, person.id)
+    if person.user is None or person.user.password_hash is None:
         people.invite(
             session, actor=actor, person_id=person.id, email=colleague.email, link_of=link_of
         )
     return person
 
 
-def _person(session: Session, actor: Actor | None, colleague: Colleague) -> tuple[Person, bool]:
-    """Return the person behind an e-mail address, and whether she or he needs a login."""
+def ensure_applicant_seat(session: Session, actor: Actor | None, person_id: int) -> None:
+    today = clock.today()
+    seats = organisation.seats_of_person(session, person_id, today)
+    if not any(role is Role.APPLICANT for role, _ in seats):
+        values = SeatValues(person_id=person_id, role=Role.APPLICANT, valid_from=today)
+        add_seat(session, actor=actor, values=values)
+
+
+def find_or_create_colleague(
+    session: Session, actor: Actor | None, colleague: Colleague, *, self_service: bool
+) -> Person:
+    """Return the person behind an e-mail address.
+
+    With ``self_service`` somebody has followed a link to that address; otherwise the office asks.
+
+    Raises:
+        DomainError: on ``email`` or ``family_name``; ``application.login_closed``,
+            ``accounts.address_reserved``.
+    """
     if not colleague.email.strip():
         raise DomainError("application.collaborator_email_missing", field="email")
     user = accounts.user_by_email(session, colleague.email)
@@ -253,15 +268,22 @@ def _person(session: Session, actor: Actor | None, colleague: Colleague) -> tupl
         # Only the office opens a login that it has closed.
         raise DomainError("application.login_closed", field="email")
     if user is not None:
-        return user.person, user.password_hash is None
+        return user.person
     facts = people.PersonFacts(
         given_name=colleague.given_name.strip(),
         family_name=colleague.family_name.strip(),
         email=colleague.email.strip(),
     )
-    person = people.create_person(session, actor=actor, facts=facts)
+    if self_service:
+        registered = matching.find_mailbox_owner(session, facts.email)
+    else:
+        without_login = [row for row in accounts.people(session) if row.user_id is None]
+        registered = matching.find_by_address_and_name(without_login, facts.name, facts.email)
+    if registered is not None:
+        return accounts.person_entity(session, registered.id)
+    person = people.create_person(session, actor=actor, facts=facts, self_registered=self_service)
     session.flush()
-    return person, True
+    return person
 
 
 def add(

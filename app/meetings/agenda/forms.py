@@ -84,7 +84,7 @@ class MeetingForm(forms.EditForm):
         else:
             del form.body_id
         form.convener_id.choices = {"0": "Förbundet, ingen särskild person"} | {
-            str(person.id): person.name for person in people
+            str(person.id): person.label for person in people
         }
         return form
 
@@ -320,7 +320,7 @@ class InviteesForm(forms.InlineConflictForm):
         """Return the form with a choice for each person."""
         parts = {"": "Nej"} | {str(part): words for part, words in PART_WORDS.items()}
         fields = {
-            f"person-{one.id}": SelectField(one.name, choices=parts, validate_choice=False)
+            f"person-{one.id}": SelectField(one.label, choices=parts, validate_choice=False)
             for one in people
         }
         stored = {f"person-{one.id}": chosen.get(one.id, "") for one in people}

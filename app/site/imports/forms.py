@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from flask import request
-from wtforms import BooleanField, SelectField, StringField, TextAreaField
+from wtforms import BooleanField, RadioField, SelectField, StringField, TextAreaField
 from wtforms.form import BaseForm
 from wtforms.validators import Optional
 
@@ -14,7 +14,7 @@ from app.kernel.http.forms import Form, UploadsField
 from app.kernel.text.cleaning import clean_text
 from app.site.imports import documents
 from app.site.imports.domain.moves import RowCorrection
-from app.site.imports.domain.rows import Field, Group, ImportRow, Type, texts
+from app.site.imports.domain.rows import Field, Group, ImportRow, Question, Type, texts
 from app.site.imports.services import KINDS
 
 LEFT_OUT = "left_out"
@@ -76,17 +76,25 @@ def field_id(place: str, name: str = "") -> str:
     return f"{_PREFIX}{place}.{name}" if name else f"{_PREFIX}{place}"
 
 
-def row_form(group: Group, row: ImportRow, place: str) -> BaseForm:
+def row_form(group: Group, row: ImportRow, place: str, question: Question | None) -> BaseForm:
     """Return a row's fields as the draft has them, with doubts as help and faults as errors."""
     shown = texts(group, row)
     fields = {
         one.name: _control(one, shown[one.name], row.doubts.get(one.name, ""))
         for one in group.fields
+        if one.type is not Type.ANSWER
     }
+    if question:
+        fields[question.field] = RadioField(
+            next(field.label for field in group.fields if field.name == question.field),
+            choices=dict(question.choices),
+            default=shown[question.field],
+            description="Vem som helst kan registrera ett konto i någon annans namn.",
+        )
     fields[LEFT_OUT] = BooleanField("Ta inte med", default=row.left_out)
     form = BaseForm(fields, prefix=field_id(place) + ".")
     form.process()
-    for name in row.faults.keys() & shown.keys():
+    for name in row.faults.keys() & fields.keys():
         form[name].errors = [row.faults[name]]
     return form
 

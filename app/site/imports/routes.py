@@ -2,7 +2,7 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from flask import Blueprint, flash, jsonify, render_template, request, url_for
@@ -16,7 +16,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 from app.site.imports import forms, queries
 from app.site.imports.domain import MOVE_IN, moves
 from app.site.imports.domain.moves import STATE_WORDS, MoveState
-from app.site.imports.domain.rows import ImportRow, Type, texts
+from app.site.imports.domain.rows import ImportRow, Question, Type, texts
 from app.site.imports.models import Move, MovePart
 from app.site.imports.services import KINDS, drafting, saving, taking_back
 from app.site.imports.services.kind import Kind, Saving
@@ -99,6 +99,7 @@ class _Placed:
     row: ImportRow
     place: str
     page: int
+    question: Question | None = None
 
     def faults(self) -> Iterator[tuple[str, str]]:
         """Yield the id of the field and the sentence of everything that stops the row."""
@@ -150,6 +151,7 @@ def _review(session: Session, move: Move, page: int) -> ViewResponse:
     placed = _placed(move)
     last = placed[-1].page if placed else 1
     page = min(max(page, 1), last)
+    placed = [_add_question(session, entry) if entry.page == page else entry for entry in placed]
 
     def way(one: _Placed, target: str) -> str:
         return f"#{target}" if one.page == page else f"?sida={one.page}#{target}"
@@ -161,7 +163,7 @@ def _review(session: Session, move: Move, page: int) -> ViewResponse:
     shown: dict[MovePart, list[dict[str, Any]]] = {}
     for one in placed:
         if one.page == page:
-            view = _view(one.kind, one.row, one.place, _known(session, one))
+            view = _view(one.kind, one.row, one.place, _known(session, one), one.question)
             shown.setdefault(one.part, []).append(view)
     return render_template(
         "site/imports/review.html",
@@ -177,6 +179,19 @@ def _review(session: Session, move: Move, page: int) -> ViewResponse:
         last=last,
         context=queries.context(session),
     )
+
+
+def _add_question(session: Session, entry: _Placed) -> _Placed:
+    """Attach what the row has to ask now; a question that is not answered stops the row."""
+    if not moves.to_save(entry.kind.by_name, entry.row):
+        return entry
+    saving = Saving(session, require_actor(), entry.part.name, entry.part.content)
+    question = entry.kind.ask(saving, entry.row)
+    if question is None:
+        return entry
+    faults = {question.field: question.fault} if question.fault else {}
+    row = replace(entry.row, faults={**entry.row.faults, **faults})
+    return replace(entry, row=row, question=question)
 
 
 def _counts(placed: list[_Placed]) -> dict[MovePart, Counter[str]]:
@@ -201,10 +216,14 @@ def _known(session: Session, one: _Placed) -> str:
         return ""
 
 
-def _view(kind: Kind, row: ImportRow, place: str, known: str) -> dict[str, Any]:
+def _view(
+    kind: Kind, row: ImportRow, place: str, known: str, question: Question | None = None
+) -> dict[str, Any]:
     """Return a row as the page shows it."""
     group = kind.by_name[row.group]
     shown = texts(group, row)
+    if question:
+        shown[question.field] = question.choices.get(shown[question.field], "")
     return {
         "id": forms.field_id(place),
         "place": place,
@@ -218,9 +237,9 @@ def _view(kind: Kind, row: ImportRow, place: str, known: str) -> dict[str, Any]:
         "facts": [
             (one.label, "Ja" if one.type is Type.YES else one.choices.get(text, text))
             for one in group.fields
-            if (text := shown[one.name])
+            if (text := shown[one.name]) and (question or one.type is not Type.ANSWER)
         ],
-        "form": forms.row_form(group, row, place),
+        "form": forms.row_form(group, row, place, question),
         "marks": forms.marks(group, row),
         "children": [_view(kind, one, f"{place}-{n}", known) for n, one in enumerate(row.children)],
     }

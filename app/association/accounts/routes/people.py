@@ -119,7 +119,7 @@ def invite_all() -> ViewResponse:
     found = [one for one in queries.people(session) if one.id in words and one.login in without]
     reached = [one for one in found if one.email]
     form = InviteAllForm(people=[str(one.id) for one in reached if one.login is LoginState.NONE])
-    form.people.choices = {str(one.id): one.name for one in reached}
+    form.people.choices = {str(one.id): one.label for one in reached}
     back, links = domain.local_target(request.args.get("next"), url_for("accounts.people")), None
     if form.validate_on_submit():
         chosen = sorted({int(one) for one in form.people.data or ()})

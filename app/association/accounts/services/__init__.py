@@ -54,10 +54,13 @@ _LABELS = {
 }
 
 
-def create_person(session: Session, *, actor: Actor | None, facts: PersonFacts) -> Person:
+def create_person(
+    session: Session, *, actor: Actor | None, facts: PersonFacts, self_registered: bool = False
+) -> Person:
     """Add a person to the register; raises DomainError when the family name is empty."""
     _check_name(facts)
     person = Person(**asdict(facts), sort_key=domain.sort_key(facts.family_name, facts.given_name))
+    person.self_registered = self_registered
     session.add(person)
     note(session, actor, person, "create_person", f"lade till {facts.name} i personregistret")
     return person

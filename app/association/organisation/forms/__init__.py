@@ -201,7 +201,7 @@ class AssignmentForm(InlineConflictForm):
     ) -> None:
         """Fill the choices."""
         if self.person_id is not None:
-            names = {str(p.id): f"{p.family_name}, {p.given_name}" for p in people}
+            names = {str(p.id): f"{p.family_name}, {p.given_name}{p.label_suffix}" for p in people}
             self.person_id.choices = {"": "Välj en person"} | names
         self.member_organisation_id.choices = {"": self.nobody} | {
             str(m.id): m.name for m in members
@@ -238,6 +238,11 @@ class BoardSeatForm(SeatForm):
     )
 
 
+def create_namesake_field() -> RadioField:
+    """Build the question that is shown once a typed name has namesakes. The service checks it."""
+    return RadioField("Vilken person gäller det?", choices={}, validate_choice=False)
+
+
 class NewcomerForm(SeatForm):
     """A person who is not in the register yet, with a seat in a body."""
 
@@ -246,6 +251,7 @@ class NewcomerForm(SeatForm):
     family_name = TextField("Efternamn", "Fyll i efternamnet.", limit=100)
     email = EmailField("E-postadress")
     telephone = TextField("Telefon", limit=50, widget=TelInput())
+    same_as = create_namesake_field()
 
     def to_values(self, body_id: int | None) -> SeatValues:
         """Return the seat; the order that was suggested is for a substitute only."""

@@ -8,6 +8,7 @@ from flask import Response, render_template, request, url_for
 
 from app.association.accounts import queries as accounts
 from app.association.accounts.services import PersonFacts
+from app.association.accounts.services.matching import match_person
 from app.association.organisation import domain, forms, queries, services
 from app.association.organisation.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION, BodyKind
 from app.association.organisation.domain.seats import next_to_fill
@@ -240,12 +241,17 @@ def newcomer(body_id: int) -> ViewResponse:
     usual["order_of_call"] = max((one.order_of_call for one in held), default=0) + 1
     form = (forms.BoardNewcomerForm if place.of_board else forms.NewcomerForm)(**usual)
     form.offer((), members, place.roles)
+    if form.is_submitted():
+        name = f"{form.given_name.data} {form.family_name.data}"
+        match = match_person(accounts.people(session), name, form.email.data or "")
+        form.same_as.choices = match.choices
     if form.validate_on_submit() and (
         seat := form.run_for_result(
             services.add_newcomer,
             actor=require_actor(),
             facts=form.to_dataclass(PersonFacts),
             values=form.to_values(body_id),
+            same_as=form.same_as.data or "",
         )
     ):
         member = f" för {seat.member_organisation.name}" if seat.member_organisation else ""

@@ -8,7 +8,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.accounts.services import PersonFacts, create_first_login, create_person
+from app.association.accounts.services import PersonFacts, create_first_login
+from app.association.accounts.services.matching import find_or_create_person
 from app.association.organisation import domain, models, queries
 from app.association.organisation.domain import Series, fields_in, settings
 from app.association.organisation.domain.numbers import Numbered, NumberSeries, check_next
@@ -308,17 +309,11 @@ def add_seat(session: Session, *, actor: Actor | None, values: SeatValues) -> mo
     return seat
 
 
-def person_for(session: Session, *, actor: Actor | None, facts: PersonFacts) -> int:
-    """Return the id of a person, who is added unless the register has this one already."""
-    known = accounts.same_person(session, facts.name, facts.email)
-    return known.id if known else create_person(session, actor=actor, facts=facts).id
-
-
 def add_newcomer(
-    session: Session, *, actor: Actor, facts: PersonFacts, values: SeatValues
+    session: Session, *, actor: Actor, facts: PersonFacts, values: SeatValues, same_as: str = ""
 ) -> models.Seat:
-    """Add a person together with a seat; raises DomainError as ``add_seat`` does."""
-    person_id = person_for(session, actor=actor, facts=facts)
+    """Add a person with a seat; raises as ``add_seat`` and ``find_or_create_person`` do."""
+    person_id = find_or_create_person(session, actor=actor, facts=facts, answer=same_as)
     return add_seat(session, actor=actor, values=replace(values, person_id=person_id))
 
 

@@ -138,7 +138,9 @@ def use_sign_up(
         return links[-1]
 
     colleague = Colleague(found.given_name, found.family_name, found.email)
-    person = services.let_in(session, actor=None, colleague=colleague, link_of=remembered)
+    person = services.let_in(
+        session, actor=None, colleague=colleague, link_of=remembered, self_service=True
+    )
     user = db.or_404(accounts.user_by_email(session, found.email))
     applicant = Actor(user.id, person.id, person.name)
     made = drafts.create_draft(session, actor=applicant, call_id=found.call_id)

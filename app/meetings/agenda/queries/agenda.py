@@ -7,7 +7,7 @@ from typing import Any
 from sqlalchemy import ColumnElement, and_, case, func, or_, select
 from sqlalchemy.orm import Session, contains_eager, joinedload
 
-from app.association.accounts.models import Person, User
+from app.association.accounts import queries as accounts
 from app.association.organisation.domain import BodyKind
 from app.association.register.domain import CaseState, MeetingAhead
 from app.association.register.models import Case
@@ -341,13 +341,8 @@ def _matters(session: Session, wanted: ColumnElement[bool]) -> Sequence[WaitingM
 
 
 def possible_authors(session: Session) -> dict[int, str]:
-    """Return the name of everybody with a login by person id, in the order of the names."""
-    people = session.scalars(
-        select(Person)
-        .where(Person.id.in_(select(User.person_id)))
-        .order_by(Person.family_name, Person.given_name, Person.id)
-    )
-    return {person.id: person.name for person in people}
+    """Return the label of everybody with a login by person id, in the order of the names."""
+    return {row.id: row.label for row in accounts.people(session) if row.user_id is not None}
 
 
 def author_ids(session: Session, item_id: int) -> Sequence[int]:

@@ -169,7 +169,7 @@ class GuestForm(SpanForm):
         """Return the form with everybody in the register who is not on the roster yet."""
         form = cls()
         there = {person.person_id for person in facts.attendees}
-        known = {str(row.id): row.name for row in people if row.id not in there}
+        known = {str(row.id): row.label for row in people if row.id not in there}
         form.person.choices = {str(NOBODY): "Ny person, skriv namnet nedan"} | known
         form.choose_span(facts, everything="Hela sammanträdet")
         form.from_paragraph.validators = [Optional()]

@@ -44,6 +44,7 @@ SEATS = Group(
         *_PLACE,
         Field("valid_from", "Från och med", Type.DAY, shared=True),
         Field("valid_to", "Till och med", Type.DAY, shared=True),
+        Field("same_as", "Vilken person gäller det?", Type.ANSWER),
     ),
     title=("given_name", "family_name"),
 )
@@ -257,6 +258,7 @@ def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
             taken(rows, group.name),
             key=lambda row: (rank.index(row["role"]), row["order_of_call"] or 0),
         )
-        return [row.as_json() | {"order_of_call": row["order_of_call"] or 0} for row in found]
+        names = [field.name for field in group.fields if field.type is not Type.ANSWER]
+        return [row.as_json(*names) | {"order_of_call": row["order_of_call"] or 0} for row in found]
 
     return {group.name: in_order(group) for group in (SEATS, VACANT)}

@@ -29,6 +29,7 @@ class Type(StrEnum):
     CHOICE = "choice"  # str, a key of ``choices``
     EMAIL = "email"  # str, "" when empty
     TELEPHONE = "telephone"  # str, "" when empty
+    ANSWER = "answer"  # str; never read from a file, and shown only with a Question
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,6 +43,15 @@ class Field:
     choices: Mapping[Any, str] = field(default_factory=dict)
     suggests: str = ""
     shared: bool = False  # as a rule the same in every row, so it can be filled in once
+
+
+@dataclass(frozen=True, slots=True)
+class Question:
+    """What the stored data makes a row ask in its ANSWER field; ``fault`` until it is answered."""
+
+    field: str
+    choices: Mapping[str, str]
+    fault: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -163,12 +173,13 @@ _EITHER_WAY = re.compile(r"0?(1[0-2]|[1-9])/(?!0?\1/)0?(?:1[0-2]|[1-9])/\d{4}") 
 _CONTROL = re.compile("[\x00-\x08\x0e-\x1f\x7f\ufffe\uffff]")
 _NO = {"", "nej", "n", "no", "false", "falskt", "0"}
 _EMPTY: Mapping[Type, Any] = {
-    **dict.fromkeys((Type.TEXT, Type.LONG, Type.EMAIL, Type.TELEPHONE), ""),
+    **dict.fromkeys((Type.TEXT, Type.LONG, Type.EMAIL, Type.TELEPHONE, Type.ANSWER), ""),
     Type.LINES: (),
     Type.YES: False,
 }
 _READERS: Mapping[Type, Callable[[str], Any]] = {
     Type.TEXT: clean_line,
+    Type.ANSWER: clean_line,
     Type.LONG: clean_text,
     Type.LINES: lambda text: tuple(filter(None, map(clean_line, text.split("\n")))),
     Type.DAY: day_of,

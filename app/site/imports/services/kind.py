@@ -7,7 +7,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
-from app.site.imports.domain.rows import Context, Group, ImportRow, settled
+from app.site.imports.domain.rows import Context, Group, ImportRow, Question, settled
 from app.site.imports.domain.source import Source
 
 Made = Mapping[str, Sequence[int]]
@@ -39,6 +39,7 @@ class Kind:
         known: says in a sentence that a row is there already, and it is skipped; else "".
         save: saves one settled row with its children, or raises DomainError. Every row that it
             adds to the database is noted, and is removed when the import is taken back.
+        ask: what the office has to choose before a row can be saved, if anything.
         keeps_file: whether the file itself is handed to ``save``.
         in_the_way: sentences on what builds on an import, beyond the rows that refer to what it
             made and what the log says has been done with it since.
@@ -55,6 +56,7 @@ class Kind:
     as_json: Callable[[Sequence[ImportRow]], dict[str, Any]]
     known: Callable[[Saving, ImportRow], str]
     save: Callable[[Saving, ImportRow], None]
+    ask: Callable[[Saving, ImportRow], Question | None] = lambda *_: None
     keeps_file: bool = False
     in_the_way: Callable[[Session, Made], Iterable[str]] = lambda *_: ()
     take_back: Callable[[Session, Actor | None, Made], None] = lambda *_: None

@@ -5,15 +5,15 @@ from collections.abc import Iterator
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.accounts.services import PersonFacts
+from app.association.accounts.services import PersonFacts, matching
 from app.association.organisation import queries as organisation
 from app.association.organisation import services as organisation_services
 from app.association.organisation.domain import BodyKind
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
-from app.kernel.core.errors import DomainError
+from app.kernel.core.errors import DomainError, format_error
 from app.site.imports.domain import mentions, people
-from app.site.imports.domain.rows import ImportRow
+from app.site.imports.domain.rows import ImportRow, Question
 from app.site.imports.queries import context
 from app.site.imports.services.kind import Kind, Made, Saving
 
@@ -31,28 +31,45 @@ def _body_name(session: Session, row: ImportRow) -> str | None:
     return mentions.body_named(row["body"] or default, known)
 
 
+def _match(session: Session, row: ImportRow) -> matching.Match:
+    facts = _facts(row)
+    return matching.match_person(accounts.people(session), facts.name, facts.email, row["same_as"])
+
+
 def _known(saving: Saving, row: ImportRow) -> str:
-    """Say that the person is there, with a seat in the same body on some of the same days."""
-    session, facts = saving.session, _facts(row)
-    person = accounts.same_person(session, facts.name, facts.email)
-    if person is None:
-        return ""
+    """Say that the person is there, with a seat in the same body on some of the same days.
+
+    A namesake in that seat is enough, since a row that is skipped gives nobody anything.
+    """
+    session, match = saving.session, _match(saving.session, row)
     if not row["role"]:
-        return f"{person.name} finns redan i personregistret."
+        return f"{match.person.name} finns redan i personregistret." if match.person else ""
     body, first = _body_name(session, row), row["valid_from"] or clock.today()
     first = min(first, row["valid_to"] or first)
-    for seat in organisation.every_seat_of(session, person.id):
-        meets = first <= (seat.valid_to or first) and seat.valid_from <= (
-            row["valid_to"] or seat.valid_from
-        )
-        if meets and seat.body_name == body and (body or seat.role == row["role"]):
-            return f"{person.name} är redan {seat.role_word} {seat.span}. Det ändras inte."
+    for person in filter(None, [match.person] if match.is_settled else match.namesakes):
+        for seat in organisation.every_seat_of(session, person.id):
+            meets = first <= (seat.valid_to or first) and seat.valid_from <= (
+                row["valid_to"] or seat.valid_from
+            )
+            if meets and seat.body_name == body and (body or seat.role == row["role"]):
+                return f"{person.label} är redan {seat.role_word} {seat.span}. Det ändras inte."
     return ""
+
+
+def _ask(saving: Saving, row: ImportRow) -> Question | None:
+    match = _match(saving.session, row)
+    if not match.choices:
+        return None
+    is_answered = match.is_settled or _known(saving, row)
+    fault = "" if is_answered else format_error(match.to_error())
+    return Question(matching.FIELD, match.choices, fault)
 
 
 def _save(saving: Saving, row: ImportRow) -> None:
     session, actor = saving.session, saving.actor
-    person_id = organisation_services.person_for(session, actor=actor, facts=_facts(row))
+    person_id = matching.find_or_create_person(
+        session, actor=actor, facts=_facts(row), answer=row["same_as"]
+    )
     if not row["role"]:
         return
     role, body_id = Role(row["role"]), None
@@ -110,6 +127,7 @@ KIND = Kind(
     as_json=people.as_json,
     known=_known,
     save=_save,
+    ask=_ask,
     in_the_way=_in_the_way,
     shown_at="accounts.people",
 )

@@ -282,7 +282,7 @@ def test_a_seat_that_somebody_has_worked_by_keeps_its_import_but_a_second_one_do
     login = people.create_login(db_session, people.create_person(db_session, "Bo Alm"))
     own, others = (
         press(office, bring(office, text=f"{name}, sekreterare")).request.path
-        for name in ("Tuva Lindelöf", "Bo Alm")
+        for name in ("Tuva Lindelöf, tuva@bjorkadalen.example", f"Bo Alm, {login.email}")
     )
     bo = new_client()
     sign_in(bo, login)

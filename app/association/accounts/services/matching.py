@@ -1,0 +1,122 @@
+"""Which person in the register a typed name or address means.
+
+A name is no proof: anybody can sign up under any name. It therefore never selects a person who has
+a login. The office is shown the namesakes and answers with a person's id, or with "none of these".
+"""
+
+import re
+import unicodedata
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries
+from app.association.accounts.domain import fold_email
+from app.association.accounts.queries import PersonRow
+from app.association.accounts.services import PersonFacts, create_person
+from app.association.organisation import queries as organisation
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, Role
+from app.kernel.core.errors import DomainError
+
+FIELD = "same_as"
+# The answer lists who was turned down, so it does not cover somebody who signs up after it.
+_NONE_OF = "not:"
+
+
+@dataclass(frozen=True, slots=True)
+class Match:
+    """``person`` is who is meant, or None for a new person; unless the match is not settled."""
+
+    person: PersonRow | None = None
+    namesakes: tuple[PersonRow, ...] = ()  # those whom the office chooses among
+    is_settled: bool = True
+
+    @property
+    def choices(self) -> dict[str, str]:
+        """The answers that the office can give; empty when there is nothing to ask."""
+        if not self.namesakes:
+            return {}
+        labels = {str(row.id): f"{row.name} ({row.description})" for row in self.namesakes}
+        return labels | {_NONE_OF + ",".join(labels): "En annan person med samma namn"}
+
+    def to_error(self) -> DomainError:
+        namesakes = "; ".join(row.description for row in self.namesakes)
+        name = self.namesakes[0].name
+        return DomainError("accounts.namesake", field=FIELD, name=name, namesakes=namesakes)
+
+
+def match_person(people: Sequence[PersonRow], name: str, email: str, answer: str = "") -> Match:
+    if person := find_by_address_and_name(people, name, email):
+        return Match(person)
+    words = _split_name(name)
+    # Two different addresses are two people.
+    namesakes = tuple(
+        row for row in people if _split_name(row.name) == words and not (email and row.addresses)
+    )
+    if _needs_no_answer(namesakes):
+        return Match(namesakes[0] if namesakes else None)
+    if chosen := next((row for row in namesakes if str(row.id) == answer), None):
+        return Match(chosen, namesakes)
+    rejected = answer.removeprefix(_NONE_OF).split(",") if answer.startswith(_NONE_OF) else []
+    remaining = [row for row in namesakes if str(row.id) not in rejected]
+    if _needs_no_answer(remaining):  # an earlier row of the same list may have added the person
+        return Match(remaining[0] if remaining else None, namesakes)
+    return Match(None, namesakes, is_settled=False)
+
+
+def _needs_no_answer(namesakes: Sequence[PersonRow]) -> bool:
+    return len(namesakes) <= 1 and all(row.user_id is None for row in namesakes)
+
+
+def find_by_address_and_name(
+    people: Sequence[PersonRow], name: str, email: str
+) -> PersonRow | None:
+    """Find who has the address and the name, give or take a word. Several may share an address."""
+    words, address = _strip_accents(_split_name(name)), fold_email(email)
+    for row in people:
+        if address in row.addresses:
+            stored = _strip_accents(_split_name(row.name))
+            if words <= stored or stored <= words:
+                return row
+    return None
+
+
+def _split_name(name: str) -> set[str]:
+    return set(re.findall(r"\w+", name.casefold()))
+
+
+def _strip_accents(words: set[str]) -> set[str]:
+    return {re.sub("[\u0300-\u036f]", "", unicodedata.normalize("NFD", word)) for word in words}
+
+
+def find_or_create_person(
+    session: Session, *, actor: Actor | None, facts: PersonFacts, answer: str = ""
+) -> int:
+    """Return the person's id; raises ``accounts.namesake`` while the office has to choose."""
+    match = match_person(queries.people(session), facts.name, facts.email, answer)
+    if not match.is_settled:
+        raise match.to_error()
+    return (match.person or create_person(session, actor=actor, facts=facts)).id
+
+
+def find_mailbox_owner(session: Session, email: str) -> PersonRow | None:
+    """Find the person without a login whom somebody with access to this mailbox may become.
+
+    Raises:
+        DomainError: ``accounts.address_reserved`` when the address is shared or its owner has a
+            seat. Mailboxes are shared, so only the office hands out such a login.
+    """
+    address = fold_email(email)
+    owners = [row for row in queries.people(session) if address in row.addresses]
+    if not owners:
+        return None
+    seats = organisation.every_seat_of(session, owners[0].id)
+    today = clock.today()
+    has_seat = any(
+        seat.role is not Role.APPLICANT and (seat.valid_to or today) >= today for seat in seats
+    )
+    if len(owners) > 1 or owners[0].user_id is not None or has_seat:
+        raise DomainError("accounts.address_reserved")
+    return owners[0]

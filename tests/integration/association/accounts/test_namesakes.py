@@ -1,0 +1,136 @@
+"""A name never selects a person who has a login, and an address stays with its owner."""
+
+from __future__ import annotations
+
+from runpy import run_path
+
+import pytest
+from sqlalchemy import select, text, update
+
+from app.association.accounts import queries, services
+from app.association.accounts.models import Person
+from app.association.accounts.services import PersonFacts
+from app.association.organisation import queries as organisation
+from app.config import ROOT
+from app.funding.applications.services import Colleague, let_in
+from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError
+from tests.factories import people
+from tests.factories.moving import bring, press
+
+NAME, ADDRESS = "Viola Påhittsson", "annan@annat.example"
+HEAD = "Namn\tRoll\tOrgan\tMedlem\tE-post\n"
+SUBSTITUTE = f"{NAME}\tErsättare\tStyrelsen\tÄlvby kommun\t"
+
+
+def sign_up(session, name=NAME, email=ADDRESS):
+    colleague = Colleague(*name.split(), email)
+    return let_in(session, actor=None, colleague=colleague, link_of=str, self_service=True)
+
+
+def list_roles(session):
+    """The roles of everybody called NAME, by address."""
+    return sorted(
+        (row.email, [seat.role for seat in organisation.every_seat_of(session, row.id)])
+        for row in queries.people(session)
+        if row.name == NAME
+    )
+
+
+def list_options(page, name):
+    return page.tree.xpath(f'//input[@type="radio"][contains(@name, "{name}")]/@value')
+
+
+@pytest.fixture
+def office(world, as_user):
+    return as_user(world.director)
+
+
+@pytest.fixture
+def stranger(db_session, world):
+    return sign_up(db_session)
+
+
+def test_an_import_asks_and_gives_a_namesake_nothing(db_session, stranger, office):
+    rows = f"{HEAD}{SUBSTITUTE}\n{NAME}\tLedamot\tArbetsutskottet\t\t\n"
+    review = bring(office, text=rows)
+    assert f"{NAME} ({ADDRESS}, självregistrerad)" in review.words
+    review = press(office, review)
+    assert list_roles(db_session) == [(ADDRESS, [Role.APPLICANT])]
+
+    another = list_options(review, "same_as")[-1]
+    press(office, review, **{"0.same_as": another, "1.same_as": another})
+    expected = [("", [Role.REGULAR, Role.SUBSTITUTE]), (ADDRESS, [Role.APPLICANT])]
+    assert list_roles(db_session) == expected
+    assert "2 fanns redan" in press(office, bring(office, text=rows)).words
+
+
+@pytest.mark.parametrize("by_address", [True, False])
+def test_the_office_joins_a_row_by_address_or_by_choice(db_session, stranger, office, by_address):
+    review = bring(office, text=HEAD + SUBSTITUTE + ADDRESS * by_address)
+    press(office, review, **({} if by_address else {"0.same_as": str(stranger.id)}))
+    assert list_roles(db_session) == [(ADDRESS, [Role.SUBSTITUTE, Role.APPLICANT])]
+
+
+def test_a_typed_name_is_asked_about_again_when_another_namesake_signs_up(
+    db_session, world, stranger, office
+):
+    path = f"/forbundet/organ/{world.board.id}/personer/ny"
+    typed = office.get(path).form() | {"given_name": "Viola", "family_name": "Påhittsson"}
+    typed["member_organisation_id"] = world.members[0].id
+    page = office.post(path, data=typed)
+    assert page.status_code == 422
+    assert office.post(path, data=typed | {"same_as": world.auditor.person_id}).status_code == 422
+
+    sign_up(db_session, email="tredje@annat.example")
+    page = office.post(path, data=typed | {"same_as": list_options(page, "same_as")[-1]})
+    assert page.status_code == 422
+    office.post(path, data=typed | {"same_as": list_options(page, "same_as")[-1]})
+    roles = [roles for _, roles in list_roles(db_session)]
+    assert roles == [[Role.REGULAR], [Role.APPLICANT], [Role.APPLICANT]]
+
+
+def test_lists_mark_the_self_registered_and_tell_namesakes_apart(
+    db_session, world, stranger, office
+):
+    people.create_person(db_session, NAME, email="viola@alvby.example")
+    page = office.get(f"/forbundet/organ/{world.board.id}/platser/ny")
+    assert page.tree.xpath('//option[contains(., "Viola")]/text()') == [
+        f"Påhittsson, Viola ({ADDRESS}, självregistrerad)",
+        "Påhittsson, Viola (viola@alvby.example)",
+    ]
+    assert office.get("/forbundet/personer").words.count("Självregistrerad") == 1
+
+
+def test_a_sign_up_makes_no_second_person_with_a_registered_address(db_session, world):
+    guest = people.create_person(db_session, "Lisbet Stenvik", email="Lisbet@alvby.example")
+    person = sign_up(db_session, "X Y", "lisbet@alvby.example")
+    assert (person.id, person.name, person.self_registered) == (guest.id, "Lisbet Stenvik", False)
+
+
+def test_only_the_office_gives_a_login_to_the_address_of_a_seat(db_session, world):
+    member = people.create_person(db_session, NAME, email="kansli@alvby.example")
+    people.create_seat(db_session, member, Role.MEMBER, body=world.group)
+    with pytest.raises(DomainError, match="address_reserved"):
+        sign_up(db_session, email=member.email)
+    services.invite(db_session, actor=None, person_id=member.id, email=member.email)
+    assert sign_up(db_session, email=member.email).id == member.id
+
+
+@pytest.mark.both_databases
+def test_the_migration_marks_those_whom_the_office_did_not_add(db_session, director, stranger):
+    def add(actor, name):
+        colleague = Colleague("Ny", name, f"{name}@annat.example")
+        return let_in(db_session, actor=actor, colleague=colleague, link_of=str)
+
+    colleague = add(people.actor_for(stranger.user), "kollega")
+    add(director, "inbjuden")
+    imported = services.create_person(db_session, actor=None, facts=PersonFacts("Ur", "Fil"))
+    people.create_seat(db_session, imported, Role.AUDITOR)
+    people.create_seat(db_session, people.create_login(db_session, imported).person, Role.APPLICANT)
+    db_session.execute(update(Person).values(self_registered=False))
+
+    (path,) = ROOT.glob("migrations/versions/*_mark_self_registered_people.py")
+    db_session.execute(text(run_path(str(path))["MARK"]))
+    marked = db_session.scalars(select(Person.id).where(Person.self_registered))
+    assert set(marked) == {stranger.id, colleague.id}
