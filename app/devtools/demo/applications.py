@@ -16,7 +16,12 @@ from app.funding.agreements.domain import SignedBy
 from app.funding.applications.domain import ApplicationOutcome, DecisionKind, Stance, WriterPart
 from app.funding.applications.models import Application, Preparation
 from app.funding.applications.services import Colleague
-from app.funding.applying.services import collaborators, completions, drafts, submissions
+from app.funding.applying.services import (
+    completions,
+    drafts,
+    invitations,
+    submissions,
+)
 from app.funding.calls import services as call_services
 from app.funding.calls.services import CallFacts
 from app.funding.casework.services import intake
@@ -31,7 +36,6 @@ from app.funding.rulings.domain import Cell, Ruling, in_full
 from app.funding.rulings.services import frame, letters, proposals
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
-from app.kernel.core.settings import settings
 from app.kernel.database import db
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.queries import list_open_treatments
@@ -148,17 +152,16 @@ class Desk:
         answers = answers_for(replace(plan.seed, name="Rörelse i vardagen"))
         kept = {key: answers[key] for key in ("organisation", "contacts", "initiative", "need")}
         made = self._write(kept, self.applicant)
-        person, base = self.cast.people["mikael"], settings().base_url
-        collaborators.add_collaborator(
+        person = self.cast.people["mikael"]
+        invitation = invitations.invite(
             self.session,
             actor=self.applicant,
             application_id=made.id,
             colleague=Colleague(
                 person.given_name, person.family_name, person.email, WriterPart.WRITE
             ),
-            link_of=lambda token: f"{base}/inbjudan/{token}",
-            page=f"{base}/ansokningar/{made.id}",
         )
+        invitations.accept(self.session, actor=acting(person, Role.MEMBER), invitation=invitation)
 
     def _go_on(self, made: Application, plan: Plan, came: date) -> None:
         with at(came + timedelta(days=_REGISTERED)):

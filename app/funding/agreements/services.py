@@ -516,6 +516,8 @@ def welcome_owner(
     takes_over = application.topic is Topic.OWNER
     named = notifications.contacts(session, application) if takes_over else []
     for one in {one.email.lower(): one for one in named}.values():
+        if services.is_office_address(session, one.email):
+            continue
         given, _, family = one.name.rpartition(" ")
         colleague = Colleague(given, family, one.email)
         person = services.let_in(session, actor=actor, colleague=colleague, link_of=link_of)

@@ -242,6 +242,15 @@ def let_in(
     return person
 
 
+def is_office_address(session: Session, email: str) -> bool:
+    """The office checks and approves what applicants ask for, so it is never on their side."""
+    office = organisation.office_at(session, clock.today())
+    user = accounts.user_by_email(session, email)
+    if user is not None:
+        return any(seat.person_id == user.person_id for seat in office)
+    return any(seat.email.lower() == email.strip().lower() for seat in office)
+
+
 def ensure_applicant_seat(session: Session, actor: Actor | None, person_id: int) -> None:
     today = clock.today()
     seats = organisation.seats_of_person(session, person_id, today)
@@ -297,7 +306,9 @@ def add(
     former = {"application_id": application.id, "person_id": person.id, "part": WriterPart.FORMER}
     session.execute(delete(Collaborator).filter_by(**former))  # she goes on with the new owner
     made = join(session, actor, application, person.id, part)
-    sentence = f"bjöd in {person.name}: {PART_WORDS[part].lower()}"
+    is_own_act = actor is not None and actor.person_id == person.id
+    act = "tackade ja till en inbjudan" if is_own_act else f"bjöd in {person.name}"
+    sentence = f"{act}: {PART_WORDS[part].lower()}"
     details = {"person_id": person.id, "part": part}
     note(session, actor, application, "add_collaborator", sentence, **details)
     return made

@@ -1,4 +1,4 @@
-"""Rows of remarks between those who write, and of their questions to the office."""
+"""Rows of invitations to write, remarks between writers, and their questions to the office."""
 
 from __future__ import annotations
 
@@ -7,8 +7,11 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
+from app.association.accounts.models import Person
+from app.funding.applications.domain import WriterPart
 from app.funding.applications.models import Application
-from app.kernel.database.db import Base
+from app.funding.applying.domain.invitations import InvitationState
+from app.kernel.database.db import Base, enum_check
 
 
 class SectionComment(Base):
@@ -50,3 +53,28 @@ class Question(Base):
     answered_at: Mapped[datetime | None]
 
     application: Mapped[Application] = relationship()
+
+
+class ColleagueInvitation(Base):
+    """An offer to work on an application. It names no person until it has been accepted."""
+
+    __tablename__ = "application_invitation"
+    __table_args__ = (enum_check("part", WriterPart), enum_check("state", InvitationState))
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), index=True)
+    given_name: Mapped[str]  # as the inviter typed it
+    family_name: Mapped[str]
+    email: Mapped[str]  # lower case
+    part: Mapped[WriterPart]
+    state: Mapped[InvitationState] = mapped_column(default=InvitationState.WAITING)
+    token_hash: Mapped[str] = mapped_column(unique=True)
+    invited_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    created_at: Mapped[datetime] = mapped_column(index=True)
+
+    application: Mapped[Application] = relationship()
+    invited_by: Mapped[Person] = relationship()
+
+    @property
+    def name(self) -> str:
+        return f"{self.given_name} {self.family_name}".strip()

@@ -3,26 +3,29 @@
 from collections.abc import Sequence
 from datetime import date
 
-from sqlalchemy import Select, exists, func, or_, select
+from sqlalchemy import ColumnElement, Select, exists, func, or_, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import PartyType
+from app.association.organisation.models import Seat
 from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries.in_force import InForce, in_force, obstacle
 from app.funding.applications import domain as application_domain
 from app.funding.applications import models
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain import ApplicationState, WriterPart
 from app.funding.applications.domain.changes import STILL_CHANGED, Topic
-from app.funding.applications.models import Application, ApplicationFile, Submission
+from app.funding.applications.models import Application, ApplicationFile, Collaborator, Submission
 from app.funding.applications.queries import asked_changes, attached_files, completion_requests
 from app.funding.applying import domain
-from app.funding.applying.models import Question, SectionComment
+from app.funding.applying.domain import invitations
+from app.funding.applying.domain.invitations import InvitationState
+from app.funding.applying.models import ColleagueInvitation, Question, SectionComment
 from app.funding.rulings.models import RecordedDecision
 from app.kernel.core import clock
-from app.kernel.core.actor import Actor
+from app.kernel.core.actor import OFFICE_ROLES, Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db, editing
 from app.meetings.minutes import queries as minutes
@@ -210,3 +213,43 @@ def draft_version(session: Session, application_id: int) -> int:
     answers = sorted(application_queries.answers(session, application_id).items())
     file_ids = [file.id for file in application_queries.attached_files(session, application_id)]
     return editing.content_version((answers, file_ids))
+
+
+def _is_open_invitation() -> ColumnElement[bool]:
+    """Hold while an invitation can be accepted. It ends when its sender may no longer invite."""
+    sender_id = ColleagueInvitation.invited_by_id
+    leads = exists().where(
+        Collaborator.application_id == ColleagueInvitation.application_id,
+        Collaborator.person_id == sender_id,
+        Collaborator.part == WriterPart.SUBMIT,
+    )
+    is_of_office = exists().where(
+        Seat.person_id == sender_id,
+        Seat.role.in_(sorted(OFFICE_ROLES)),
+        Seat.valid_to.is_(None) | (Seat.valid_to >= clock.today()),
+    )
+    return (
+        (ColleagueInvitation.state == InvitationState.WAITING)
+        & (ColleagueInvitation.created_at > clock.now() - invitations.LIFE)
+        & (leads | is_of_office)
+    )
+
+
+def list_invitations(session: Session, application_id: int) -> Sequence[ColleagueInvitation]:
+    """Return the application's open and declined invitations, oldest first."""
+    is_declined = ColleagueInvitation.state == InvitationState.DECLINED
+    statement = select(ColleagueInvitation).filter_by(application_id=application_id)
+    statement = statement.where(_is_open_invitation() | is_declined)
+    return session.scalars(statement.order_by(ColleagueInvitation.id)).all()
+
+
+def find_open_invitation(session: Session, token_hash: str) -> ColleagueInvitation | None:
+    """In a transaction that writes, the row is locked, so that it is answered once."""
+    statement = select(ColleagueInvitation).filter_by(token_hash=token_hash)
+    return session.scalar(statement.where(_is_open_invitation()).with_for_update())
+
+
+def list_recent_inviters(session: Session) -> Sequence[int]:
+    """Return the sender's person id of every invitation that counts towards the daily limits."""
+    is_recent = ColleagueInvitation.created_at > clock.now() - invitations.WINDOW
+    return session.scalars(select(ColleagueInvitation.invited_by_id).where(is_recent)).all()

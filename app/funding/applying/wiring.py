@@ -5,21 +5,28 @@ from flask import Flask
 from app.association.register import services as register
 from app.funding.applying.domain import checks
 from app.funding.applying.domain import completions as completion_rules
+from app.funding.applying.domain import invitations as invitation_rules
 from app.funding.applying.routes import (
     changes,
     collaborators,
     completions,
     drafts,
+    invitations,
     questions,
     start,
     submissions,
 )
 from app.funding.applying.services import declines
+from app.funding.applying.services.invitations import delete_old
 from app.kernel.core import errors
+from app.kernel.jobs import worker
 
 
-def init_app(_app: Flask) -> None:
+def init_app(app: Flask) -> None:
     errors.register_messages(checks.SENTENCES)
     errors.register_messages(completion_rules.SENTENCES)
+    errors.register_messages(invitation_rules.SENTENCES)
+    app.register_blueprint(invitations.pages)
+    worker.periodic_tasks.subscribe(worker.throttle(delete_old))
     register.matters_waiting.subscribe(declines.declines_waiting)
     register.matter_called.subscribe(declines.call_up_decline)

@@ -10,7 +10,8 @@ from app.kernel.core import clock
 from app.kernel.mail import outbox
 from app.kernel.text.swedish import format_day
 
-_SIGN_UP = """Hej {name}
+# Goes to any address, so it holds nothing that the visitor has typed.
+_SIGN_UP = """Hej
 
 {text}
 
@@ -27,7 +28,7 @@ Var det inte du behöver du inte göra något.
 """
 
 
-def send_sign_up(session: Session, asked: SignUp, *, name: str, link: str, known: bool) -> None:
+def send_sign_up(session: Session, asked: SignUp, *, link: str, known: bool) -> None:
     """Mail the one-time link, or where to log in; the link is nowhere else."""
     association = organisation_queries.find_association(session)
     title = asked.call.title
@@ -42,7 +43,6 @@ def send_sign_up(session: Session, asked: SignUp, *, name: str, link: str, known
         recipient=asked.email,
         heading=f"Börja på er ansökan: {title}",
         body=_SIGN_UP.format(
-            name=name,
             text=text,
             link=link,
             life=(

@@ -249,6 +249,13 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
             ("application_call",),
         ),
         Held(
+            "application_invitation",
+            "email",
+            {"given_name": "Förnamn", "family_name": "Efternamn", "created_at": "Inbjuden"},
+            _APPLICATION,
+        ),
+        Held("application_invitation", "invited_by_id", {"created_at": "Bjöd in"}, _APPLICATION),
+        Held(
             "application_collaborator",
             "person_id",
             {"part": "Uppgift", "added_at": "Tillagd"},

@@ -9,10 +9,13 @@ from datetime import date
 import pytest
 from docx import Document
 from playwright.sync_api import expect
+from sqlalchemy import select
+from sqlalchemy.orm import Session
 
 from app.devtools.seed_applications import SeedInitiative, answers_for
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.funding.applications.domain.tailoring import TailoredForm, section
+from app.kernel.mail.outbox import OutboxMessage
 from tests.browser import acts, agenda
 from tests.browser.filling import fill_form
 
@@ -39,7 +42,7 @@ LETTER = "Styrelsen har beslutat att bevilja er ansökan till en del."
 
 
 @pytest.mark.parametrize("scripts", [True, False], ids=["with scripts", "without scripts"])
-def test_an_application_goes_from_a_draft_by_two_to_an_initiative(open_house, clock, scripts):
+def test_an_application_goes_from_a_draft_by_two_to_an_initiative(app, open_house, clock, scripts):
     house = open_house(acts.association_only, scripts=scripts)
     clock.stop("2017-01-09T09:00")
     helena = house.visitor("helena")
@@ -48,7 +51,7 @@ def test_an_application_goes_from_a_draft_by_two_to_an_initiative(open_house, cl
     plan_a_meeting(helena)
     fatima = house.visitor("fatima")
     draft(fatima)
-    a_colleague_writes_too(house, fatima)
+    a_colleague_writes_too(app, house, fatima)
     submit(fatima)
     clock.stop("2017-01-12T09:00")
     ask_for_completion(helena)
@@ -129,7 +132,13 @@ def draft(fatima):
     fill_form(fatima, answers_for(SEED))
 
 
-def a_colleague_writes_too(house, fatima):
+def find_invitation(app):
+    with app.app_context(), Session(app.extensions["engine"]) as session:
+        bodies = "\n".join(session.scalars(select(OutboxMessage.body)))
+    return re.search(r"/svara/medverka/\S+", bodies)[0]
+
+
+def a_colleague_writes_too(app, house, fatima):
     """Maj works for the region; she writes a page, and may not speak for the region later."""
     workspace(fatima)
     fatima.link("Visa eller bjud in medarbetare", "Medarbetare")
@@ -139,6 +148,8 @@ def a_colleague_writes_too(house, fatima):
     fatima.choose("Skriver")
     fatima.press("Skicka inbjudan", "Medarbetare")
     maj = house.visitor("maj")
+    maj.goto(find_invitation(app), "Inbjudan till en ansökan")
+    maj.press("Tacka ja", "")
     workspace(maj)
     maj.link("Efter insatsen", "Efter insatsen")
     maj.fill("Implementering", "Regionen tar över samtalsgrupperna när insatsen slutar.")

@@ -357,6 +357,8 @@ WRITING = (
     "application.form_brought_in",
     "application.file_added",
     "application.file_removed",
+    "application.invite_colleague",
+    "application.withdraw_invitation",
     "application.add_collaborator",
     "application.change_part",
     "application.remove_collaborator",

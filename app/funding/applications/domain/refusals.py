@@ -9,7 +9,8 @@ from app.kernel.core.errors import DomainError
 SENTENCES = {
     "application.already_collaborator": "{name} arbetar redan med ansökan.",
     "application.last_to_submit": (
-        "Någon måste kunna skicka in ansökan. Ge först en kollega den uppgiften."
+        "Någon måste kunna skicka in ansökan. Ge först en kollega den uppgiften, eller be kansliet "
+        "byta kontakt."
     ),
     "application.replaced_by_same": "{name} är den som ska ersättas. Skriv in någon annan.",
     "application.collaborator_email_missing": "Fyll i kollegans e-postadress.",

@@ -21,12 +21,14 @@ from app.funding.applications.domain import (
 from app.funding.applications.domain.changes import TOPIC_WORDS, Topic
 from app.funding.applications.forms import NamedForm, NumbersForm
 from app.funding.applications.models import Call, Collaborator
+from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import editing
 from app.kernel.http import forms
 from app.kernel.http.forms import (
     DateField,
     Form,
     LongTextField,
+    RequiredPasswordField,
     TextField,
     UploadsField,
     ValidationError,
@@ -72,6 +74,23 @@ class ColleagueForm(NamedForm):
             "Om ansökan beviljas kan alla som skriver också skicka in rapporter och rekvisitioner."
         ),
     )
+
+
+class NewLoginForm(Form):
+    """The name and first password of somebody who accepts an invitation."""
+
+    given_name = TextField("Förnamn", "Fyll i ditt förnamn.", limit=100)
+    family_name = TextField("Efternamn", "Fyll i ditt efternamn.", limit=100)
+    password = RequiredPasswordField(
+        "Välj ett lösenord",
+        "Välj ett lösenord.",
+        description="Minst 12 tecken. Några ord efter varandra är lätta att minnas.",
+    )
+    again = RequiredPasswordField("Samma lösenord en gång till", "Skriv lösenordet en gång till.")
+
+    def validate_again(self, field: RequiredPasswordField) -> None:
+        if self.password.data and self.password.data != field.data:
+            raise ValidationError(format_error(DomainError("accounts.passwords_differ")))
 
 
 class PartForm(Form):

@@ -13,6 +13,7 @@ from app.funding.applying import queries, routes
 from app.funding.applying.domain import completions
 from app.funding.applying.forms import ColleagueForm, ContactForm, PartForm, RemarkForm
 from app.funding.applying.services import collaborators as services
+from app.funding.applying.services import invitations
 from app.funding.applying.services.collaborators import remarks_place, replace_contact
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
@@ -29,11 +30,27 @@ def collaborators(application: Application, access: Access) -> ViewResponse:
     form = ColleagueForm()
     if form.is_submitted():
         application_routes.opened(application.id, policies.SUBMIT_APPLICATION)
-    if form.run_on_submit(services.add_collaborator, **_inviting(application.id)):
-        return application_routes.see_page(
-            "applications.collaborators", application.id, form.mailed
-        )
+    if form.run_on_submit(invitations.invite, application_id=application.id):
+        message = f"Inbjudan till {form.email.data} väntar på svar."
+        return application_routes.see_page("applications.collaborators", application.id, message)
     return _people_page(application, access, form)
+
+
+@application_routes.view(
+    f"{application_routes.ONE}/inbjudningar/<int:invitation_id>/aterkalla",
+    policies.SUBMIT_APPLICATION,
+    application_routes.POST,
+)
+def withdraw_invitation(application: Application, _: Access, invitation_id: int) -> ViewResponse:
+    with db.transaction() as session:
+        invitations.withdraw(
+            session,
+            actor=require_actor(),
+            application_id=application.id,
+            invitation_id=invitation_id,
+        )
+    message = "Inbjudan gäller inte längre."
+    return application_routes.see_page("applications.collaborators", application.id, message)
 
 
 def _inviting(application_id: int) -> dict[str, Any]:
@@ -57,6 +74,7 @@ def _people_page(application: Application, access: Access, form: ColleagueForm) 
         application=application,
         leads=require_actor().may(policies.SUBMIT_APPLICATION, access),
         people=found,
+        invitations=queries.list_invitations(db.session(), application.id),
         words=PART_WORDS,
         forms=forms,
     )
@@ -80,20 +98,23 @@ def collaborator_part(application: Application, access: Access, person_id: int) 
     return _people_page(application, access, refused)
 
 
-@application_routes.view(f"{_PERSON}/ta-bort", policies.SUBMIT_APPLICATION, GET_POST)
+@application_routes.view(f"{_PERSON}/ta-bort", policies.COMMENT_APPLICATION, GET_POST)
 def collaborator_remove(application: Application, _: Access, person_id: int) -> ViewResponse:
-    """Ask, and then let a colleague go."""
+    """Ask, and then let a colleague go. Everybody may leave; those who lead remove others."""
+    leaves = person_id == require_actor().person_id
+    if not leaves:
+        application_routes.opened(application.id, policies.SUBMIT_APPLICATION)
     person = services.colleague(db.session(), application.id, person_id).person
     form = Form()
     if form.run_on_submit(
         services.remove_collaborator, application_id=application.id, person_id=person_id
     ):
         flash(f"{person.name} arbetar inte längre med ansökan.", "success")
-        if person_id == require_actor().person_id:
+        if leaves:
             return redirect_to("applications.index")
         return application_routes.see_page("applications.collaborators", application.id)
     page = "funding/applying/collaborator_remove.html"
-    return form.render(page, application=application, person=person)
+    return form.render(page, application=application, person=person, leaves=leaves)
 
 
 @application_routes.pages.route(f"{application_routes.ONE}/byt-kontakt", methods=GET_POST)

@@ -1,4 +1,4 @@
-"""Those who write an application together: invited, replaced, with remarks to each other."""
+"""Those who write an application together: changed, replaced, with remarks to each other."""
 
 from __future__ import annotations
 
@@ -29,32 +29,6 @@ from app.kernel.database import db
 
 if TYPE_CHECKING:
     from app.association.accounts.models import Person
-
-
-def add_collaborator(
-    session: Session,
-    *,
-    actor: Actor | None,
-    application_id: int,
-    colleague: Colleague,
-    link_of: Callable[[str], str],
-    page: str,
-) -> Collaborator:
-    """Let a colleague in: found by e-mail, or made a person with a login; told by mail.
-
-    ``link_of`` makes the one-time link of a new login from its token; ``page`` is the whole
-    address of the application's page.
-
-    Raises:
-        DomainError: on ``email`` or ``family_name``; ``application.already_collaborator``.
-    """
-    application = application_queries.application(session, application_id)
-    person = let_in(session, actor=actor, colleague=colleague, link_of=link_of)
-    if person.id in application_queries.writers(session, application_id):
-        raise DomainError("application.already_collaborator", field="email", name=person.name)
-    made = add(session, actor, application, person, colleague.part)
-    mail_invited(session, application, person, colleague, page, actor=actor)
-    return made
 
 
 def mail_invited(
@@ -114,7 +88,8 @@ def remove_collaborator(
     """
     application = application_queries.application_for_update(session, application_id)
     found = _found(session, application_id, person_id, leaves=True)
-    sentence = f"tog bort {found.person.name} från ansökan"
+    leaves = person_id == actor.person_id
+    sentence = "lämnade ansökan" if leaves else f"tog bort {found.person.name} från ansökan"
     session.delete(found)
     note(session, actor, application, "remove_collaborator", sentence, person_id=person_id)
 

@@ -33,11 +33,6 @@ class Asker:
     email: str
     address: str
 
-    @property
-    def name(self) -> str:
-        """Return the name as it is printed."""
-        return f"{self.given_name} {self.family_name}".strip()
-
 
 def ask_for_link(
     session: Session,
@@ -84,7 +79,7 @@ def ask_for_link(
     if user is not None and user.closed_at is not None:
         return  # only the office opens a login that it has closed
     link = link_of(token) if token else login_page
-    notifications.send_sign_up(session, made, name=asker.name, link=link, known=known)
+    notifications.send_sign_up(session, made, link=link, known=known)
 
 
 def _refuse_closed(call: Call) -> None:

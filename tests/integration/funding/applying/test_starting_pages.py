@@ -11,9 +11,9 @@ from app.association.accounts.models import Person
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState, WriterPart
 from app.funding.applications.models import Application, Collaborator
-from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from tests.factories.applications import create_application
+from tests.factories.people import create_person
 from tests.integration.funding.applying.applicant_acts import add_part, open_call
 
 
@@ -101,43 +101,21 @@ class TestColleagues:
     def people(self, application):
         return f"/ansokningar/{application.id}/medarbetare"
 
-    def invite(self, client, people, **changes):
-        form = {
-            "given_name": "Arvid",
-            "family_name": "Tornberg",
-            "email": "arvid@medlefors.example",
-            "part": "write",
-            **changes,
-        }
-        return client.post(people, data=form)
+    @pytest.fixture
+    def arvid(self, db_session, application):
+        person = create_person(db_session, "Arvid Tornberg", email="arvid@medlefors.example")
+        add_part(db_session, application, person, WriterPart.WRITE)
+        return person.id
 
-    def test_a_colleague_gets_in_by_mail(self, client, db_session, application, people, outbox):
-        assert self.invite(client, people).status_code == 303
-        words = client.get(people).words
-        assert "Arvid Tornberg" in words
-        assert len(outbox()) == 2
-        assert "Din uppgift: Skriver." in outbox()[1].body
-
-    def test_the_same_person_is_not_added_twice(self, client, application, people):
-        self.invite(client, people)
-        page = self.invite(client, people)
+    def test_the_same_person_is_not_added_twice(self, client, arvid, people):
+        names = {"given_name": "A", "family_name": "T", "part": "write"}
+        page = client.post(people, data=names | {"email": "Arvid@medlefors.example"})
         assert page.status_code == 422
         assert "Arvid Tornberg arbetar redan med ansökan." in page.words
 
-    def test_a_closed_login_is_not_opened_by_a_colleague(
-        self, client, world, application, people, outbox
-    ):
-        world.auditor.closed_at = kernel_clock.now()
-        page = self.invite(client, people, email=world.auditor.email)
-        assert page.status_code == 422
-        assert "är stängd. Kontakta kansliet" in page.words
-        assert outbox() == []
-
     def test_parts_are_changed_but_somebody_must_be_able_to_submit(
-        self, client, db_session, fatima, application, people
+        self, client, fatima, arvid, people
     ):
-        self.invite(client, people)
-        arvid = queries.collaborators(db_session, application.id)[1].person_id
         mine = f"{people}/{fatima.id}/uppgift"
         page = client.post(mine, data={f"p{fatima.id}-part": "comment"})
         assert page.status_code == 422
@@ -155,11 +133,7 @@ class TestColleagues:
         assert page.status_code == 422
         assert "Välj ett av alternativen" in page.words
 
-    def test_a_colleague_is_let_go_after_a_question(
-        self, client, db_session, fatima, application, people
-    ):
-        self.invite(client, people)
-        arvid = queries.collaborators(db_session, application.id)[1].person_id
+    def test_a_colleague_is_let_go_after_a_question(self, client, fatima, arvid, people):
         assert client.get(f"{people}/{arvid}/ta-bort").heading == "Ta bort Arvid Tornberg"
         client.post(f"{people}/{arvid}/ta-bort")
         client.get(people)
@@ -168,8 +142,8 @@ class TestColleagues:
         last = client.post(f"{people}/{fatima.id}/ta-bort")
         assert last.status_code == 422
 
-    def test_one_may_leave_oneself(self, client, db_session, fatima, application, people):
-        self.invite(client, people, part="submit")
+    def test_one_may_leave_oneself(self, client, fatima, arvid, application, people):
+        client.post(f"{people}/{arvid}/uppgift", data={f"p{arvid}-part": "submit"})
         answer = client.post(f"{people}/{fatima.id}/ta-bort")
         assert answer.headers["Location"] == "/ansokningar"
         assert client.get(f"/ansokningar/{application.id}").status_code == 404

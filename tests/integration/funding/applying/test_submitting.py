@@ -16,8 +16,8 @@ from app.funding.applications.models import Application, Call
 from app.funding.applications.services import Colleague
 from app.funding.applying.domain.checks import fingerprint
 from app.funding.applying.services import submissions
-from app.funding.applying.services.collaborators import add_collaborator
 from app.funding.applying.services.drafts import add_file
+from app.funding.applying.services.invitations import invite
 from app.funding.applying.services.submissions import draft
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError, NotFound, format_error
@@ -343,11 +343,4 @@ def test_a_colleague_needs_an_address(db_session, fatima, applicant):
     application = begun(db_session, fatima)
     nobody = Colleague("Arvid", "Tornberg", " ")
     with pytest.raises(DomainError, match="collaborator_email_missing"):
-        add_collaborator(
-            db_session,
-            actor=applicant,
-            application_id=application.id,
-            colleague=nobody,
-            link_of=str,
-            page="",
-        )
+        invite(db_session, actor=applicant, application_id=application.id, colleague=nobody)

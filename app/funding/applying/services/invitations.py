@@ -1,0 +1,196 @@
+"""Inviting a colleague to an application. Nothing is created until the invitation is accepted."""
+
+import secrets
+
+from sqlalchemy import delete, select
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts
+from app.association.accounts.domain import fold_email, hash_token
+from app.association.accounts.services import sessions, set_first_password
+from app.funding.applications import queries as application_queries
+from app.funding.applications import services as applications
+from app.funding.applications.domain import PART_WORDS
+from app.funding.applications.services import Colleague, note
+from app.funding.applying import queries
+from app.funding.applying.domain import invitations as rules
+from app.funding.applying.domain.invitations import InvitationState
+from app.funding.applying.models import ColleagueInvitation
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, is_office
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.core.settings import absolute_url
+from app.kernel.mail import outbox
+from app.kernel.text.swedish import format_day
+
+PATH = "/svara/medverka"  # the proxy keeps no log of addresses under /svara/ (docs/nginx.conf)
+_TOKEN_BYTES = 32  # the length that the outbox recognises and encrypts
+
+# Goes to any address, so it holds nothing that an applicant has typed.
+_MESSAGE = """Hej
+
+{sender} har bjudit in dig att medverka i en ansökan till {association}. På sidan nedan ser du \
+vem och vad det gäller, och kan tacka ja eller nej.
+
+{link}
+
+Länken är personlig och gäller till den {last_day}.
+
+Med vänlig hälsning
+{association}
+
+--
+Du får det här meddelandet eftersom någon har angett din adress i en ansökan.
+Om du inte svarar händer ingenting, och din adress tas bort.
+"""
+
+
+def invite(
+    session: Session, *, actor: Actor, application_id: int, colleague: Colleague
+) -> ColleagueInvitation:
+    """Invite an address. The result is the same whoever has it, unless they are a colleague.
+
+    Raises:
+        DomainError: a limit is reached; on ``email`` when it is empty or invited already.
+    """
+    application = application_queries.application_for_update(session, application_id)
+    email = fold_email(colleague.email)
+    _check_new_invitation(session, actor, application_id, email)
+    token = secrets.token_urlsafe(_TOKEN_BYTES)
+    invitation = ColleagueInvitation(
+        application_id=application_id,
+        given_name=colleague.given_name.strip(),
+        family_name=colleague.family_name.strip(),
+        email=email,
+        part=colleague.part,
+        token_hash=hash_token(token),
+        invited_by_id=actor.person_id,
+        created_at=clock.now(),
+    )
+    session.add(invitation)
+    session.flush()
+    sentence = f"bjöd in en kollega: {PART_WORDS[colleague.part].lower()}"
+    note(session, actor, application, "invite_colleague", sentence)
+    user = accounts.user_by_email(session, email)
+    if not (user and user.closed_at) and not applications.is_office_address(session, email):
+        _send(session, invitation, token)
+    return invitation
+
+
+def _check_new_invitation(session: Session, actor: Actor, application_id: int, email: str) -> None:
+    if not email:
+        raise DomainError("application.collaborator_email_missing", field="email")
+    for collaborator in application_queries.collaborators(session, application_id):
+        if fold_email(collaborator.person.email) == email:
+            name = collaborator.person.name
+            raise DomainError("application.already_collaborator", field="email", name=name)
+    invitations = queries.list_invitations(session, application_id)
+    waiting = [row.email for row in invitations if row.state is InvitationState.WAITING]
+    if email in waiting:
+        raise DomainError("invitation.already_waiting", field="email")
+    inviters = queries.list_recent_inviters(session)
+    rules.check_limits(
+        waiting=len(waiting),
+        by_login=inviters.count(actor.person_id),
+        by_everybody=len(inviters),
+        is_office=is_office(actor, None),
+    )
+
+
+def _send(session: Session, invitation: ColleagueInvitation, token: str) -> None:
+    association, sender = accounts.sender_name(session), invitation.invited_by
+    outbox.queue_mail(
+        session,
+        recipient=invitation.email,
+        heading=f"Inbjudan att medverka i en ansökan till {association}",
+        body=_MESSAGE.format(
+            sender="En sökande" if sender.self_registered else sender.name,
+            association=association,
+            link=absolute_url(f"{PATH}/{token}"),
+            last_day=format_day(clock.local_date(invitation.created_at + rules.LIFE)),
+        ),
+        subject_type=ColleagueInvitation.__tablename__,
+        subject_id=invitation.id,
+    )
+
+
+def withdraw(session: Session, *, actor: Actor, application_id: int, invitation_id: int) -> None:
+    invitation = session.get(ColleagueInvitation, invitation_id, with_for_update=True)
+    if invitation is None or invitation.application_id != application_id:
+        raise NotFound
+    if invitation.state is InvitationState.WAITING:
+        invitation.state = InvitationState.WITHDRAWN
+        note(
+            session, actor, invitation.application, "withdraw_invitation", "återkallade en inbjudan"
+        )
+
+
+def get_open_invitation(session: Session, token: str) -> ColleagueInvitation:
+    """Raises ``invitation.unusable``, which does not say why."""
+    invitation = queries.find_open_invitation(session, hash_token(token))
+    if invitation is None:
+        raise DomainError("invitation.unusable")
+    return invitation
+
+
+def decline(session: Session, *, token: str) -> None:
+    get_open_invitation(session, token).state = InvitationState.DECLINED
+
+
+def accept(session: Session, *, actor: Actor, invitation: ColleagueInvitation) -> None:
+    """Join the application as the signed-in owner of the invited address.
+
+    Raises:
+        DomainError: ``invitation.other_login``, ``invitation.office``.
+    """
+    user = accounts.user_by_email(session, invitation.email)
+    if user is None or user.id != actor.user_id:
+        raise DomainError("invitation.other_login")
+    if applications.is_office_address(session, invitation.email):
+        raise DomainError("invitation.office")
+    invitation.state = InvitationState.ACCEPTED
+    application = application_queries.application_for_update(session, invitation.application_id)
+    if actor.person_id not in application_queries.writers(session, application.id):
+        applications.ensure_applicant_seat(session, actor, actor.person_id)
+        applications.add(session, actor, application, user.person, invitation.part)
+
+
+def accept_signed_in(session: Session, *, actor: Actor, token: str) -> None:
+    accept(session, actor=actor, invitation=get_open_invitation(session, token))
+
+
+def accept_with_new_login(
+    session: Session,
+    *,
+    token: str,
+    given_name: str,
+    family_name: str,
+    password: str,
+    user_agent: str,
+) -> sessions.SignedInAs | sessions.SecondStep:
+    """Create the login, join the application and sign in. The link never replaces a password.
+
+    Raises:
+        DomainError: as ``accept`` and ``find_or_create_colleague``; a weak ``password``.
+    """
+    invitation = get_open_invitation(session, token)
+    colleague = Colleague(given_name, family_name, invitation.email)
+    person = applications.find_or_create_colleague(session, None, colleague, self_service=True)
+    if person.user is not None and person.user.password_hash is not None:
+        raise DomainError("invitation.other_login")
+    user = set_first_password(session, person, password)
+    actor = sessions.actor_of(user)
+    sessions.note(session, actor, user, "use_invitation", "valde ett lösenord med sin inbjudan")
+    accept(session, actor=actor, invitation=invitation)
+    return sessions.admit(session, user, user_agent=user_agent)
+
+
+def delete_old(session: Session) -> None:
+    """Delete old invitations and their e-mails: they hold outsiders' names and addresses."""
+    is_old = ColleagueInvitation.created_at < clock.now() - rules.KEPT
+    session.execute(delete(ColleagueInvitation).where(is_old))
+    outbox.delete_orphans(
+        session,
+        subject_type=ColleagueInvitation.__tablename__,
+        existing_ids=select(ColleagueInvitation.id),
+    )
