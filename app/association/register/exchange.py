@@ -46,8 +46,12 @@ _MARKED = {
 _STRUCK = Omitted("what is struck is in no file")
 _SORTED = Omitted("made from the name")
 _OWN = Omitted("told by the person where the file is read")
-PERSON = FilePart(model=Person, left={"sort_key": _SORTED})
-SOMEBODY_ROW = FilePart(model=Person, left={"sort_key": _SORTED, "telephone": _OWN, "title": _OWN})
+_NOT_OF_PERSON = {
+    "sort_key": _SORTED,
+    "self_registered": Omitted("the office that reads the file adds the person"),
+}
+PERSON = FilePart(model=Person, left=_NOT_OF_PERSON)
+SOMEBODY_ROW = FilePart(model=Person, left={**_NOT_OF_PERSON, "telephone": _OWN, "title": _OWN})
 CASE = FilePart(
     model=Case,
     left={
