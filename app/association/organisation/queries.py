@@ -1,7 +1,7 @@
 """Every question about the association, its bodies, seats and settings, in a certain order."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime, time, timedelta
 from functools import cache
 from operator import itemgetter
@@ -25,7 +25,7 @@ from app.association.organisation.models import (
     Setting,
 )
 from app.kernel.core import clock
-from app.kernel.core.actor import BOARD_ROLES, OFFICE_ROLES, ComingSeat, Role
+from app.kernel.core.actor import BOARD_ROLES, OFFICE_ROLES, Actor, ComingSeat, Role
 from app.kernel.core.features import Feature
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
@@ -246,6 +246,17 @@ def seats_in(session: Session, *, body_id: int) -> list[SeatRow]:
     return _rows(session, Seat.body_id == body_id)
 
 
+def list_meeting_seats(session: Session, day: date) -> list[SeatRow]:
+    """Return the past, present and coming seats of the board and the committees of a day."""
+    return _rows(session, Body.kind.in_(sorted(domain.MEETS)), _lasts(Body.ended_on, day))
+
+
+def list_committee_seats(session: Session, person_id: int, day: date) -> list[SeatRow]:
+    """Return a person's seats in presidium and committees that have not ended before a day."""
+    in_committee = Body.kind.in_(sorted(domain.COMMITTEES))
+    return _rows(session, Seat.person_id == person_id, in_committee, _lasts(Seat.valid_to, day))
+
+
 def seats_outside_bodies(session: Session) -> list[SeatRow]:
     """Return the office's, auditors' and applicants' assignments, past and coming ones too."""
     return _rows(session, Seat.role.not_in(sorted(domain.BODY_ROLES)))
@@ -280,25 +291,30 @@ def _term(which: str, verb: str, day: date, seat: SeatRow) -> str:
 def seats_of_person(
     session: Session, person_id: int, day: date
 ) -> frozenset[tuple[Role, int | None]]:
-    """Return the person's (role, body id) pairs of a day: what somebody may do follows from it.
+    """Return the person's (role, body id) pairs of a day."""
+    return load_seats(session, Actor(0, person_id, ""), day).seats
+
+
+def load_seats(session: Session, actor: Actor, day: date) -> Actor:
+    """Return the actor with the seats of a day, from which all rights follow; one statement.
 
     A group that prepares has members only: its chair is no chair of the board.
     """
-    return held_and_coming_seats(session, person_id, day)[0]
-
-
-def held_and_coming_seats(
-    session: Session, person_id: int, day: date
-) -> tuple[frozenset[tuple[Role, int | None]], frozenset[ComingSeat]]:
-    """Return ``seats_of_person`` and the person's board seats that begin later; one statement."""
-    held, coming = set(), set()
-    for row in db.fetch_rows(session, _seats_of(person_id=person_id, day=day)):
+    held, coming, committee_ids = set(), set(), set()
+    for row in db.fetch_rows(session, _seats_of(person_id=actor.person_id, day=day)):
         role = Role.MEMBER if row.kind is BodyKind.PREPARATORY else row.role
+        if row.kind in domain.COMMITTEES:
+            committee_ids.add(row.body_id)
         if row.valid_from <= day:
             held.add((role, row.body_id))
         elif role in BOARD_ROLES:
             coming.add(ComingSeat(row.body_id, row.valid_from, row.valid_to))
-    return frozenset(held), frozenset(coming)
+    return replace(
+        actor,
+        seats=frozenset(held),
+        coming_seats=frozenset(coming),
+        committee_ids=frozenset(committee_ids),
+    )
 
 
 @prepared

@@ -43,6 +43,7 @@ class Actor:
     """A signed-in user and the roles they hold today.
 
     ``seats`` holds (role, body id) pairs; the body is None for roles outside any body.
+    ``committee_ids`` are those of the bodies that meet but are not the board.
     """
 
     user_id: int
@@ -50,11 +51,12 @@ class Actor:
     name: str
     seats: frozenset[tuple[Role, int | None]] = frozenset()
     coming_seats: frozenset[ComingSeat] = frozenset()
+    committee_ids: frozenset[int] = frozenset()
 
     @property
     def roles(self) -> frozenset[Role]:
-        """The user's roles, in whichever body they are held."""
-        return frozenset(role for role, _ in self.seats)
+        """The user's roles in the association. A committee's seat counts in that body only."""
+        return frozenset(role for role, body_id in self.seats if body_id not in self.committee_ids)
 
     def may(self, permission: Permission, obj: object | None = None) -> bool:
         return permission.allows(self, obj)
@@ -93,13 +95,18 @@ def is_signed_in(actor: Actor | None, _obj: object | None) -> bool:
 
 
 def has_role(*roles: Role) -> Predicate:
-    """Build a predicate that holds for a user with any of the roles, in any body."""
+    """Build a predicate that holds for a user with any of the roles, outside committees."""
     accepted_roles = frozenset(roles)
 
     def predicate(actor: Actor | None, _obj: object | None) -> bool:
         return actor is not None and bool(actor.roles & accepted_roles)
 
     return predicate
+
+
+def has_meeting_seat(actor: Actor | None, _obj: object | None) -> bool:
+    """Hold for a seat in the board, a presidium or a committee. Pair it with a check of which."""
+    return actor is not None and any(role in BOARD_ROLES for role, _ in actor.seats)
 
 
 is_office = has_role(*OFFICE_ROLES)

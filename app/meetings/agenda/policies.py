@@ -5,9 +5,8 @@ from typing import Any
 from app.kernel.core.actor import (
     Actor,
     Role,
-    has_role,
+    has_meeting_seat,
     is_auditor,
-    is_board,
     is_office,
     is_signed_in,
     permission,
@@ -15,8 +14,6 @@ from app.kernel.core.actor import (
 from app.meetings.agenda.domain import agenda_is_shared
 from app.meetings.agenda.domain.agenda import ItemAccess
 from app.meetings.agenda.models import Meeting
-
-chair = has_role(Role.CHAIR)
 
 
 def in_its_body(actor: Actor | None, obj: object | None) -> bool:
@@ -30,7 +27,7 @@ def in_its_body(actor: Actor | None, obj: object | None) -> bool:
 def chairs_its_body(actor: Actor | None, obj: object | None) -> bool:
     """Hold for the chair of the body that meets."""
     if actor is None or not isinstance(obj, Meeting):
-        return actor is not None and Role.CHAIR in actor.roles
+        return actor is not None and any(role is Role.CHAIR for role, _ in actor.seats)
     return (Role.CHAIR, obj.body_id) in actor.seats
 
 
@@ -67,7 +64,7 @@ def writes_item(actor: Actor | None, obj: object | None) -> bool:
 
 # That there is a meeting, when and where.
 READ_MEETINGS = permission(
-    "meetings.read", is_office, (is_board, in_its_body), is_auditor, is_summoned_ahead
+    "meetings.read", is_office, (has_meeting_seat, in_its_body), is_auditor, is_summoned_ahead
 )
 # Follow the link in a summons; without a seat one is told why the papers are not there.
 FOLLOW_SUMMONS = permission("meetings.follow_summons", is_signed_in)
@@ -76,7 +73,7 @@ READ_AGENDA = permission(
     "meetings.read_agenda",
     is_office,
     chairs_its_body,
-    (is_board, in_its_body, is_shared),
+    (has_meeting_seat, in_its_body, is_shared),
     (is_auditor, is_shared),
     is_summoned_ahead,
 )
@@ -85,6 +82,6 @@ READ_ANNEX = permission("meetings.read_annex", is_signed_in)
 # Plan, change and cancel meetings, write the agenda, send the summons.
 PLAN_MEETINGS = permission("meetings.plan", is_office)
 # Ask for a matter to be taken up; the office decides when.
-WISH_MATTER = permission("meetings.wish", is_office, (is_board, in_its_body))
+WISH_MATTER = permission("meetings.wish", is_office, (has_meeting_seat, in_its_body))
 # Write the text, proposal and annexes of one item, and nothing else.
 WRITE_ITEM = permission("meetings.write_item", is_office, writes_item)

@@ -8,7 +8,7 @@ from enum import StrEnum
 from itertools import pairwise
 
 from app.association.organisation.domain import Charter
-from app.kernel.core.actor import is_auditor, is_board, is_office, permission
+from app.kernel.core.actor import has_meeting_seat, is_auditor, is_board, is_office, permission
 from app.kernel.core.days import is_day_off, is_holiday
 from app.kernel.text.swedish import format_day
 
@@ -333,4 +333,4 @@ def _point(day: date, radius: float) -> tuple[float, float]:
 SEE_PLAN = permission("planning.see", is_office, is_board, is_auditor)
 MAKE_PLAN = permission("planning.make", is_office)
 # One's own calendar address: whoever has meetings to see.
-OWN_CALENDAR = permission("planning.own_calendar", is_office, is_board, is_auditor)
+OWN_CALENDAR = permission("planning.own_calendar", is_office, has_meeting_seat, is_auditor)

@@ -350,8 +350,7 @@ def own_feed(token: str) -> Response:
 def _owner(session: Session, token: str) -> Actor:
     """Return the owner with the seats of today, which decide what the calendar holds."""
     person = accounts.person_entity(session, queries.feed_owner(session, token))
-    seats = organisation.seats_of_person(session, person.id, clock.today())
-    return Actor(_NO_USER, person.id, person.name, seats)
+    return organisation.load_seats(session, Actor(_NO_USER, person.id, person.name), clock.today())
 
 
 def _calendar(found: Iterable[Meeting], charter: Charter | None, *, private: bool) -> Response:

@@ -13,7 +13,15 @@ from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
 from app.association.register.domain import CasePanel
 from app.documents.sealing import queries as sealing
-from app.kernel.core.actor import Actor, Role, has_role, is_auditor, is_board, is_office, permission
+from app.kernel.core.actor import (
+    Actor,
+    Role,
+    has_meeting_seat,
+    has_role,
+    is_auditor,
+    is_office,
+    permission,
+)
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import PanelLink
 from app.kernel.database import db
@@ -42,7 +50,9 @@ pages = Blueprint("correction", __name__, url_prefix="/sammantraden/<day:day>")
 # Correct an obvious clerical error: the chair of the body, or the director (FL 36 §).
 MAKE_CORRECTIONS = permission("correction.make", has_role(Role.DIRECTOR), chairs_its_body)
 # Read the rättelser of attested minutes, which are public records (rule O5).
-READ_CORRECTIONS = permission("correction.read", is_office, (is_board, in_its_body), is_auditor)
+READ_CORRECTIONS = permission(
+    "correction.read", is_office, (has_meeting_seat, in_its_body), is_auditor
+)
 
 
 F = TypeVar("F", bound=Form)

@@ -6,6 +6,7 @@ from sqlalchemy.orm import object_session
 from app.kernel.core.actor import (
     Actor,
     Role,
+    has_meeting_seat,
     is_auditor,
     is_board,
     is_office,
@@ -41,7 +42,9 @@ def takes_its_minutes(actor: Actor | None, obj: object | None) -> bool:
 def leads_instead(actor: Actor | None, obj: object | None) -> bool:
     """Hold for the vice chair whom the roster lets lead a meeting, until the freezing."""
     session = object_session(obj) if obj is not None else None
-    if actor is None or session is None or Role.VICE_CHAIR not in actor.roles:
+    if actor is None or session is None:
+        return False
+    if (Role.VICE_CHAIR, getattr(obj, "body_id", None)) not in actor.seats:
         return False
     leads = select(Attendance.id).filter_by(
         meeting_id=getattr(obj, "id", None), person_id=actor.person_id, chairs=True
@@ -81,7 +84,7 @@ READ_MINUTES = permission(
     "minutes.read",
     is_office,
     chairs_its_body,
-    (is_board, in_its_body, is_frozen),
+    (has_meeting_seat, in_its_body, is_frozen),
     (is_auditor, is_attested),
     takes_its_minutes,
     leads_instead,
@@ -94,7 +97,7 @@ ATTEST_MINUTES = permission("minutes.attest", (is_signed_in, signs))
 READ_IMMEDIATE = permission(
     "minutes.read_immediate",
     is_office,
-    (is_board, of_its_body),
+    (has_meeting_seat, of_its_body),
     (is_signed_in, signs),
     (is_auditor, signed_by_all),
 )

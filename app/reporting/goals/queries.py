@@ -24,7 +24,6 @@ from app.funding.ledger.domain import Measure, Stage
 from app.funding.reports import queries as reports
 from app.funding.reports.queries import Schedule, awaited, reported
 from app.kernel.core import clock
-from app.kernel.core.actor import OFFICE_ROLES
 from app.kernel.database import db
 from app.kernel.text.swedish import join_words
 from app.reporting.goals import models
@@ -409,11 +408,13 @@ def waiting_examples(session: Session) -> Sequence[GoodExample]:
 
 def readers(session: Session, found: GoodExample, *, chair: bool) -> list[organisation.SeatRow]:
     """Return the chairs, or else those of the office, who have not written in an example."""
-    seats, roles = (
-        organisation.all_seats_at(session, clock.today()),
-        CHAIRS if chair else OFFICE_ROLES,
-    )
-    return [s for s in seats if s.role in roles and s.person_id not in found.access.writers]
+    if chair:
+        board = organisation.board(session)
+        seats = organisation.seats_at(session, body_id=board.id, day=clock.today())
+        seats = [seat for seat in seats if seat.role in CHAIRS]
+    else:
+        seats = organisation.office_at(session, clock.today())
+    return [seat for seat in seats if seat.person_id not in found.access.writers]
 
 
 def equivalents_file(session: Session, file_id: int) -> EquivalentsFile:

@@ -102,12 +102,13 @@ def load_signed_in(token: str) -> SessionUser | None:
         found = queries.open_session(session, token, now=now)
         if found is None:
             return None
-        seats, coming = organisation.held_and_coming_seats(session, found.person_id, clock.today())
+        actor = Actor(found.user_id, found.person_id, found.name)
+        actor = organisation.load_seats(session, actor, clock.today())
     if now - found.last_seen_at >= SEEN_EVERY:
         _mark_seen(found.id)
     flask.g.limited_login = found.limited
     flask.g.login = found
-    return SessionUser(token, Actor(found.user_id, found.person_id, found.name, seats, coming))
+    return SessionUser(token, actor)
 
 
 def ask_for_second_factor() -> ViewResponse | None:

@@ -82,6 +82,7 @@ ROLES_IN: Mapping[BodyKind, tuple[Role, ...]] = {
 
 # Those that meet with a summons and minutes; preparatory groups have pages of their own.
 MEETS = frozenset({BodyKind.BOARD, BodyKind.PRESIDIUM, BodyKind.COMMITTEE})
+COMMITTEES = MEETS - {BodyKind.BOARD}
 
 
 ROLES_OUTSIDE = (Role.DIRECTOR, Role.ADMINISTRATOR, Role.AUDITOR, Role.APPLICANT)

@@ -14,6 +14,7 @@ from app.association.accounts import queries as accounts
 from app.association.accounts.routes import start_session
 from app.association.accounts.services import PersonFacts, sessions
 from app.association.organisation import domain, forms, queries, services
+from app.association.organisation.domain import terms
 from app.association.organisation.domain.features import check_features, list_labels
 from app.association.organisation.domain.numbers import Numbered
 from app.association.organisation.domain.seats import (
@@ -405,7 +406,8 @@ def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]
     if not actor.may(domain.MANAGE_ASSOCIATION):
         return []
     board = queries.board(session)
-    seats = queries.seats_in(session, body_id=board.id)
+    meeting_seats = queries.list_meeting_seats(session, today)
+    seats = [seat for seat in meeting_seats if seat.body_id == board.id]
     ending = [
         Task(
             text=_ending_words(names),
@@ -414,6 +416,18 @@ def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]
             rule="mandatperiodens slut",
         )
         for day, names in ending_soon(seats, today).items()
+    ]
+    ending += [
+        Task(
+            text=f"Ange sista dag i {domain.in_text(seat.body_name or '')} för {seat.name}",
+            href=url_for("association.edit_seat", seat_id=seat.id),
+            due=last_day,
+            rule="sista dagen i styrelsen",
+        )
+        for seat in meeting_seats
+        if seat.valid_to is None  # a last day of its own is the office's answer
+        and (last_day := terms.find_earlier_board_end(seat, seats))
+        and last_day <= today + terms.ASK_AHEAD
     ]
     sitting = [seat for seat in seats if seat.valid_from <= today <= (seat.valid_to or date.max)]
     members = queries.list_member_boards(session, today)

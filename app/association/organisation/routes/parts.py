@@ -14,6 +14,7 @@ from app.association.organisation.domain import MANAGE_ASSOCIATION, SEE_ASSOCIAT
 from app.association.organisation.domain.seats import next_to_fill
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard, Seat
 from app.association.organisation.routes import pages
+from app.association.organisation.services import terms
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database import db
@@ -283,18 +284,26 @@ def _seat_page(place: _Place, stored: Seat | None = None) -> ViewResponse:
     if stored is None:
         usual = {"valid_from": clock.today(), "valid_to": _last_day(place)}
         usual["person_id"] = request.args.get("person", type=int)
-    form = place.form(obj=stored, **usual)
+    committee_seats = []
+    if stored is not None and place.of_board:
+        committee_seats = queries.list_committee_seats(session, stored.person_id, clock.today())
+    form = (forms.CommitteeMemberSeatForm if committee_seats else place.form)(obj=stored, **usual)
     form.offer(accounts.people(session), queries.members(session), place.roles)
     if form.validate_on_submit():
         values = form.to_values(place.body.id if place.body else None)
+        ends_others = committee_seats and form["ends_committee_seats"].data
+        edit = terms.edit_seat_with_committees if ends_others else services.edit_seat
         if stored is None:
             if form.run_service(services.add_seat, actor=require_actor(), values=values):
                 return place.done("Platsen är tillagd.")
-        elif form.run_service(
-            services.edit_seat, actor=require_actor(), seat_id=stored.id, values=values
-        ):
+        elif form.run_service(edit, actor=require_actor(), seat_id=stored.id, values=values):
             return place.done("Platsen är sparad.")
-    return form.render("association/organisation/seat.html", place=place, stored=stored)
+    return form.render(
+        "association/organisation/seat.html",
+        place=place,
+        stored=stored,
+        committee_seats=committee_seats,
+    )
 
 
 def _last_day(place: _Place) -> date | None:

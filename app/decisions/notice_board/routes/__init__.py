@@ -18,8 +18,14 @@ from app.decisions.notice_board.models import Posting
 from app.decisions.notice_board.routes import public
 from app.decisions.notice_board.services import proving
 from app.kernel.core import clock, days
-from app.kernel.core.actor import Actor, Permission, is_auditor, is_office, permission
-from app.kernel.core.actor import is_board as seated
+from app.kernel.core.actor import (
+    Actor,
+    Permission,
+    has_meeting_seat,
+    is_auditor,
+    is_office,
+    permission,
+)
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import Task
 from app.kernel.core.settings import has_public_address, settings
@@ -43,7 +49,9 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 # See where and how long a meeting's minutes are announced, and the proofs.
-READ_POSTINGS = permission("publication.read", is_office, (seated, in_its_body), is_auditor)
+READ_POSTINGS = permission(
+    "publication.read", is_office, (has_meeting_seat, in_its_body), is_auditor
+)
 # Register what was put up or taken down by hand, put a broken notice up anew.
 POST_NOTICES = permission("publication.post", is_office)
 
