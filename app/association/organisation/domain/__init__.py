@@ -404,6 +404,9 @@ SENTENCES = {
     "association.seat_ends_before_start": (
         "Uppdraget slutar innan det börjar. Välj ett slutdatum som är {valid_from} eller senare."
     ),
+    "association.term_too_early": (
+        "{name} har sitt uppdrag från {day}. Den nya mandatperioden måste börja efter det."
+    ),
     "association.seat_needs_member": "Välj vilken medlem platsen hör till.",
     "association.seat_overlaps": (
         "{name} har redan en plats här som {role} under den tiden ({span}). "

@@ -1,9 +1,16 @@
 """Seats that depend on a seat in the board, and the places to fill in a new term. Pure."""
 
-from collections.abc import Iterable
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from datetime import date, timedelta
+from typing import TypeVar
 
+from app.association.organisation.domain import Charter, term_end
 from app.association.organisation.domain.seats import SeatFacts
+from app.kernel.core.actor import Role
+
+S = TypeVar("S", bound=SeatFacts)
 
 ASK_AHEAD = timedelta(days=30)  # before a board seat ends, about the seats that go on
 
@@ -17,3 +24,42 @@ def find_earlier_board_end(seat: SeatFacts, board_seats: Iterable[SeatFacts]) ->
     ]
     last_day = max(ends, default=date.max)
     return last_day if last_day < (seat.valid_to or date.max) else None
+
+
+def select_outgoing(seats: Sequence[S], today: date) -> list[S]:
+    """Return the seats of the board that sits today, or else of the last one that did."""
+    begun = [seat for seat in seats if seat.valid_from <= today]
+    day = min(today, max((seat.valid_to or today for seat in begun), default=today))
+    return [seat for seat in begun if (seat.valid_to or day) >= day]
+
+
+def suggest_first_day(outgoing: Iterable[SeatFacts], charter: Charter, today: date) -> date:
+    """Return the day after most of the seats end, or else the next day that a term can begin."""
+    ends = Counter(seat.valid_to for seat in outgoing if seat.valid_to)
+    last_day = (
+        ends.most_common(1)[0][0] if ends else term_end(today, replace(charter, term_years=1))
+    )
+    return last_day + timedelta(days=1)
+
+
+def pair_successors(outgoing: Sequence[S], coming: Sequence[S]) -> list[tuple[S | None, S | None]]:
+    """Pair each seat with the one that is already entered to follow it; either may be missing."""
+    unpaired, pairs = list(coming), []
+    for seat in outgoing:
+        successor = next((other for other in unpaired if _place(other) == _place(seat)), None)
+        if successor is not None:
+            unpaired.remove(successor)
+        pairs.append((seat, successor))
+    return [*pairs, *((None, seat) for seat in unpaired)]
+
+
+def list_vacancies(member_ids: Iterable[int], seats: Iterable[SeatFacts]) -> list[tuple[int, Role]]:
+    """Return the member and role of each place that rule F9 asks for and none of the seats has."""
+    filled = {_place(seat) for seat in seats}
+    places = ((member, role) for member in member_ids for role in (Role.REGULAR, Role.SUBSTITUTE))
+    return [place for place in places if place not in filled]
+
+
+def _place(seat: SeatFacts) -> tuple[int | None, Role]:
+    role = Role.SUBSTITUTE if seat.role is Role.SUBSTITUTE else Role.REGULAR
+    return seat.member_organisation_id, role

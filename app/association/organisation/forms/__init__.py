@@ -238,15 +238,6 @@ class BoardSeatForm(SeatForm):
     )
 
 
-class CommitteeMemberSeatForm(BoardSeatForm):
-    """The board seat of somebody who also sits in a committee."""
-
-    ends_committee_seats = BooleanField(
-        "Låt uppdragen i presidium och utskott sluta senast när styrelseuppdraget slutar",
-        default=True,
-    )
-
-
 def create_namesake_field() -> RadioField:
     """Build the question that is shown once a typed name has namesakes. The service checks it."""
     return RadioField("Vilken person gäller det?", choices={}, validate_choice=False)

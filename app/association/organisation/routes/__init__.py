@@ -14,7 +14,6 @@ from app.association.accounts import queries as accounts
 from app.association.accounts.routes import start_session
 from app.association.accounts.services import PersonFacts, sessions
 from app.association.organisation import domain, forms, queries, services
-from app.association.organisation.domain import terms
 from app.association.organisation.domain.features import check_features, list_labels
 from app.association.organisation.domain.numbers import Numbered
 from app.association.organisation.domain.seats import (
@@ -24,6 +23,7 @@ from app.association.organisation.domain.seats import (
     shortcomings,
 )
 from app.association.organisation.domain.settings import SETTINGS, group_shown_settings
+from app.association.organisation.domain.terms import ASK_AHEAD, find_earlier_board_end
 from app.association.organisation.forms.features import FeaturesForm
 from app.association.organisation.services.features import choose_features
 from app.config import COMMAND
@@ -408,10 +408,13 @@ def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]
     board = queries.board(session)
     meeting_seats = queries.list_meeting_seats(session, today)
     seats = [seat for seat in meeting_seats if seat.body_id == board.id]
+    sitting = [seat for seat in seats if seat.valid_from <= today <= (seat.valid_to or date.max)]
     ending = [
         Task(
             text=_ending_words(names),
-            href=url_for("association.body", body_id=board.id),
+            href=url_for("association.new_term")
+            if 2 * len(names) > len(sitting)
+            else url_for("association.body", body_id=board.id),
             due=day,
             rule="mandatperiodens slut",
         )
@@ -426,10 +429,9 @@ def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]
         )
         for seat in meeting_seats
         if seat.valid_to is None  # a last day of its own is the office's answer
-        and (last_day := terms.find_earlier_board_end(seat, seats))
-        and last_day <= today + terms.ASK_AHEAD
+        and (last_day := find_earlier_board_end(seat, seats))
+        and last_day <= today + ASK_AHEAD
     ]
-    sitting = [seat for seat in seats if seat.valid_from <= today <= (seat.valid_to or date.max)]
     members = queries.list_member_boards(session, today)
     if lacking := _shortcomings(session, members, sitting, today):
         words = pluralize(len(lacking), "En sak saknas", "saker saknas")

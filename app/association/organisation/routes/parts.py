@@ -12,6 +12,7 @@ from app.association.accounts.services.matching import match_person
 from app.association.organisation import domain, forms, queries, services
 from app.association.organisation.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION, BodyKind
 from app.association.organisation.domain.seats import next_to_fill
+from app.association.organisation.forms.terms import CommitteeMemberSeatForm
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard, Seat
 from app.association.organisation.routes import pages
 from app.association.organisation.services import terms
@@ -287,7 +288,7 @@ def _seat_page(place: _Place, stored: Seat | None = None) -> ViewResponse:
     committee_seats = []
     if stored is not None and place.of_board:
         committee_seats = queries.list_committee_seats(session, stored.person_id, clock.today())
-    form = (forms.CommitteeMemberSeatForm if committee_seats else place.form)(obj=stored, **usual)
+    form = (CommitteeMemberSeatForm if committee_seats else place.form)(obj=stored, **usual)
     form.offer(accounts.people(session), queries.members(session), place.roles)
     if form.validate_on_submit():
         values = form.to_values(place.body.id if place.body else None)

@@ -1,14 +1,19 @@
 """Leaving the board, and a new term of office."""
 
-from datetime import date
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from datetime import date, timedelta
 
 from sqlalchemy.orm import Session
 
+from app.association.accounts.services import PersonFacts, matching
 from app.association.organisation import models, queries
-from app.association.organisation.domain import terms
-from app.association.organisation.services import SeatValues, edit_seat
+from app.association.organisation.domain import COMMITTEES, terms
+from app.association.organisation.queries import SeatRow
+from app.association.organisation.services import SeatValues, add_seat, edit_seat
 from app.kernel.core import clock
-from app.kernel.core.actor import Actor
+from app.kernel.core.actor import Actor, Role
+from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 
 
@@ -27,3 +32,150 @@ def edit_seat_with_committees(
     for seat in queries.list_committee_seats(session, person_id, clock.today()):
         if last_day := terms.find_earlier_board_end(seat, board_seats):
             _end_seat(session, actor, seat.id, last_day)
+
+
+@dataclass(frozen=True, slots=True)
+class Place:
+    """A place in the board: who has it now, and who has already been entered to follow."""
+
+    key: str  # the prefix of its fields
+    member_id: int | None
+    member_name: str
+    role: Role
+    holder: SeatRow | None = None
+    successor: SeatRow | None = None
+
+
+def list_places(session: Session) -> list[Place]:
+    """Return the board's places, vacant ones too, in the order of the members."""
+    today = clock.today()
+    seats = queries.seats_in(session, body_id=queries.board(session).id)
+    outgoing = terms.select_outgoing(seats, today)
+    first_day = terms.suggest_first_day(outgoing, queries.charter(session), today)
+    # Somebody who only serves out the old term is no successor.
+    coming = [
+        seat
+        for seat in seats
+        if seat.valid_from > today and (seat.valid_to or date.max) >= first_day
+    ]
+    places = []
+    for holder, successor in terms.pair_successors(outgoing, coming):
+        seat = db.or_404(holder or successor)
+        member = seat.member_organisation_id, seat.member_organisation or ""
+        places.append(Place(f"seat{seat.id}", *member, seat.role, holder, successor))
+    members = {member.id: member.name for member in queries.members(session, today)}
+    for member_id, role in terms.list_vacancies(members, [*outgoing, *coming]):
+        places.append(Place(f"{role}{member_id}", member_id, members[member_id], role))
+    order: dict[int | None, int] = {member_id: n for n, member_id in enumerate(members)}
+    return sorted(
+        places,
+        key=lambda place: (order.get(place.member_id, len(order)), place.role is Role.SUBSTITUTE),
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class Appointment:
+    """Who gets a place in the new term: somebody in the register by id, or a typed name."""
+
+    place: Place
+    person: int | PersonFacts
+    role: Role
+    order_of_call: int = 0
+    same_as: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class TermChange:
+    leaving: list[SeatRow]
+    continuing: list[SeatRow]
+    joining: list[SeatRow]
+    other_seats: list[SeatRow]  # that go on into the new term, and that the office may end
+    suggested_ids: set[int]  # of those: the committee seats of those who leave
+
+
+def start_term(
+    session: Session,
+    *,
+    actor: Actor,
+    first_day: date,
+    last_day: date,
+    appointments: Sequence[Appointment],
+    ending_seat_ids: Collection[int] = (),
+) -> TermChange:
+    """End the board's seats on the day before ``first_day`` and seat the new board (rule F11).
+
+    Raises:
+        DomainError: on ``first_day``, ``last_day``, or a field of a place, "<key>-person".
+    """
+    board_id, eve = queries.board(session).id, first_day - timedelta(days=1)
+    outgoing = [place.holder for place in list_places(session) if place.holder]
+    if last_day < first_day:
+        code = "association.seat_ends_before_start"
+        raise DomainError(code, field="last_day", valid_from=first_day)
+    for seat in outgoing:
+        if seat.valid_from > eve:
+            code = "association.term_too_early"
+            raise DomainError(code, field="first_day", name=seat.name, day=seat.valid_from)
+        if (seat.valid_to or date.max) > eve:
+            _end_seat(session, actor, seat.id, eve)
+    for appointment in appointments:
+        _appoint(session, actor, appointment, board_id, (first_day, last_day))
+    change = _compare(session, outgoing, board_id, first_day)
+    for seat in change.other_seats:
+        if seat.id in ending_seat_ids:
+            _end_seat(session, actor, seat.id, eve)
+    return change
+
+
+def _appoint(
+    session: Session, actor: Actor, appointment: Appointment, board_id: int, term: tuple[date, date]
+) -> None:
+    person = appointment.person
+    try:
+        if isinstance(person, PersonFacts):
+            answer = appointment.same_as
+            person = matching.find_or_create_person(
+                session, actor=actor, facts=person, answer=answer
+            )
+        values = SeatValues(
+            person,
+            appointment.role,
+            *term,
+            body_id=board_id,
+            member_organisation_id=appointment.place.member_id,
+            order_of_call=appointment.order_of_call,
+        )
+        add_seat(session, actor=actor, values=values)
+    except DomainError as error:
+        name = error.field if error.field in {"role", matching.FIELD} else "person"
+        error.field = f"{appointment.place.key}-{name}"
+        raise
+
+
+def _compare(
+    session: Session, outgoing: Sequence[SeatRow], board_id: int, first_day: date
+) -> TermChange:
+    seats = queries.seats_in(session, body_id=board_id)
+    incoming = [seat for seat in seats if (seat.valid_to or date.max) >= first_day]
+    before = {seat.person_id for seat in outgoing}
+    leaving_ids = before - {seat.person_id for seat in incoming}
+    bodies = queries.bodies(session, first_day)
+    committee_ids = {body.id for body in bodies if body.kind in COMMITTEES}
+    # A presidium or a committee is elected anew, so those who stay may leave it too.
+    other_seats = [
+        seat
+        for seat in queries.all_seats_at(session, first_day)
+        if seat.valid_from < first_day
+        and seat.person_id in (before if seat.body_id in committee_ids else leaving_ids)
+    ]
+    return TermChange(
+        leaving=[seat for seat in outgoing if seat.person_id in leaving_ids],
+        continuing=[seat for seat in incoming if seat.person_id in before],
+        joining=[seat for seat in incoming if seat.person_id not in before],
+        other_seats=other_seats,
+        suggested_ids={
+            seat.id
+            for seat in other_seats
+            if seat.person_id in leaving_ids and seat.body_id in committee_ids
+        },
+    )

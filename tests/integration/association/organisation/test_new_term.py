@@ -1,0 +1,105 @@
+"""A new term of office: who leaves, who comes, and which other seats end with it."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from app.association.accounts import queries as accounts
+from app.association.organisation import queries
+from app.association.organisation.domain import BodyKind
+from app.association.organisation.services import terms
+from app.kernel.core.actor import Role
+from tests.factories.people import create_body, create_login, create_person, create_seat
+
+PATH = "/forbundet/ny-mandatperiod"
+EVE, FIRST_DAY = date(2019, 3, 31), date(2019, 4, 1)
+
+
+@pytest.fixture
+def office(world, as_user, clock):
+    clock.stop("2019-03-01T12:00")
+    return as_user(world.director)
+
+
+@pytest.fixture
+def keys(db_session, office):
+    return {place.holder.name: place.key for place in terms.list_places(db_session)}
+
+
+def list_board(session, day):
+    seats = queries.seats_at(session, body_id=queries.board(session).id, day=day)
+    return {seat.name: (seat.role, seat.member_organisation) for seat in seats}
+
+
+def test_the_change_is_reviewed_and_then_saved_whole(db_session, world, office, keys):
+    chair, vice_chair = world.chair.person, world.vice_chair.person
+    committee = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
+    create_seat(db_session, chair, Role.CHAIR, body=committee)
+    create_seat(db_session, vice_chair, Role.REGULAR, body=committee)
+    create_seat(db_session, chair, Role.MEMBER, body=world.group)
+    create_login(db_session, create_person(db_session, "Viola Ny", self_registered=True))
+    before, old, vice = list_board(db_session, EVE), keys[chair.name], keys[vice_chair.name]
+    assert PATH in office.get("/oversikt").text
+
+    typed = office.get(PATH).form() | {
+        f"{old}-given_name": "Viola",
+        f"{old}-family_name": "Ny",
+        f"{old}-role": "vice_chair",
+        f"{vice}-role": "chair",
+        f"{keys['Rut Boman']}-person": "",
+    }
+    asking = office.post(PATH, data=typed)
+    assert asking.status_code == 422
+    typed[f"{old}-same_as"] = asking.tree.xpath('//input[@type="radio"]/@value')[-1]
+    review = office.post(PATH, data=typed)
+    assert len(review.tree.xpath('//input[@name="ending"]')) == 3
+    assert list_board(db_session, FIRST_DAY) == {}
+    assert office.post(PATH, data=review.form() | {"do": "edit"}).form()[f"{vice}-role"] == "chair"
+
+    for _ in range(2):  # a second press adds nothing
+        office.post(PATH, data=review.form() | {"do": "save"})
+    assert list_board(db_session, EVE) == before
+    expected = {name: before[name] for name in before.keys() - {chair.name, "Rut Boman"}}
+    expected["Viola Ny"] = Role.VICE_CHAIR, before[chair.name][1]
+    expected[vice_chair.name] = Role.CHAIR, before[vice_chair.name][1]
+    assert (
+        list_board(db_session, date(2023, 3, 31)) == list_board(db_session, FIRST_DAY) == expected
+    )
+    assert queries.seats_of_person(db_session, chair.id, FIRST_DAY) == {
+        (Role.MEMBER, world.group.id)
+    }
+    assert (Role.REGULAR, committee.id) in queries.seats_of_person(
+        db_session, vice_chair.id, FIRST_DAY
+    )
+    namesakes = [row for row in accounts.people(db_session) if row.name == "Viola Ny"]
+    assert [len(queries.every_seat_of(db_session, row.id)) for row in namesakes] == [0, 1]
+
+
+def test_an_early_term_cuts_the_old_one_and_a_late_entry_finds_the_last_board(
+    db_session, world, office, as_user, clock
+):
+    before = list_board(db_session, EVE)
+    early = {"first_day": "2019-03-10", "last_day": "2019-03-20", "do": "save"}
+    assert office.post(PATH, data=office.get(PATH).form() | early).status_code == 303
+    assert list_board(db_session, EVE) == {}
+
+    clock.stop("2019-05-01T12:00")
+    office = as_user(world.director)
+    assert office.post(PATH, data=office.get(PATH).form() | {"do": "save"}).status_code == 303
+    assert list_board(db_session, date(2019, 3, 21)) == before
+
+
+def test_a_fault_saves_nothing(db_session, world, office, keys):
+    seats, key = queries.seats_in(db_session, body_id=world.board.id), keys["Rut Boman"]
+    typed = office.get(PATH).form() | {"first_day": "2019-03-15", "do": "save"}
+    for fault in (
+        {f"{key}-role": "chair"},
+        {f"{key}-person": str(world.chair.person_id)},
+        {f"{key}-given_name": "Viola"},
+        {"first_day": "2010-01-01"},
+        {"last_day": "2019-01-01"},
+    ):
+        assert office.post(PATH, data=typed | fault).status_code == 422, fault
+    assert queries.seats_in(db_session, body_id=world.board.id) == seats
