@@ -44,6 +44,7 @@ ELSEWHERE = {
     },
     APPLICATION: {
         "activity": "what the budget and the books of this association point at",
+        "application_invitation": "its link leads to the installation that sent it",
         "initiative": "followed up where the money is paid",
         "initiative_extension": "followed up where the money is paid",
         "opinion_link": "opens the round in this installation only",

@@ -76,21 +76,11 @@ class ColleagueForm(NamedForm):
     )
 
 
-class NewLoginForm(Form):
-    """The name and first password of somebody who accepts an invitation."""
+class OwnNameForm(Form):
+    """The name of somebody who accepts an invitation and has no login."""
 
     given_name = TextField("Förnamn", "Fyll i ditt förnamn.", limit=100)
     family_name = TextField("Efternamn", "Fyll i ditt efternamn.", limit=100)
-    password = RequiredPasswordField(
-        "Välj ett lösenord",
-        "Välj ett lösenord.",
-        description="Minst 12 tecken. Några ord efter varandra är lätta att minnas.",
-    )
-    again = RequiredPasswordField("Samma lösenord en gång till", "Skriv lösenordet en gång till.")
-
-    def validate_again(self, field: RequiredPasswordField) -> None:
-        if self.password.data and self.password.data != field.data:
-            raise ValidationError(format_error(DomainError("accounts.passwords_differ")))
 
 
 class PartForm(Form):

@@ -1,12 +1,13 @@
 """The page behind the link in an invitation to an application."""
 
-from flask import Blueprint, Response, render_template, request, url_for
+from urllib.parse import urlsplit
+
+from flask import Blueprint, Response, redirect, render_template, request, url_for
 
 from app.association.accounts import queries as accounts
-from app.association.accounts.routes import continue_login, start_session
 from app.funding.applications.domain import PART_WORDS
 from app.funding.applications.routes import see_page
-from app.funding.applying.forms import NewLoginForm
+from app.funding.applying.forms import OwnNameForm
 from app.funding.applying.services import invitations
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
@@ -32,27 +33,25 @@ def answer(token: str) -> ViewResponse:
     try:
         invitation = invitations.get_open_invitation(db.session(), token)
     except DomainError as error:
-        return render_template("errors/_lapsed.html", reason=format_error(error)), 410
+        return render_template(
+            "funding/applying/invitation_lapsed.html", reason=format_error(error)
+        ), 410
     application_id = invitation.application_id
     user, actor = accounts.user_by_email(db.session(), invitation.email), current_actor()
     has_login = user is not None and user.password_hash is not None
     is_invitee = user is not None and actor is not None and actor.user_id == user.id
     declines = request.form.get("do") == "decline"
-    form = Form() if has_login or declines else NewLoginForm(obj=invitation)
+    names = {"given_name": invitation.given_name, "family_name": invitation.family_name}
+    form = Form() if has_login or declines else OwnNameForm(**names)
     if form.validate_on_submit():
         if declines:
             form.run_service(invitations.decline, token=token)
             return render_template("funding/applying/invitation_declined.html")
         if not has_login:
-            if login := form.run_for_result(
-                invitations.accept_with_new_login,
-                token=token,
-                user_agent=request.user_agent.string,
-                **form.service_kwargs_except("again"),
-            ):
-                start_session(login)
+            accept = invitations.accept_with_new_login
+            if link := form.run_for_result(accept, token=token, **form.service_kwargs):
                 target = url_for("applications.workspace", application_id=application_id)
-                return continue_login(target)
+                return redirect(f"{urlsplit(link).path}?next={target}", 303)  # type: ignore[return-value]
         elif actor is None:
             form.add_domain_error(DomainError("invitation.other_login"))
         elif form.run_service(invitations.accept_signed_in, actor=actor, token=token):

@@ -6,8 +6,8 @@ from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
+from app.association.accounts import services as people
 from app.association.accounts.domain import fold_email, hash_token
-from app.association.accounts.services import sessions, set_first_password
 from app.funding.applications import queries as application_queries
 from app.funding.applications import services as applications
 from app.funding.applications.domain import PART_WORDS
@@ -20,6 +20,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.settings import absolute_url
+from app.kernel.database import db
 from app.kernel.mail import outbox
 from app.kernel.text.swedish import format_day
 
@@ -160,29 +161,22 @@ def accept_signed_in(session: Session, *, actor: Actor, token: str) -> None:
 
 
 def accept_with_new_login(
-    session: Session,
-    *,
-    token: str,
-    given_name: str,
-    family_name: str,
-    password: str,
-    user_agent: str,
-) -> sessions.SignedInAs | sessions.SecondStep:
-    """Create the login, join the application and sign in. The link never replaces a password.
+    session: Session, *, token: str, given_name: str, family_name: str
+) -> str:
+    """Create the login and join the application; return the link where a password is chosen.
 
     Raises:
-        DomainError: as ``accept`` and ``find_or_create_colleague``; a weak ``password``.
+        DomainError: as ``accept`` and ``find_or_create_colleague``.
     """
     invitation = get_open_invitation(session, token)
     colleague = Colleague(given_name, family_name, invitation.email)
     person = applications.find_or_create_colleague(session, None, colleague, self_service=True)
     if person.user is not None and person.user.password_hash is not None:
-        raise DomainError("invitation.other_login")
-    user = set_first_password(session, person, password)
-    actor = sessions.actor_of(user)
-    sessions.note(session, actor, user, "use_invitation", "valde ett lösenord med sin inbjudan")
-    accept(session, actor=actor, invitation=invitation)
-    return sessions.admit(session, user, user_agent=user_agent)
+        raise DomainError("invitation.other_login")  # the link never replaces a password
+    link = people.invite(session, actor=None, person_id=person.id, email=invitation.email)
+    user = db.or_404(accounts.user_by_email(session, invitation.email))
+    accept(session, actor=Actor(user.id, person.id, person.name), invitation=invitation)
+    return link
 
 
 def delete_old(session: Session) -> None:

@@ -25,12 +25,7 @@ from tests.integration.funding.applying.applicant_acts import add_part
 
 ARVID = "arvid@medlefors.example"
 PASSWORD = "fyra ord om hösten"
-NEW_LOGIN = {
-    "given_name": "Arvid",
-    "family_name": "Tornberg",
-    "password": PASSWORD,
-    "again": PASSWORD,
-}
+NEW_LOGIN = {"given_name": "Arvid", "family_name": "Tornberg"}
 
 
 @pytest.fixture
@@ -66,11 +61,13 @@ def test_a_newcomer_exists_only_after_accepting(db_session, application, invite,
     before, arvid = count_rows(db_session), new_client()
     link = invite(ARVID)
     assert arvid.get(link).status_code == 200
-    weak = {"password": "kort", "again": "kort"}
-    assert arvid.post(link, data=NEW_LOGIN | weak).status_code == 422
+    assert arvid.post(link, data={"given_name": "Arvid", "family_name": ""}).status_code == 422
     assert count_rows(db_session) == before
 
-    assert arvid.post(link, data=NEW_LOGIN).location == f"/ansokningar/{application.id}"
+    choose = arvid.post(link, data=NEW_LOGIN, follow_redirects=True)
+    typed = choose.form() | {"password": PASSWORD, "again": PASSWORD}
+    answer = arvid.post(choose.request.full_path, data=typed)
+    assert answer.location == f"/ansokningar/{application.id}"
     assert arvid.get(f"/ansokningar/{application.id}").status_code == 200
     assert count_rows(db_session) == [count + 1 for count in before]
     joined = queries.collaborators(db_session, application.id)[-1]
