@@ -124,7 +124,9 @@ class Visitor:
         """Press a button that sends its form, and wait for the page that answers."""
         with self.turning(heading):
             try:
-                self.page.get_by_role("button", name=name).first.click()
+                exact = self.page.get_by_role("button", name=name, exact=True)
+                button = exact if exact.count() else self.page.get_by_role("button", name=name)
+                button.first.click()
             except WaitedInVain as error:
                 error.add_note(f"no button {name!r} on:\n{self.page.inner_text('main')}")
                 raise
@@ -243,7 +245,7 @@ def clauses(visitor: Visitor, texts: Iterable[str]) -> None:
             if visitor.scripted:
                 add.click()
             else:
-                with page.expect_navigation():
+                with visitor.turning():
                     add.click()
         row.fill(text)
 

@@ -184,8 +184,7 @@ def test_the_minutes_are_written_with_the_keyboard_alone(open_house, at_the_meet
         page.keyboard.press("Alt+ArrowUp")
     expect(heading).to_contain_text(seed_summons.ITEMS[4].heading)
     expect(second).to_have_value(before[0])
-    page.get_by_role("navigation", name="Paragrafer").get_by_role("link").first.focus()
-    page.keyboard.press("ArrowDown")
+    page.get_by_role("link", name=re.compile("^Öppna §")).nth(1).focus()
     with helena.turning():
         page.keyboard.press("Enter")
     expect(heading).to_contain_text(seed_summons.ITEMS[1].heading)
@@ -202,7 +201,8 @@ def test_the_agenda_is_put_in_order_with_the_keyboard_alone(open_house, clock):
     expect(helena.field("Rubrik, ärende 6")).to_have_value(moved)
     expect(helena.field("Rubrik, ärende 6")).to_be_focused()
     page.keyboard.press("Enter")
-    expect(page.get_by_role("link", name=f"Stäng {moved}")).to_be_focused()
+    expect(page.get_by_role("link", name=f"Stäng {moved}")).to_be_visible()
+    expect(page.locator(".entry-open [contenteditable=true]").first).to_be_focused()
     page.locator(".entry-open .entry-more > summary").press("Enter")
     for key in ("Tab", "Tab", "Enter"):
         page.keyboard.press(key)

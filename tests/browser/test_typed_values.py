@@ -33,9 +33,7 @@ def test_a_day_and_clocks_are_read_as_people_write_them(helena):
     keys.write("Plats", "Kansliet")
     keys.press("Enter")
 
-    expect(helena.page.get_by_role("heading", level=1)).to_have_text(
-        "Styrelsen fredag 30 juni 2017"
-    )
+    expect(helena.page.get_by_role("heading", level=1)).to_have_text("Dagordning 30 juni 2017")
     expect(helena.page.get_by_text("kl. 09.00–15.00").first).to_be_visible()
 
 

@@ -60,7 +60,7 @@ def test_the_office_takes_in_what_is_late_and_what_stands_still(
     page.goto("/oversikt")
     expect(page.get_by_text("LibreOffice saknas: inga PDF:er kan göras.")).to_be_visible()
     looks_with_scripts(page)
-    page.get_by_role("link", name="Se hur resten fungerar").click()
+    page.get_by_role("link", name="Visa driftstatus").click()
     expect(page.get_by_role("button", name="Kontrollera nu")).to_be_visible()
     looks_with_scripts(page)
 

@@ -13,7 +13,7 @@ from app.funding.preparation.forms import AgendaForm
 from app.funding.preparation.services import agenda, briefs
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.queries import frame as frame_queries
-from app.funding.rulings.queries.positions import find_position
+from app.funding.rulings.queries.positions import get_position
 from app.funding.rulings.services import proposals
 from app.funding.rulings.services.proposals import agenda_notices, worded
 from app.kernel.database import db
@@ -60,7 +60,7 @@ def put_on_agenda(found: Application, access: Access) -> ViewResponse:
         application=found,
         row=row,
         saved=ruling,
-        position=find_position(session, found.id),
+        position=get_position(latest),
         clauses=worded(session, found, row),
         standing=standing,
         on_agenda=on_agenda,

@@ -16,6 +16,10 @@ def find_position(session: Session, application_id: int) -> Position | None:
         .order_by(Preparation.id.desc())
         .limit(1)
     )
+    return get_position(latest)
+
+
+def get_position(latest: Preparation | None) -> Position | None:
     if latest is None or latest.position is None:
         return None
     return Position(latest.group, latest.position, latest.position_ore, latest.position_text)

@@ -151,11 +151,11 @@ def test_comments_in_a_word_file_are_no_part_of_its_pages(app):
 
 
 def test_a_pdf_of_something_else_is_not_taken_for_it(app, monkeypatch):
-    other = example_of(PROTOKOLL)
+    other = example_of(ANSLAGSBEVIS)
     monkeypatch.setattr(archival, "to_pdf", lambda *_, **__: other)
 
     with pytest.raises(ConversionError) as refused:
-        to_archival_pdf(word(ANSLAGSBEVIS))
+        to_archival_pdf(word(PROTOKOLL))
 
     assert refused.value.code == "documents.pdf_not_whole"
     assert "inte innehåller dokumentets rubrik" in format_error(refused.value)

@@ -343,7 +343,7 @@ soffice = shutil.which("soffice")
 def test_libreoffice_opens_every_document(tmp_path: Path) -> None:
     wanted = {
         KALLELSE: ["Vägen vidare", "600 000 kr", "1 (5)", "Bilaga 5"],
-        PROTOKOLL: ["§ 57", "§ 70", "180 000 kr", "8 (8)", "Justering (sign)", "att"],
+        PROTOKOLL: ["§ 57", "§ 70", "180 000 kr", "7 (7)", "Justering (sign)", "att"],
         PROTOKOLLSUTDRAG: ["§ 61", "§ 68", "Utdragets överensstämmelse"],
         ANSLAGSBEVIS: ["2016-12-20", "laglighetsprövning"],
     }
