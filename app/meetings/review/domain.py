@@ -199,6 +199,8 @@ SENTENCES = {
         "{name} har ingen e-postadress. Lägg till den under Förbundet, eller hämta utkastet som "
         "Word."
     ),
+    "review.not_awaited": "Protokollet väntar inte längre på den underskriften.",
+    "review.no_address": "{name} har ingen e-postadress. Lägg till den under Förbundet.",
     "review.no_text": "Skriv en kommentar.",
     "review.no_such_paragraph": "Paragrafen finns inte i protokollet.",
     "review.not_signer": "Bara den som ska justera kan göra det här.",

@@ -80,12 +80,20 @@ def own_bodies(actor: Actor) -> list[int]:
 def coming_meetings(session: Session, actor: Actor, today: date) -> Sequence[Meeting]:
     """Return the next meetings that concern the person, today's included until it is over."""
     concerns = true() if sees_everything(actor) else Meeting.body_id.in_(own_bodies(actor))
+    within_coming_terms = (
+        and_(
+            Meeting.body_id == seat.body_id,
+            Meeting.held_on.between(seat.valid_from, seat.valid_to or date.max),
+            Meeting.state == MeetingState.SUMMONED,
+        )
+        for seat in actor.coming_seats
+    )
     return session.scalars(
         select(Meeting)
         .where(
             or_(Meeting.held_on >= today, Meeting.ends_on >= today),
             Meeting.state.in_(NOT_OVER),
-            concerns,
+            or_(concerns, *within_coming_terms),
         )
         .options(joinedload(Meeting.body))
         .order_by(Meeting.held_on, Meeting.starts_at, Meeting.id)

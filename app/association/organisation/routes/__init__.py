@@ -168,7 +168,8 @@ def settings() -> ViewResponse:
         "association/organisation/settings.html",
         charter=domain.as_written(charter),
         default=domain.as_written(domain.Charter()),
-        changed=domain.differing(charter),
+        # New and upgraded associations start with different settings for the links.
+        changed=domain.differing(charter).keys() - {"papers_by_link"},
         may_manage=may_manage,
         groups=groups,
         used=list_labels(set(Feature) - hidden),

@@ -253,7 +253,7 @@ def lacks(facts: AgendaFacts) -> tuple[Lack, ...]:
 def before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
     """Return what to see to before the summons is sent, the most pressing first (rule SUM)."""
     found = (
-        *_late(facts, "send", ". Den kan skickas ändå"),
+        *(() if facts.state is _S.SUMMONED else _late(facts, "send", ". Den kan skickas ändå")),
         *_time_and_place(facts),
         *_annexes(facts),
         *_addresses(facts),

@@ -39,4 +39,17 @@ def record_held(day: date) -> ViewResponse:
         meeting=meeting,
         lacks_summons=meeting.state in UNSENT,
         obstacle=obstacle and format_error(obstacle),
+        first_seats=held.find_first_seats(db.session(), meeting) if obstacle else [],
+    )
+
+
+@routes.pages.post("/<day:day>/hallet/uppdrag")
+@requires(PLAN_MEETINGS)
+def backdate_seats(day: date) -> ViewResponse:
+    """Record that the members already had their seats at the meeting."""
+    meeting = meeting_for(day, PLAN_MEETINGS)
+    with db.transaction() as session:
+        held.backdate_seats(session, actor=require_actor(), meeting=meeting)
+    return flash_and_redirect(
+        f"Uppdragen gäller från {meeting.held_on}.", "minutes.record_held", day=day
     )

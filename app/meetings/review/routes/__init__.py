@@ -53,6 +53,8 @@ COMMENT_MINUTES = permission("review.comment", is_office, (is_signed_in, signs))
 # Say that one is ready, or send the minutes back.
 JUDGE_MINUTES = permission("review.judge", (is_signed_in, signs))
 
+REMIND_SIGNERS = permission("review.remind", is_office)
+
 
 @pages.get("")
 @requires(READ_REVIEW)
@@ -112,6 +114,18 @@ def ready(day: date, version_id: int) -> ViewResponse:
 def not_ready(day: date, version_id: int) -> ViewResponse:
     """Take the mark back."""
     return _judge(day, version_id, services.take_back_ready, "Klarmarkeringen är borttagen.")
+
+
+@pages.post("/<int:version_id>/paminn/<int:person_id>")
+@requires(REMIND_SIGNERS)
+def remind(day: date, version_id: int, person_id: int) -> ViewResponse:
+    """Send a signer a reminder with a new link, for instance after the address was corrected."""
+    version = _version(day, version_id, REMIND_SIGNERS)
+    with db.transaction() as session:
+        email = services.remind_signer(
+            session, actor=require_actor(), version=version, person_id=person_id
+        )
+    return flash_and_redirect(f"Påminnelsen skickas till {email}.", "signing.attestation", day=day)
 
 
 def _judge(day: date, version_id: int, act: Callable[..., None], done: str) -> ViewResponse:

@@ -248,7 +248,35 @@ def _remind(session: Session, signer: WaitingSigner, today: date) -> None:
             minutes_version_id=version.id, person_id=signer.person_id, sent_on=today
         )
     )
+    _queue_reminder(session, None, version, signer.person_id, (signer.name, signer.email))
+
+
+def remind_signer(
+    session: Session, *, actor: Actor, version: MinutesVersion, person_id: int
+) -> str:
+    """Remind one signer now, at the address that the person has today, and return it.
+
+    Raises:
+        DomainError: the version does not wait for this person, or there is no address.
+    """
+    signer = next((row for row in version.waiting if row.person_id == person_id), None)
+    if signer is None or not is_open(version):
+        raise DomainError("review.not_awaited")
+    email = queries.addresses(session, version.id)[person_id]
+    if not email:
+        raise DomainError("review.no_address", name=signer.name)
+    _queue_reminder(session, actor, version, person_id, (signer.name, email))
+    return email
+
+
+def _queue_reminder(
+    session: Session,
+    actor: Actor | None,
+    version: MinutesVersion,
+    person_id: int,
+    recipient: tuple[str, str],
+) -> None:
     letter = notifications.build_letter(session, version)
-    letter = notifications.add_way_in(session, letter, None, signer.person_id)
-    notifications.remind(session, letter, (signer.name, signer.email))
-    _note(session, None, version.meeting, "reminded", f"påminde {signer.name} om justeringen")
+    letter = notifications.add_way_in(session, letter, actor, person_id)
+    notifications.remind(session, letter, recipient)
+    _note(session, actor, version.meeting, "reminded", f"påminde {recipient[0]} om justeringen")

@@ -177,7 +177,12 @@ def test_whoever_is_called_before_the_seat_begins_answers_and_reads_when_logged_
     elected = as_user(world.vice_chair)
 
     begins = "Ditt uppdrag som vice ordförande i styrelsen börjar den 20 februari 2017."
-    assert begins in elected.get("/oversikt").words
+    overview = elected.get("/oversikt")
+    assert begins in overview.words
+    days = {
+        day for day in ("02-17", "02-24", "03-24") if f"/sammantraden/2017-{day}" in overview.text
+    }
+    assert days == {"02-24"}
     for path in ("", "/kallelse", "/las-handlingar", "/bilaga/1"):
         assert elected.get(f"/sammantraden/2017-02-24{path}").status_code == 200
         for day in ("2017-02-17", "2017-03-24"):  # before the term, and not summoned

@@ -110,3 +110,8 @@ def test_a_meeting_needs_to_be_over_and_to_have_had_members(db_session, meeting,
         seat.valid_from = date(2017, 3, 1)
     assert post("2017-03-02T10:00") == 422
     assert meeting.state is MeetingState.PLANNED
+
+    office = office_at("2017-03-02T10:00")
+    assert f"{MEETING}/hallet/uppdrag" in office.get(f"{MEETING}/hallet").text
+    office.post(f"{MEETING}/hallet/uppdrag")
+    assert post("2017-03-02T10:00") == 303

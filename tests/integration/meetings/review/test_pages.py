@@ -385,3 +385,16 @@ def test_who_reads_where_it_is_signed_has_read_and_is_told_there_what_has_change
     told = chair.get(signing).words.partition("Du läste version 1, och § ")[2]
 
     assert "har ändrats sedan dess. Jämför lydelserna" in told
+
+
+def test_a_reminder_goes_to_the_corrected_address(db_session, world, as_user, outbox):
+    _meeting, _version, page = frozen(db_session, world)
+    world.chair.person.email = "rattad@example.org"
+    db_session.commit()
+    office, before = as_user(world.director), len(outbox())
+    action = f"{page}/paminn/{world.chair.person_id}"
+    assert action in office.get("/sammantraden/2016-11-18/justering").text
+
+    assert office.post(action).status_code == 303
+    assert office.post(f"{page}/paminn/{world.auditor.person_id}").status_code >= 400
+    assert [message.recipient for message in outbox()[before:]] == ["rattad@example.org"]
