@@ -32,6 +32,7 @@ from app.finance.statements import wiring as statements
 from app.funding.agreements import wiring as agreements
 from app.funding.applications import wiring as applications
 from app.funding.applying import wiring as applying
+from app.funding.approvers import wiring as approvers
 from app.funding.calls import wiring as calls
 from app.funding.casework import wiring as casework
 from app.funding.figures import wiring as figures
@@ -92,6 +93,7 @@ PACKAGES = (
     figures,
     initiatives,
     reports,
+    approvers,
     payments,
     funding_ledger,
     packets,

@@ -8,6 +8,7 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from app.funding.approvers.queries import list_approvers
 from app.funding.initiatives.models import Initiative
 from app.funding.payments.models import Payment, PaymentList, PaymentRequest
 
@@ -44,6 +45,7 @@ BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
     "requisitions.evidence": lambda session: [
         {**one, "file_id": 1} for one in _requests(session)[:1]
     ],
+    "approvers.confirm": lambda session: [{"person_id": list_approvers(session)[0].person_id}],
     "payments.show_list": _lists,
     "payments.list_workbook": _lists,
 }

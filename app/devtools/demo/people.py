@@ -22,6 +22,8 @@ from app.devtools import seed_people
 from app.devtools.demo import By, OnApplication, OnMeeting
 from app.devtools.seed_people import SeedPerson
 from app.funding.applications.models import Application
+from app.funding.approvers.models import ApproverConfirmation
+from app.funding.approvers.queries import list_approvers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.database import db
@@ -148,6 +150,10 @@ def load_association(session: Session) -> Cast:
             person = people[seed.key] = _person(session, seed)
             _login(session, person, seed, password_hash)
             _seats(session, person, seed, bodies.get(body), members.get(seed.member))
+    session.add_all(
+        ApproverConfirmation(person_id=row.person_id, confirmed_at=FOUNDED, last_entry_id=0)
+        for row in list_approvers(session)
+    )
     for seed in seed_people.GUESTS:
         people[seed.key] = _person(session, seed)
     return Cast(session, people, bodies["board"], bodies, acting(people["helena"], Role.DIRECTOR))

@@ -132,6 +132,11 @@ _LIST_HEAD = (
 )  # fmt: skip
 
 
+def _describe_new_account(row: PaymentRequest) -> str:
+    confirmer = row.account_confirmed_by
+    return f"Nytt konto, avstämt av {confirmer.name}" if confirmer else ""
+
+
 def _listed(session: Session, payment: Payment, row: PaymentRequest) -> list[Cell]:
     found, years = payment.initiative, list(payment.by_year)
     remark = ""
@@ -153,7 +158,7 @@ def _listed(session: Session, payment: Payment, row: PaymentRequest) -> list[Cel
         _cited(payment.grants),
         *_persons(row),
         row.approved_on,
-        remark,
+        remark or _describe_new_account(row),
         row.invoice_number,
         Ore(row.vat_ore) if row.vat_ore and not remark else None,
         row.project_code,

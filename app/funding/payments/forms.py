@@ -17,6 +17,7 @@ from app.kernel.http.forms import (
     LongTextField,
     MoneyField,
     PrintedTextField,
+    ReauthForm,
     TextField,
     UploadsField,
     ValidationError,
@@ -55,13 +56,26 @@ class SendForm(StepForm):
     )
 
 
-class CheckForm(StepForm):
-    """The first person's word."""
+class AccountForm(StepForm):
+    """A step that may include confirming a new account."""
 
     confirmed = BooleanField(
         "Jag har stämt av kontot med mottagaren",
         description="Ring ett nummer som förbundet har sedan tidigare.",
     )
+
+
+class ApprovalForm(AccountForm, ReauthForm):
+    """The second person's word, given with a second factor."""
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        return super().service_kwargs | {"credentials": self.credentials}
+
+
+class CheckForm(AccountForm):
+    """The first person's word."""
+
     project_code = TextField(
         "Projektkod",
         limit=40,

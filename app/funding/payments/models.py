@@ -73,6 +73,8 @@ class PaymentRequest(Base):
     sent_on: Mapped[date | None]
     checked_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     checked_on: Mapped[date | None]
+    # Who compared an account that was new with the owner; None when it was known.
+    account_confirmed_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     approved_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     approved_on: Mapped[date | None]
     remark: Mapped[str] = mapped_column(default="")  # why it was returned, refused or stopped
@@ -82,6 +84,9 @@ class PaymentRequest(Base):
 
     initiative: Mapped[Initiative] = relationship()
     checked_by: Mapped[Person | None] = relationship(foreign_keys=[checked_by_id])
+    account_confirmed_by: Mapped[Person | None] = relationship(
+        foreign_keys=[account_confirmed_by_id]
+    )
     approved_by: Mapped[Person | None] = relationship(foreign_keys=[approved_by_id])
     file_version: Mapped[FileVersion | None] = relationship()
     lines: Mapped[list[RequestLine]] = relationship(
@@ -119,6 +124,10 @@ class PaymentRequest(Base):
     def frozen(self) -> dict[str, Any]:
         """Return what its document said when it was last sent or approved."""
         return (self.file_version.data if self.file_version else None) or {}
+
+    @property
+    def frozen_sha256(self) -> str:
+        return self.file_version.sha256 if self.file_version else ""
 
     @property
     def tag(self) -> tuple[str, str]:

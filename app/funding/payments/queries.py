@@ -18,6 +18,7 @@ from app.funding.agreements.domain import AgreementState
 from app.funding.applications import queries as applications
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
+from app.funding.approvers.queries import find_unconfirmed, list_approvers
 from app.funding.figures import queries as figures
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import OVER
@@ -380,12 +381,13 @@ def former_payees(session: Session, row: PaymentRequest) -> list[Person]:
 def hands(session: Session, row: PaymentRequest, person_id: int) -> Hands:
     """Return what the machine's guards look at."""
     side = initiatives.access(session, row.initiative).owner_side
-    return Hands(person_id, side, _writers(session, row), row.checked_by_id)
+    unconfirmed = find_unconfirmed(session) if row.state in domain.NEXT_STEP else {}
+    return Hands(person_id, side, _writers(session, row), row.checked_by_id, unconfirmed)
 
 
 def _writers(session: Session, row: PaymentRequest) -> frozenset[int]:
-    """Return who has saved or sent a request that waits to be approved; the row has the last."""
-    if row.state is not RequestState.CHECKED:
+    """Return who has saved or sent a request that the association has; the row has the last."""
+    if row.state not in domain.WITH_ASSOCIATION:
         return frozenset()
     logged = (
         select(User.person_id)
@@ -407,7 +409,7 @@ def presidium(session: Session) -> list[SeatRow]:
 def in_turn(session: Session, row: PaymentRequest) -> list[SeatRow]:
     """Return who is asked to take the next step: the office, or the chairs when it has nobody."""
     side, step = initiatives.access(session, row.initiative).owner_side, domain.NEXT_STEP[row.state]
-    writers = _writers(session, row)
+    writers = _writers(session, row) if step is domain.RequestEvent.APPROVE else frozenset()
 
     def able(person_id: int) -> bool:
         facts = Hands(person_id, side, writers, row.checked_by_id)
@@ -423,8 +425,7 @@ def second_persons(session: Session, row: Payment) -> list[SeatRow]:
 
 
 def _asked(session: Session, able: Callable[[int], bool]) -> list[SeatRow]:
-    logins = select(User.person_id).where(User.closed_at.is_(None), User.password_hash.is_not(None))
-    present = set(session.scalars(logins))
+    present = {row.person_id for row in list_approvers(session) if row.is_established}
 
     def of(seats: list[SeatRow]) -> list[SeatRow]:
         each = {one.person_id: one for one in seats}
@@ -442,18 +443,19 @@ class Payee:
     signatory: str
 
 
-def payee(session: Session, found: Initiative) -> Payee:
-    """Return what the applications and approved requests of today's owner say."""
+def payee(session: Session, found: Initiative, owner: str = "") -> Payee:
+    """Return what the applications and approved requests of an owner say; by default today's."""
+    owner = owner or found.owner
     approved = [
         one
         for one in requests(session, found)
-        if one.payee == found.owner and one.state in {RequestState.APPROVED, RequestState.PAID}
+        if one.payee == owner and one.state in {RequestState.APPROVED, RequestState.PAID}
     ]
     giros, names = [one.giro for one in approved], [one.signatory for one in approved]
     number = ""
     for grant in reversed(initiatives.grants(session, found)):
         said = applications.answers(session, grant.application.id).get("organisation", {})
-        if grant.application.organisation == found.owner:
+        if grant.application.organisation == owner:
             giros += [
                 f"{kind} {said[kind.lower()]}" for kind in domain.GIROS if said.get(kind.lower())
             ]

@@ -30,5 +30,5 @@ def init_app(app: Flask) -> None:
         "payments.index",
         order=40,
         permission=domain.FOLLOW_PAYMENTS,
-        covers=("payments.", "requisitions.", "money."),
+        covers=("payments.", "requisitions.", "money.", "approvers."),
     )

@@ -12,6 +12,7 @@ from sqlalchemy.orm import Mapped, Session, mapped_column
 
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.core.hooks import Hook
 from app.kernel.core.state_machine import StateMachine
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base
@@ -70,6 +71,10 @@ class HasState(HasIdentity, Protocol):
     state: Any
 
 
+# Called with the action and the subject of each new entry, in the same transaction.
+recorded: Hook[[Session, str, object], None] = Hook()
+
+
 def record(
     session: Session,
     *,
@@ -96,6 +101,7 @@ def record(
             details=details,
         )
     )
+    recorded(session, action, subject)
 
 
 @dataclass(frozen=True, slots=True)

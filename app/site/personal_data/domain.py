@@ -101,6 +101,8 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         ),
         Held("invitation", "user_id", {"created_at": "Inbjudan", "consumed_at": "Använd"}),
         Held("entry_link", "person_id", {"created_at": "Länk för att skapa konto"}),
+        Held("approver_confirmation", "person_id", {"confirmed_at": "Bekräftad som attestant"}),
+        Held("approver_confirmation", "confirmed_by_id", {"confirmed_at": "Bekräftade attestant"}),
         Held("totp", "user_id", {"created_at": "Kodapp tillagd"}),
         Held(
             "passkey",
@@ -238,6 +240,7 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         for by, day, word in (
             ("written_by_id", "sent_on", "Inskickad"),
             ("checked_by_id", "checked_on", "Granskad"),
+            ("account_confirmed_by_id", "checked_on", "Nytt konto avstämt"),
             ("approved_by_id", "approved_on", "Attesterad"),
         )
     ),

@@ -12,9 +12,10 @@ from sqlalchemy.orm import Session
 from tests.browser.report_filling import fill_and_send
 from tests.factories.economy import KR, RENT, STAFF, financed
 from tests.factories.meetings import PDF
-from tests.factories.people import actor_for, create_world
+from tests.factories.people import PASSWORD, actor_for, create_world
 from tests.factories.reports import send_report
 from tests.support.browser import HEIGHT, WIDTHS
+from tests.support.second_factor import code_for
 
 
 def follow(page: Page, words: str) -> None:
@@ -26,14 +27,21 @@ def press(page: Page, words: str, told: str) -> None:
     expect(page.get_by_text(told).first).to_be_visible()
 
 
+def approve(page: Page, code: str) -> None:
+    page.get_by_label("Ditt lösenord").fill(PASSWORD)
+    page.get_by_label("Kod från kodappen").fill(code)
+    press(page, "^Attestera", "Rekvisitionen är attesterad.")
+
+
 def test_an_owner_goes_from_report_to_payment(
     live_server: Any, open_page: Any, enter: Any, axe: Any, clock: Any, db_session: Session
 ) -> None:
     world = create_world(db_session)
     found, user = financed(db_session, world)
     owner, clerk, director = map(actor_for, (user, world.administrator, world.director))
-    db_session.commit()
     clock.stop("2017-08-21T10:00")
+    code = code_for(db_session, world.director)
+    db_session.commit()
     page: Page = open_page(live_server())
 
     def begin(who: Any, task: str) -> None:
@@ -65,7 +73,7 @@ def test_an_owner_goes_from_report_to_payment(
     look()
     press(page, "till attest", "En annan person attesterar den.")
     begin(director, "Attestera rekvisition 1")
-    press(page, "^Attestera", "Rekvisitionen är attesterad.")
+    approve(page, code)
     begin(clerk, "Gör en utbetalningslista")
     press(page, "Gör en utbetalningslista", "Listan är klar")
     with page.expect_download() as fetched:

@@ -1,7 +1,7 @@
 """The life of a request for payment, who may do what with money, and the words for it. Pure."""
 
-from collections.abc import Mapping
-from dataclasses import dataclass
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field
 from datetime import timedelta
 from enum import StrEnum
 
@@ -68,6 +68,19 @@ class Hands:
     owner_side: frozenset[int] = frozenset()
     writers: frozenset[int] = frozenset()  # who have saved or sent it
     checked_by: int | None = None
+    # The approvers whose logins are not confirmed, each with those who may be using it.
+    unconfirmed: Mapping[int, Collection[int]] = field(default_factory=dict)
+
+    @property
+    def may_confirm_account(self) -> bool:
+        """Say whether the account was typed by somebody else than the one who acts."""
+        return not any(
+            self.person_id in {writer, *self.unconfirmed.get(writer, ())} for writer in self.writers
+        )
+
+
+def _established(hands: Hands) -> str | None:
+    return "approvers.unconfirmed" if hands.person_id in hands.unconfirmed else None
 
 
 def _impartial(hands: Hands) -> str | None:
@@ -86,8 +99,8 @@ REQUEST_MACHINE: StateMachine[RequestState, RequestEvent, Hands] = StateMachine(
     [
         Transition(_S.DRAFT, _E.SEND, _S.SENT),
         Transition(_S.RETURNED, _E.SEND, _S.SENT),
-        Transition(_S.SENT, _E.CHECK, _S.CHECKED, (_impartial,)),
-        Transition(_S.CHECKED, _E.APPROVE, _S.APPROVED, (_impartial, _second_person)),
+        Transition(_S.SENT, _E.CHECK, _S.CHECKED, (_impartial, _established)),
+        Transition(_S.CHECKED, _E.APPROVE, _S.APPROVED, (_impartial, _established, _second_person)),
         Transition(_S.APPROVED, _E.PAY, _S.PAID),
         Transition(_S.APPROVED, _E.STOP, _S.REFUSED),
         Transition(_S.PAID, _E.UNPAY, _S.APPROVED),

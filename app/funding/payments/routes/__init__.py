@@ -127,7 +127,10 @@ def _squared(session: Session, found: Initiative) -> bool:
 def _of_request(session: Session, actor: Actor, row: PaymentRequest) -> Task | None:
     name = f"rekvisition {row.number} för {row.initiative.name}"
     if row.payment is None:
-        asked = any(one.person_id == actor.person_id for one in queries.in_turn(session, row))
+        in_turn = queries.in_turn(session, row)
+        if not in_turn:
+            return Task(f"Ordna en attestant till för {name}", url_for("approvers.index"))
+        asked = any(one.person_id == actor.person_id for one in in_turn)
         if not asked or queries.awaited_reports(session, row.initiative):
             return None
         text = f"{domain.STEP_WORDS[domain.NEXT_STEP[row.state]]} {name}, {row.amount_words}"

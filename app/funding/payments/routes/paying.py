@@ -37,6 +37,7 @@ def _link(row: PaymentRequest) -> PanelLink:
     """Return a request as a row of a list, with what holds it up."""
     session, (kind, word) = db.session(), row.tag
     note, held = f"{row.amount_words} till {row.payee}, {row.giro.lower()}", []
+    note += " (nytt konto)" if row.account_confirmed_by_id else ""
     if row.state in WITH_ASSOCIATION and (held := queries.awaited_reports(session, row.initiative)):
         kind, word = "warning", "Väntar på rapport"
     elif row.state in WITH_ASSOCIATION and row.initiative.payments_missing:

@@ -9,6 +9,7 @@ from typing import Any
 from flask import Blueprint, abort, flash, request, url_for
 from sqlalchemy.orm import Session
 
+from app.association.accounts.queries import second_factors
 from app.association.register.domain import READ_REGISTER
 from app.documents.files.domain import DOCX
 from app.funding.initiatives import queries as initiatives
@@ -52,7 +53,9 @@ class _Step:
 _STEPS = {
     _E.SEND: _Step(forms.SendForm, requesting.send, "Skicka in rekvisitionen på {}", "inskickad"),
     _E.CHECK: _Step(forms.CheckForm, requesting.check, "Lämna {} till attest", "granskad"),
-    _E.APPROVE: _Step(forms.StepForm, requesting.approve, "Attestera {}", "attesterad"),
+    _E.APPROVE: _Step(
+        forms.ApprovalForm, requesting.approve_strongly, "Attestera {}", "attesterad"
+    ),
     _E.PAY: _Step(
         forms.PaidForm,
         requesting.mark_paid,
@@ -254,7 +257,7 @@ def _page(
     inside = actor.may(domain.READ_MONEY, initiatives.access(session, found))
     grants = documents.grants_of(session, row)
     judged = row.state in domain.NEXT_STEP and _E.RETURN in reasons
-    new_giro = judged and row.giro not in queries.payee(session, found).giros
+    new_giro = judged and requesting.must_confirm_account(session, actor, row)
     return next(iter(sent.values()), forms.StepForm(formdata=None)).render(
         "funding/payments/request.html",
         initiative=found,
@@ -262,6 +265,8 @@ def _page(
         d=row.frozen if row.payment else documents.table(money, row.amounts),
         steps=_progress(row),
         offered=offered,
+        factors=second_factors(session, actor.user_id) if _E.APPROVE in reasons else None,
+        is_unconfirmed=actor.person_id in hands.unconfirmed,
         edits=_E.SEND in reasons,
         confirms=new_giro or bool(row.payment and row.payment.listed),
         hindrances=_listed(found.id, faults + waits) if inside else [],
@@ -340,8 +345,13 @@ def _payee(session: Session, actor: Actor, row: PaymentRequest) -> Iterator[str]
     if row.payee != found.owner:
         yield f"Pengarna går till {row.payee}, men huvudman är nu {found.owner}."
     elif row.giro not in queries.payee(session, found).giros:
-        checked = f" {row.checked_by.name} har stämt av det." if row.checked_by else ""
-        yield f"{row.giro} står inte i ansökan och har inte använts förut.{checked}"
+        confirmer = row.account_confirmed_by
+        checked = (
+            f"{confirmer.name} har stämt av det."
+            if confirmer
+            else "Det stäms av med huvudmannen av någon annan än den som skrev in det."
+        )
+        yield f"{row.giro} står inte i ansökan och har inte använts förut. {checked}"
     for seat in queries.presidium(session):
         member = (seat.member_organisation or "").casefold()
         if seat.person_id == actor.person_id and member and member in row.payee.casefold():

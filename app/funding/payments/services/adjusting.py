@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.funding.agreements.domain import SignedAgreement
+from app.funding.approvers.queries import find_unconfirmed
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import notifications, queries, services
 from app.funding.payments.domain import PaymentKind, account_number, refuse_personal_numbers
@@ -279,6 +280,11 @@ def strike(session: Session, entry: Adjusting, *, row: Strikable) -> None:
             raise DomainError("payment.same_striker")
         if entry.actor.person_id in initiatives.access(session, found).owner_side:
             raise DomainError("payment.own")
+        unconfirmed = find_unconfirmed(session)
+        if entry.actor.person_id in unconfirmed:
+            raise DomainError("approvers.unconfirmed")
+        if entry.actor.person_id in unconfirmed.get(row.doubted_by_id or 0, ()):
+            raise DomainError("payment.same_striker")
     elif isinstance(row, LineChange) and row.target:
         _refuse_while_signing(session, found)
     row.struck_on = clock.today()

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from datetime import date
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
-from app.association.accounts.services.strong import with_help_noted
+from app.association.accounts.services.strong import confirm_strongly, with_help_noted
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.association.reminders.services.arriving import arrived
@@ -194,6 +194,30 @@ def _refuse_hindered(session: Session, row: PaymentRequest) -> None:
     raise_first([*queries.faults(session, row), *holds])
 
 
+def must_confirm_account(session: Session, actor: Actor, row: PaymentRequest) -> bool:
+    """Say whether the actor's step includes comparing a new account with the owner.
+
+    Whoever checks does so, unless she may have typed it. Then it falls to the approver.
+    """
+    known = queries.payee(session, row.initiative, row.payee).giros
+    if row.account_confirmed_by_id or row.giro in known:
+        return False
+    is_approval = row.state is RequestState.CHECKED
+    return is_approval or queries.hands(session, row, actor.person_id).may_confirm_account
+
+
+def _confirm_account(
+    session: Session, actor: Actor, row: PaymentRequest, *, confirmed: bool
+) -> str:
+    """Record who confirmed a new account, and return the words that the log adds about it."""
+    if not must_confirm_account(session, actor, row):
+        return ""
+    if not confirmed:
+        raise DomainError("payment.new_account", field="confirmed")
+    row.account_confirmed_by_id = actor.person_id
+    return f" och stämde av {row.giro.lower()} med huvudmannen"
+
+
 def check(
     session: Session,
     *,
@@ -210,10 +234,7 @@ def check(
     """
     lock_request(session, row, version)
     _refuse_hindered(session, row)
-    new = row.giro not in queries.payee(session, row.initiative).giros
-    if new and not confirmed:
-        raise DomainError("payment.new_account", field="confirmed")
-    also = f" och stämde av {row.giro.lower()} med huvudmannen" if new else ""
+    also = _confirm_account(session, actor, row, confirmed=confirmed)
     advance(session, actor, row, RequestEvent.CHECK, f"granskade rekvisitionen{also}")
     row.checked_by_id, row.checked_on = actor.person_id, clock.today()
     row.project_code = project_code or ""
@@ -221,15 +242,19 @@ def check(
     notifications.ask_next(session, row)
 
 
-def approve(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -> None:
+def approve(
+    session: Session, *, actor: Actor, row: PaymentRequest, version: int, confirmed: bool = False
+) -> None:
     """Let a second person make the request a payment, each krona from its § (rule PAY).
 
     Raises:
-        DomainError: for the same person, when it is held, or when it does not fit.
+        DomainError: for the same person or an unconfirmed login, when it is held or does not
+            fit, or when a new account is not ``confirmed``.
     """
     lock_request(session, row, version)
     _refuse_hindered(session, row)
     told = f"attesterade {row.amount_words} för {row.initiative.name} till {row.giro.lower()}"
+    told += _confirm_account(session, actor, row, confirmed=confirmed)
     advance(session, actor, row, RequestEvent.APPROVE, with_help_noted(session, actor, told))
     row.approved_by_id, row.approved_on = actor.person_id, clock.today()
     session.flush()
@@ -242,6 +267,21 @@ def approve(session: Session, *, actor: Actor, row: PaymentRequest, version: int
     arrived(session, actor=actor, text=text, place="/utbetalningar")
 
 
+def approve_strongly(
+    session: Session,
+    *,
+    actor: Actor,
+    row: PaymentRequest,
+    version: int,
+    confirmed: bool,
+    credentials: Mapping[str, str],
+) -> None:
+    """Approve after the password and a second factor, bound to the request's frozen document."""
+    lock_request(session, row, version)
+    confirm_strongly(session, actor=actor, bound_to=row.frozen_sha256, **credentials)
+    approve(session, actor=actor, row=row, version=version, confirmed=confirmed)
+
+
 def send_back(
     session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str
 ) -> None:
@@ -249,6 +289,7 @@ def send_back(
     lock_request(session, row, version)
     _answer(session, actor, row, RequestEvent.RETURN, note)
     row.checked_by_id, row.checked_on, row.returned_on = None, None, clock.today()
+    row.account_confirmed_by_id = None
 
 
 def refuse(session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str) -> None:

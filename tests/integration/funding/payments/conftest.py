@@ -9,7 +9,8 @@ from app.funding.payments.domain import Asked
 from app.funding.payments.services import requesting
 from app.funding.rulings.queries import frame as frame_queries
 from tests.factories.economy import KR, RENT, STAFF, financed
-from tests.factories.people import create_world
+from tests.factories.people import PASSWORD, create_world
+from tests.support.second_factor import strong
 
 
 class Desk:
@@ -61,6 +62,9 @@ class Desk:
     def step(self, client, event, **typed):
         row = self.row
         data = {"version": row.version_id, "assured": "y", "note": "Fel period", **typed}
+        if event == "approve":
+            data = strong(self.session, self.users[client], PASSWORD) | data
+            self.session.commit()
         data = {f"{event}-{name}": value for name, value in data.items()}
         return client.post(row.place, data={"do": event, **data}, follow_redirects=True)
 

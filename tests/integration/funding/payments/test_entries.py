@@ -7,6 +7,7 @@ import pytest
 from app.association.accounts.models import User
 from app.association.organisation.models import Setting
 from app.association.reminders.services import send_due
+from app.funding.approvers import services as approvers
 from app.funding.payments import queries
 from app.funding.payments.services import adjusting
 from app.funding.reports import queries as reports
@@ -198,6 +199,8 @@ def test_rule_pay_an_approval_tells_who_has_helped_with_the_login(desk, password
     person = f"/forbundet/personer/{desk.actors[desk.director].person_id}"
     form = desk.clerk.get(f"{person}/bjud-in").form()
     desk.clerk.post(f"{person}/bjud-in", data=form)
+    desk.world.director.password_hash = "chosen again"
+    approvers.confirm_as_operator(desk.session, email=desk.world.director.email)
     desk.approved()
     told = f"{help_given} {TODAY} av {desk.actors[desk.clerk].name}"
     assert told in desk.clerk.get(f"{desk.home}/rekvisitioner/1").words

@@ -1,0 +1,1 @@
+"""Who may check and approve payments: logins that a second person has confirmed."""

@@ -1,0 +1,59 @@
+"""When a login counts as a person of its own, and who may confirm that it does (rule PAY)."""
+
+from collections.abc import Collection
+from dataclasses import dataclass
+from datetime import date
+
+from app.kernel.core.actor import Role
+
+
+@dataclass(frozen=True, slots=True)
+class Approver:
+    """Somebody with a login and a seat at the office or in the board's presidium.
+
+    ``handled_by`` holds the names, by person id, of the others who have given out or changed the
+    login since it was last confirmed. Any of them could be the one who uses it.
+    """
+
+    person_id: int
+    name: str
+    email: str
+    role: Role
+    seated_from: date
+    handled_by: dict[int, str]
+    last_entry_id: int  # of the log, about the handling
+    confirmed_on: date | None = None
+    confirmed_by: str = ""
+
+    @property
+    def is_established(self) -> bool:
+        return not self.handled_by
+
+
+def list_confirmers(
+    candidate: Approver, approvers: Collection[Approver], ever_confirmed: Collection[int], day: date
+) -> list[Approver]:
+    """Return the established approvers who have not handled the candidate's login.
+
+    A new association has only its first approver, who may then confirm one whom she invited.
+    """
+    if candidate.is_established:
+        return []
+    established = [row for row in approvers if row.is_established and row.seated_from <= day]
+    if len(established) == 1 and set(ever_confirmed) <= {established[0].person_id}:
+        return established
+    return [row for row in established if row.person_id not in candidate.handled_by]
+
+
+MESSAGES = {
+    "approvers.unconfirmed": (
+        "Din inloggning är ny eller ändrad. En annan attestant behöver bekräfta den innan du kan "
+        "granska eller attestera."
+    ),
+    "approvers.not_confirmer": (
+        "Inloggningen bekräftas av en attestant som själv är bekräftad och som inte har lämnat ut "
+        "eller ändrat den."
+    ),
+    "approvers.changed": "Inloggningen har ändrats sedan du öppnade sidan. Kontrollera den igen.",
+    "approvers.not_waiting": "Det finns ingen sådan inloggning som väntar på bekräftelse.",
+}

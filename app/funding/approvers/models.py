@@ -1,0 +1,21 @@
+"""The record of who has confirmed an approver's login."""
+
+from datetime import datetime
+
+from sqlalchemy import ForeignKey
+from sqlalchemy.orm import Mapped, mapped_column
+
+from app.kernel.database.db import Base
+
+
+class ApproverConfirmation(Base):
+    """Says that a login was used by its own person, as of one entry of the log."""
+
+    __tablename__ = "approver_confirmation"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
+    # None for the first approver, for those from before an upgrade, and for the operator's command.
+    confirmed_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    confirmed_at: Mapped[datetime]
+    last_entry_id: Mapped[int]

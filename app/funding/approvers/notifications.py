@@ -1,0 +1,52 @@
+"""The e-mails that tell every approver of a new or changed login."""
+
+from collections.abc import Sequence
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts.queries import person_entity
+from app.association.reminders.services import ReminderLetter, queue_letter
+from app.funding.approvers.domain import Approver
+from app.kernel.core.settings import absolute_url
+from app.kernel.text.swedish import join_words
+
+PATH = "/attestanter"
+_WHY = "du får attestera förbundets utbetalningar"
+
+
+def _queue(
+    session: Session, about: Approver, recipients: Sequence[Approver], heading: str, text: str
+) -> None:
+    letter = ReminderLetter(
+        people=[(row.name, row.email) for row in recipients],
+        heading=heading,
+        text=f"{text}\n\nAlla attestanter visas här: {absolute_url(PATH)}",
+        why=_WHY,
+    )
+    queue_letter(session, letter, person_entity(session, about.person_id))
+
+
+def queue_waiting(
+    session: Session,
+    candidate: Approver,
+    approvers: Sequence[Approver],
+    confirmers: Sequence[Approver],
+) -> None:
+    who = " eller ".join(row.name for row in confirmers) or "den som sköter driften"
+    text = (
+        f"{join_words(candidate.handled_by.values())} har lämnat ut eller ändrat inloggningen för "
+        f"{candidate.name} ({candidate.email}). Den kan inte användas för att granska eller "
+        f"attestera utbetalningar förrän {who} har bekräftat den."
+    )
+    recipients = [row for row in approvers if row.is_established]
+    _queue(session, candidate, recipients, f"Attestant att bekräfta: {candidate.name}", text)
+
+
+def queue_confirmed(
+    session: Session, candidate: Approver, approvers: Sequence[Approver], confirmer: str
+) -> None:
+    text = (
+        f"{confirmer} har bekräftat inloggningen för {candidate.name} ({candidate.email}), som nu "
+        "kan granska och attestera utbetalningar."
+    )
+    _queue(session, candidate, approvers, f"Attestant bekräftad: {candidate.name}", text)

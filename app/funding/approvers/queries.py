@@ -1,0 +1,130 @@
+"""The approvers, and what the log says that others have done to their logins."""
+
+from collections import defaultdict
+from collections.abc import Collection, Sequence
+from typing import Any
+
+from sqlalchemy import Row, and_, func, or_, select
+from sqlalchemy.orm import Session, aliased
+
+from app.association.accounts.domain import HELP_OR_INVITATION
+from app.association.accounts.models import Person, User
+from app.association.organisation.domain import BodyKind
+from app.association.organisation.models import Body, Seat
+from app.funding.approvers.domain import Approver, list_confirmers
+from app.funding.approvers.models import ApproverConfirmation
+from app.kernel.core import clock
+from app.kernel.core.actor import OFFICE_ROLES, Role
+from app.kernel.database.audit_log import AuditEntry
+
+SEAT_ACTIONS = ("association.add_seat", "association.edit_seat")
+# Whoever types the address of a person without a login decides where its first link goes.
+_ADDRESS_ACTIONS = ("accounts.create_person", "accounts.edit_person")
+
+_APPROVING_SEAT = or_(
+    Seat.role.in_(sorted(OFFICE_ROLES)),
+    and_(
+        Seat.role.in_((Role.CHAIR, Role.VICE_CHAIR)),
+        Seat.body_id.in_(select(Body.id).where(Body.kind == BodyKind.BOARD)),
+    ),
+)
+
+
+def list_approvers(session: Session) -> list[Approver]:
+    """Return those who can log in and have an approver's seat now or later, by name."""
+    rows = _list_logins(session)
+    entries = defaultdict(list)
+    for entry in _list_handling(session, [row.person_id for row in rows]) if rows else ():
+        entries[entry.person_id].append(entry)
+    return [_build_approver(row, entries[row.person_id]) for row in rows]
+
+
+def find_unconfirmed(session: Session) -> dict[int, set[int]]:
+    """Return who has handled each unconfirmed approver's login, both by person id."""
+    waiting = (row for row in list_approvers(session) if not row.is_established)
+    return {row.person_id: set(row.handled_by) for row in waiting}
+
+
+def find_confirmers(session: Session, approvers: Collection[Approver]) -> dict[int, list[Approver]]:
+    """Return who may confirm each of the approvers that wait, by person id."""
+    waiting = [row for row in approvers if not row.is_established]
+    confirmed = set(session.scalars(select(ApproverConfirmation.person_id))) if waiting else set()
+    return {
+        row.person_id: list_confirmers(row, approvers, confirmed, clock.today()) for row in waiting
+    }
+
+
+def get_person_id(subject: object) -> int | None:
+    """Return whom the subject of a log entry is about."""
+    if isinstance(subject, Seat | User):
+        return subject.person_id
+    return subject.id if isinstance(subject, Person) else None
+
+
+def _list_logins(session: Session) -> list[Row[Any]]:
+    confirmer, earlier = aliased(Person), aliased(ApproverConfirmation)
+    latest = select(func.max(earlier.id)).where(earlier.person_id == Person.id).scalar_subquery()
+    rows = session.execute(
+        select(
+            Seat.person_id,
+            Seat.role,
+            Seat.valid_from,
+            Person.name.label("name"),
+            User.email,
+            User.created_at,
+            ApproverConfirmation.last_entry_id,
+            ApproverConfirmation.confirmed_at,
+            confirmer.name.label("confirmed_by"),
+        )
+        .join(Person, Person.id == Seat.person_id)
+        .join(User, User.person_id == Person.id)
+        .outerjoin(ApproverConfirmation, ApproverConfirmation.id == latest)
+        .outerjoin(confirmer, confirmer.id == ApproverConfirmation.confirmed_by_id)
+        .where(_APPROVING_SEAT, or_(Seat.valid_to.is_(None), Seat.valid_to >= clock.today()))
+        .where(User.closed_at.is_(None), User.password_hash.is_not(None))
+        .order_by(Person.sort_key, Person.id, Seat.valid_from.desc())
+    )
+    return list({row.person_id: row for row in rows}.values())  # each one's earliest seat
+
+
+def _list_handling(session: Session, person_ids: Sequence[int]) -> Sequence[Row[Any]]:
+    """Return the log's entries in which somebody handled one of these people or their seats."""
+    entries = select(
+        AuditEntry.id,
+        AuditEntry.at,
+        AuditEntry.action,
+        AuditEntry.actor_name,
+        User.person_id.label("handler_id"),
+    ).join(User, User.id == AuditEntry.user_id)
+    about_people = entries.add_columns(AuditEntry.subject_id.label("person_id")).where(
+        AuditEntry.subject_type == Person.__tablename__,
+        AuditEntry.subject_id.in_(person_ids),
+        AuditEntry.action.in_((*HELP_OR_INVITATION, *_ADDRESS_ACTIONS)),
+    )
+    about_seats = (
+        entries.add_columns(Seat.person_id)
+        .join(Seat, Seat.id == AuditEntry.subject_id)
+        .where(AuditEntry.subject_type == Seat.__tablename__, AuditEntry.action.in_(SEAT_ACTIONS))
+        .where(Seat.person_id.in_(person_ids), _APPROVING_SEAT)
+    )
+    return session.execute(about_people.union_all(about_seats)).all()
+
+
+def _build_approver(login: Row[Any], entries: Sequence[Row[Any]]) -> Approver:
+    def counts(entry: Row[Any]) -> bool:
+        if login.confirmed_at is not None:  # a new term of office does not change who it is
+            return entry.action in HELP_OR_INVITATION and entry.id > login.last_entry_id
+        return entry.action not in _ADDRESS_ACTIONS or bool(entry.at <= login.created_at)
+
+    handling = [row for row in entries if row.handler_id != login.person_id and counts(row)]
+    return Approver(
+        person_id=login.person_id,
+        name=login.name,
+        email=login.email,
+        role=login.role,
+        seated_from=login.valid_from,
+        handled_by={row.handler_id: row.actor_name for row in handling},
+        last_entry_id=max((row.id for row in entries), default=0),
+        confirmed_on=login.confirmed_at and clock.local_date(login.confirmed_at),
+        confirmed_by=login.confirmed_by or "",
+    )

@@ -1,0 +1,65 @@
+"""The list of approvers, and the page that confirms one."""
+
+from flask import Blueprint, abort, render_template
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts
+from app.association.accounts.services.strong import confirm_strongly
+from app.association.organisation.domain import ROLE_WORDS
+from app.funding.approvers import notifications, queries, services
+from app.funding.approvers.forms import ConfirmationForm
+from app.kernel.core.actor import Role, has_role, is_auditor, is_board, is_office, permission
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
+
+pages = Blueprint("approvers", __name__, url_prefix=notifications.PATH)
+
+SEE_APPROVERS = permission("approvers.see", is_office, is_board, is_auditor)
+CONFIRM_APPROVERS = permission(
+    "approvers.confirm", is_office, has_role(Role.CHAIR, Role.VICE_CHAIR)
+)
+
+
+@pages.get("")
+@requires(SEE_APPROVERS)
+def index() -> ViewResponse:
+    """Show who can approve payments, and whose logins wait to be confirmed."""
+    approvers = queries.list_approvers(db.session())
+    return render_template(
+        "funding/approvers/index.html",
+        approvers=approvers,
+        confirmers=queries.find_confirmers(db.session(), approvers),
+        role_words=ROLE_WORDS,
+        own_id=require_actor().person_id,
+    )
+
+
+@pages.route("/<int:person_id>", methods=GET_POST)
+@requires(CONFIRM_APPROVERS)
+def confirm(person_id: int) -> ViewResponse:
+    """Confirm, with a second factor, that a login belongs to its person."""
+    session, actor = db.session(), require_actor()
+    approvers = queries.list_approvers(session)
+    candidate = db.or_404(next((row for row in approvers if row.person_id == person_id), None))
+    if candidate.is_established:
+        return flash_and_redirect(f"{candidate.name} är bekräftad.", ".index")
+    confirmers = queries.find_confirmers(session, approvers)[person_id]
+    if all(row.person_id != actor.person_id for row in confirmers):
+        abort(403)
+    form = ConfirmationForm(data={"version": candidate.last_entry_id})
+    if form.validate_on_submit() and form.run_service(_confirm, form, person_id):
+        return flash_and_redirect(f"{candidate.name} är bekräftad.", ".index")
+    form.version.data = candidate.last_entry_id
+    return form.render(
+        "funding/approvers/confirm.html",
+        candidate=candidate,
+        role=ROLE_WORDS[candidate.role],
+        factors=accounts.second_factors(session, actor.user_id),
+    )
+
+
+def _confirm(session: Session, form: ConfirmationForm, person_id: int) -> None:
+    actor = require_actor()
+    confirm_strongly(session, actor=actor, **form.credentials)
+    services.confirm(session, actor=actor, person_id=person_id, last_entry_id=form.expected_version)

@@ -1,0 +1,86 @@
+"""Confirming an approver's login, and telling the others when one waits for that."""
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts.domain import HELP_ACTIONS
+from app.association.accounts.queries import person_entity
+from app.association.organisation import queries as organisation
+from app.funding.approvers import notifications, queries
+from app.funding.approvers.domain import Approver
+from app.funding.approvers.models import ApproverConfirmation
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.features import Feature
+from app.kernel.database import audit_log
+
+_note = audit_log.Recorder("approvers")
+_OPERATOR = "Den som sköter driften"
+_WATCHED = {*HELP_ACTIONS, *queries.SEAT_ACTIONS, "accounts.use_invitation"}
+
+
+def confirm(session: Session, *, actor: Actor, person_id: int, last_entry_id: int) -> None:
+    """Record that the login is its own person's; ``last_entry_id`` is what the page showed.
+
+    Raises:
+        DomainError: the login does not wait, has changed, or is not this actor's to confirm.
+    """
+    approvers = queries.list_approvers(session)
+    candidate = _get_waiting(approvers, person_id)
+    confirmers = queries.find_confirmers(session, approvers)[person_id]
+    confirmer = next((row for row in confirmers if row.person_id == actor.person_id), None)
+    if confirmer is None:
+        raise DomainError("approvers.not_confirmer")
+    if candidate.last_entry_id != last_entry_id:
+        raise DomainError("approvers.changed")
+    if confirmer.confirmed_on is None:
+        _add_confirmation(session, confirmer, None)
+    _confirm(session, actor, candidate, approvers)
+
+
+def confirm_as_operator(session: Session, *, email: str) -> str:
+    """Confirm a login that no approver can, and return the person's name."""
+    approvers, address = queries.list_approvers(session), email.strip().lower()
+    person_id = next((row.person_id for row in approvers if row.email == address), None)
+    candidate = _get_waiting(approvers, person_id)
+    _confirm(session, None, candidate, approvers)
+    return candidate.name
+
+
+def _get_waiting(approvers: list[Approver], person_id: int | None) -> Approver:
+    for approver in approvers:
+        if approver.person_id == person_id and not approver.is_established:
+            return approver
+    raise DomainError("approvers.not_waiting")
+
+
+def _add_confirmation(session: Session, approver: Approver, actor: Actor | None) -> None:
+    session.add(
+        ApproverConfirmation(
+            person_id=approver.person_id,
+            confirmed_by_id=actor.person_id if actor else None,
+            confirmed_at=clock.now(),
+            last_entry_id=approver.last_entry_id,
+        )
+    )
+
+
+def _confirm(
+    session: Session, actor: Actor | None, candidate: Approver, approvers: list[Approver]
+) -> None:
+    _add_confirmation(session, candidate, actor)
+    person = person_entity(session, candidate.person_id)
+    _note(session, actor, person, "confirm", f"bekräftade {candidate.name} som attestant")
+    notifications.queue_confirmed(session, candidate, approvers, actor.name if actor else _OPERATOR)
+
+
+def announce_waiting(session: Session, action: str, subject: object) -> None:
+    """Tell the approvers when a logged action leaves an approver's login unconfirmed."""
+    person_id = queries.get_person_id(subject) if action in _WATCHED else None
+    if person_id is None:
+        return
+    approvers = queries.list_approvers(session)
+    confirmers = queries.find_confirmers(session, approvers).get(person_id)
+    if confirmers is not None and Feature.APPLICATIONS not in organisation.hidden_features(session):
+        candidate = _get_waiting(approvers, person_id)
+        notifications.queue_waiting(session, candidate, approvers, confirmers)

@@ -1,0 +1,14 @@
+"""Registers the approvers package with the application."""
+
+from flask import Flask
+
+from app.funding.approvers import cli, domain, routes, services
+from app.kernel.core import errors
+from app.kernel.database import audit_log
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.MESSAGES)
+    app.register_blueprint(routes.pages)
+    app.cli.add_command(cli.approvers)
+    audit_log.recorded.subscribe(services.announce_waiting)

@@ -1,0 +1,140 @@
+"""One person cannot pay alone, whatever she does with logins and seats (rule PAY)."""
+
+import io
+from datetime import date
+from urllib.parse import unquote
+
+import pytest
+from openpyxl import load_workbook
+from sqlalchemy import delete
+
+from app.association.accounts import services as accounts
+from app.association.accounts.models import Totp
+from app.association.accounts.services import PersonFacts, factors
+from app.association.organisation import services as organisation
+from app.funding.approvers import queries
+from app.funding.payments.domain import Asked, RequestState
+from app.funding.payments.services import requesting
+from app.kernel.core.actor import Role
+from tests.factories.economy import KR, STAFF
+from tests.factories.people import PASSWORD
+from tests.support.second_factor import enrol, strong
+
+
+@pytest.fixture
+def give_login(desk, new_client, sign_in):
+    def give(giver, email="privat@annat.example"):
+        session, actor = desk.session, desk.actors[giver]
+        facts = PersonFacts(given_name="Maja", family_name="Lindell", email=email)
+        person = accounts.create_person(session, actor=actor, facts=facts)
+        seat = organisation.SeatValues(person.id, Role.ADMINISTRATOR, date(2017, 1, 1))
+        organisation.add_seat(session, actor=actor, values=seat)
+        link = accounts.invite(session, actor=actor, person_id=person.id, email=email)
+        token = link.rpartition("/")[2]
+        accounts.use_invitation(session, token=token, password=PASSWORD, user_agent="")
+        browser = new_client()
+        desk.users[browser], desk.actors[browser] = person.user, sign_in(browser, person.user)
+        return browser
+
+    return give
+
+
+def confirm(desk, confirmer, candidate, **typed):
+    person_id = desk.users[candidate].person_id
+    approver = next(
+        row for row in queries.list_approvers(desk.session) if row.person_id == person_id
+    )
+    data = strong(desk.session, desk.users[confirmer], PASSWORD)
+    data |= {"checked": "y", "version": approver.last_entry_id, **typed}
+    desk.session.commit()
+    return confirmer.post(f"/attestanter/{person_id}", data=data).status_code
+
+
+def type_new_account(desk, typist):
+    asked = Asked({STAFF: 40_000 * KR}, "Löner", "Bankgiro", "5050-1055", "Gunvor Hedlund")
+    actor, uploads = desk.actors[typist], [("Faktura.csv", b"a;b")]
+    row = requesting.save(
+        desk.session, actor=actor, found=desk.found, version=0, asked=asked, uploads=uploads
+    )
+    desk.does(requesting.send, typist, row)
+
+
+def test_a_new_login_approves_only_after_a_third_person_has_confirmed_it(desk, give_login, outbox):
+    desk.checked()
+    before = len(outbox())
+    double = give_login(desk.clerk)
+    world = desk.world
+    warned = {mail.recipient for mail in outbox()[before:] if "bekräfta" in mail.heading}
+    approvers = (world.director, world.administrator, world.chair, world.vice_chair)
+    assert warned == {user.email for user in approvers}
+
+    assert desk.step(double, "approve").status_code == 422
+    assert [confirm(desk, browser, double) for browser in (desk.clerk, double)] == [403, 403]
+    assert confirm(desk, desk.chair, double, code="000000") == 422
+    assert confirm(desk, desk.chair, double, version=1) == 422
+    assert desk.row.state is RequestState.CHECKED
+
+    assert confirm(desk, desk.chair, double) == 303
+    desk.step(double, "approve")
+    assert desk.row.approved_by_id == desk.users[double].person_id
+
+
+def test_a_new_login_does_not_check_for_its_giver_to_approve(desk, give_login):
+    type_new_account(desk, desk.owner)
+    assert desk.step(give_login(desk.clerk), "check", confirmed="y").status_code == 422
+    assert desk.row.state is RequestState.SENT
+
+
+def test_a_login_that_a_colleague_has_reset_is_confirmed_anew(desk, give_login):
+    desk.checked()
+    colleague = give_login(desk.director)
+    confirm(desk, desk.clerk, colleague)
+    person_id = desk.users[colleague].person_id
+    enrol(desk.session, desk.users[colleague])
+    factors.reset_second_factor(desk.session, actor=desk.actors[desk.clerk], person_id=person_id)
+    assert queries.find_unconfirmed(desk.session) == {
+        person_id: {desk.world.administrator.person_id}
+    }
+
+
+def test_the_first_approver_confirms_one_whom_she_invited_and_never_again(desk, give_login, app):
+    for user in (desk.world.administrator, desk.world.chair, desk.world.vice_chair):
+        user.password_hash = None
+    first, second = give_login(desk.director), give_login(desk.director, "tva@annat.example")
+    assert confirm(desk, desk.director, first) == 303
+    accounts.close_user(
+        desk.session, actor=desk.actors[desk.director], person_id=desk.users[first].person_id
+    )
+    assert confirm(desk, desk.director, second) == 403
+
+    result = app.test_cli_runner().invoke(args=["approvers", "confirm", "tva@annat.example"])
+    assert result.exit_code == 0
+    assert queries.find_unconfirmed(desk.session) == {}
+
+
+@pytest.mark.parametrize("through_double", [False, True])
+def test_whoever_typed_a_new_account_leaves_its_confirmation_to_the_approver(
+    desk, give_login, through_double
+):
+    type_new_account(desk, give_login(desk.clerk) if through_double else desk.clerk)
+    desk.step(desk.clerk, "check", confirmed="y")
+    assert (desk.row.state, desk.row.account_confirmed_by_id) == (RequestState.CHECKED, None)
+    assert desk.step(desk.director, "approve").status_code == 422
+
+    desk.step(desk.director, "approve", confirmed="y")
+    desk.make_list()
+    workbook = load_workbook(io.BytesIO(desk.clerk.get("/utbetalningar/listor/1/lista.xlsx").data))
+    heads, row = list(workbook.active.values)[:2]
+    assert row[heads.index("Anmärkning")] == "Nytt konto, avstämt av Maj Lindell"
+
+
+def test_approval_takes_a_second_factor_and_leads_to_adding_one(desk):
+    row = desk.checked()
+    desk.session.execute(delete(Totp))
+    actions = {form.get("action", "") for form in desk.director.get(row.place).tree.iter("form")}
+    assert any(unquote(action).endswith(f"next={row.place}") for action in actions)
+    typed = {"do": "approve", "approve-version": row.version_id, "approve-password": PASSWORD}
+    assert desk.director.post(row.place, data=typed).status_code == 422
+    for wrong in ({"code": ""}, {"code": "000000"}, {"password": "fel lösenord"}):
+        assert desk.step(desk.director, "approve", **wrong).status_code == 422
+    assert desk.row.state is RequestState.CHECKED
