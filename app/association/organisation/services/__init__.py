@@ -1,7 +1,7 @@
 """Everything that can be done with the association, its bodies, seats and settings."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import asdict, dataclass, replace
+from dataclasses import asdict, dataclass, fields, replace
 from datetime import date
 
 from sqlalchemy import select
@@ -337,6 +337,12 @@ def edit_seat(session: Session, *, actor: Actor, seat_id: int, values: SeatValue
         _keep_office(session, field="valid_to")
     sentence = f"ändrade platsen för {name} som {_words(session, values)}"
     _note(session, actor, seat, "edit_seat", sentence, before=before)
+
+
+def move_seat_start(session: Session, *, actor: Actor, seat_id: int, day: date) -> None:
+    seat = queries.one(session, models.Seat, seat_id)
+    values = SeatValues(**{field.name: getattr(seat, field.name) for field in fields(SeatValues)})
+    edit_seat(session, actor=actor, seat_id=seat_id, values=replace(values, valid_from=day))
 
 
 def _keep_office(session: Session, field: str | None = None) -> None:

@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-from dataclasses import fields, replace
 from datetime import time
 from typing import TYPE_CHECKING
 
-from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation.models import Seat
-from app.association.organisation.services import SeatValues, edit_seat
+from app.association.organisation.services import move_seat_start
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -33,9 +30,9 @@ def find_obstacle(session: Session, meeting: Meeting) -> DomainError | None:
     return None
 
 
-def find_first_seats(session: Session, meeting: Meeting) -> list[Seat]:
+def find_first_seats(session: Session, meeting: Meeting) -> list[organisation_queries.SeatRow]:
     """Return the seats that begin first, when all the body's seats begin after the meeting."""
-    seats = session.scalars(select(Seat).filter_by(body_id=meeting.body_id)).all()
+    seats = organisation_queries.seats_in(session, body_id=meeting.body_id)
     first_day = min((seat.valid_from for seat in seats), default=meeting.held_on)
     return [seat for seat in seats if seat.valid_from == first_day > meeting.held_on]
 
@@ -43,15 +40,7 @@ def find_first_seats(session: Session, meeting: Meeting) -> list[Seat]:
 def backdate_seats(session: Session, *, actor: Actor, meeting: Meeting) -> None:
     """Let the body's first seats begin on the day of the meeting."""
     for seat in find_first_seats(session, meeting):
-        values = SeatValues(
-            **{field.name: getattr(seat, field.name) for field in fields(SeatValues)}
-        )
-        edit_seat(
-            session,
-            actor=actor,
-            seat_id=seat.id,
-            values=replace(values, valid_from=meeting.held_on),
-        )
+        move_seat_start(session, actor=actor, seat_id=seat.id, day=meeting.held_on)
 
 
 def record_held_meeting(
