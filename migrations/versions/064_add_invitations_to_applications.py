@@ -1,6 +1,6 @@
 """add invitations to applications.
 
-Revision: 063, after 062
+Revision: 064, after 063
 """
 
 from __future__ import annotations
@@ -8,8 +8,8 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "063"
-down_revision = "062"
+revision = "064"
+down_revision = "063"
 branch_labels = None
 depends_on = None
 
