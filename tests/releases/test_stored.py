@@ -178,7 +178,7 @@ def opened(app: Flask) -> dict[str, TestResponse]:
     """Open every page as somebody who may, or else as nobody; return the answers by address."""
     signed_in, answers = [*everybody(app), (None, app.test_client())], {}
     for address in samples.addresses(app):
-        door = app.view_functions[address.endpoint].permission  # test_permissions.py tries it
+        door = app.view_functions[address.endpoint].permission  # test_rights.py tries it
         missing = False
         for actor, client in signed_in:
             # What is not there for the office can only be an applicant's own.

@@ -24,8 +24,8 @@ def sees_others(actor: Actor | None, obj: object | None) -> bool:
     )
 
 
-# A chair of a group prepares as its members do; which group it is ``in_its_group`` looks at.
-group_seat = has_role(Role.MEMBER, Role.CHAIR, Role.VICE_CHAIR, Role.SUBSTITUTE)
+# Every seat in a preparatory group gives this role; ``in_its_group`` checks which group.
+group_seat = has_role(Role.MEMBER)
 
 
 def handed_over(actor: Actor | None, obj: object | None) -> bool:

@@ -6,7 +6,7 @@ from datetime import date
 from typing import Any, TypeVar
 
 import flask
-from flask import Blueprint, g, render_template, request, url_for
+from flask import Blueprint, abort, g, render_template, request, url_for
 from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Session
 
@@ -157,12 +157,10 @@ def settings() -> ViewResponse:
     left_out = dict.fromkeys(set(SETTINGS).difference(*groups.values()))
     form = forms.SettingsForm.with_fields(left_out, obj=domain.as_written(charter))
     may_manage = require_actor().may(domain.MANAGE_ASSOCIATION)
-    if (
-        may_manage
-        and form.validate_on_submit()
-        and form.run_service(
-            services.change_settings, actor=require_actor(), charter=form.to_charter(charter)
-        )
+    if form.is_submitted() and not may_manage:
+        abort(403)
+    if form.validate_on_submit() and form.run_service(
+        services.change_settings, actor=require_actor(), charter=form.to_charter(charter)
     ):
         return flash_and_redirect("Inställningarna är sparade.", "association.settings")
     return form.render(

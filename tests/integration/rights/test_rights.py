@@ -1,0 +1,161 @@
+"""Every GET and POST route lets in exactly those whom table.toml names, on real objects."""
+
+import sqlite3
+import tomllib
+from contextlib import closing
+from datetime import datetime
+from itertools import product
+from pathlib import Path
+
+import pytest
+from flask.testing import FlaskClient
+
+from app import create_app
+from app.devtools.demo import loading
+from app.kernel.core import clock
+from app.kernel.core.actor import is_signed_in, permission
+from app.kernel.database import db
+from app.kernel.http.authz import current_actor
+from tests.conftest import prepare, settings_for
+from tests.integration.rights import objects
+from tests.integration.rights.people import INVOLVED, STRANGERS, add_strangers, find_user
+from tests.integration.rights.test_missing_objects import invent_address
+from tests.support import demonstration
+from tests.support.people import sign_in
+
+TODAY = datetime(2026, 12, 26, 10, 5, tzinfo=clock.STOCKHOLM)
+LOGIN, FORBIDDEN, MISSING = 401, 403, 404
+TABLE = tomllib.loads((Path(__file__).parent / "table.toml").read_text())
+# No object here reaches these routes, so a refusal must come before the object is looked for.
+WITHOUT_OBJECT = set(TABLE.pop("without_object")["routes"].split())
+
+
+def read_table():
+    """Return the words of the table for each (endpoint, method); "" stands for both methods."""
+    words = {}
+    for blueprint, rows in TABLE.items():
+        for who, names in rows.items():
+            for name, _, method in (route.partition(":") for route in names.split()):
+                key = (name if name == blueprint == "health" else f"{blueprint}.{name}"), method
+                assert key not in words, key
+                words[key] = set(who.split())
+    return words
+
+
+def list_routes(app):
+    return {
+        (rule.endpoint, method): rule
+        for rule in app.url_map.iter_rules()
+        for method in sorted(rule.methods & {"GET", "POST"})
+        if rule.endpoint != "static"
+    }
+
+
+class Trial:
+    """The demonstration with everybody signed in. What a request changes is undone."""
+
+    def __init__(self, app, connection, snapshot):
+        self.app, self.connection, self.snapshot = app, connection, snapshot
+        self.words = read_table()
+        with app.app_context(), db.new_session() as session:
+            loading.load(session)
+            objects.add_missing_objects(session)
+            users = add_strangers(session)
+            users |= {word: find_user(session, key) for word, key in INVOLVED.items()}
+            self.clients = {
+                name: FlaskClient(app, use_cookies=True) for name in (*users, "anonymous")
+            }
+            for name, user in users.items():
+                sign_in(session, self.clients[name], user)
+            self.addresses = objects.list_addresses(app, session)
+        self.actors = {name: self._read_actor(name) for name in STRANGERS}
+        connection.backup(snapshot)
+        self.version = self._read_version()
+
+    def _read_actor(self, name):
+        with self.clients[name] as client:
+            client.get("/mitt-konto")
+            return current_actor()
+
+    def _read_version(self):
+        return self.connection.execute("PRAGMA data_version").fetchone()
+
+    def ask(self, who, method, path, form):
+        """Return the status, with a redirect to the login as 401."""
+        with self.clients[who].open(path, method=method, data=form) as response:
+            is_login = (response.location or "").startswith("/logga-in")
+        if self._read_version() != self.version:
+            self.snapshot.backup(self.connection)
+            self.version = self._read_version()
+        return LOGIN if is_login else response.status_code
+
+    def find_faults(self, endpoint, method, rule):
+        words = self.words.get((endpoint, method)) or self.words[endpoint, ""]
+        required = self.app.view_functions[endpoint].permission
+        if "anyone" in words:
+            return [] if required.allows(None) else [f"{endpoint} {method}: needs a login"]
+        paths = self.addresses.get(endpoint) or [invent_address(rule)]
+        forms = objects.FORMS.get(endpoint, [{}]) if method == "POST" else [None]
+        requests = list(product(paths, forms))
+        refusals = {LOGIN, FORBIDDEN} if endpoint in WITHOUT_OBJECT else {LOGIN, FORBIDDEN, MISSING}
+
+        def find_way_in(who, candidates):
+            answers = ((self.ask(who, method, *request), request) for request in candidates)
+            return next((answer for answer in answers if answer[0] not in refusals), (None, None))
+
+        allowed = [name for name, own in STRANGERS.items() if own & words]
+        faults = []
+        for who in (*allowed, *sorted(words & INVOLVED.keys())):
+            status, request = find_way_in(who, requests)
+            if status is None or status >= 500:
+                faults.append(f"{endpoint} {method}: {who} gets {status or 'nowhere'}")
+            else:
+                requests.sort(key=lambda other, request=request: other != request)
+        for who in (name for name in STRANGERS if name not in allowed):
+            # Whoever the route's own check turns away is turned away from every object alike.
+            is_admitted = required.allows(self.actors[who])
+            status, request = find_way_in(who, requests if is_admitted else requests[:1])
+            if status is not None:
+                faults.append(f"{endpoint} {method}: {who} is let in ({status} at {request})")
+        return faults
+
+
+@pytest.fixture(scope="module")
+def trial(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("rights")
+    url, file = demonstration.empty_file(folder)
+    app = create_app(settings_for(url, folder))
+    prepare(app)
+    app.config["WTF_CSRF_METHODS"] = set()
+    (folder / "files").mkdir()
+    with (
+        clock.frozen_at(TODAY),
+        closing(sqlite3.connect(file)) as connection,
+        closing(sqlite3.connect(":memory:")) as snapshot,
+    ):
+        yield Trial(app, connection, snapshot)
+    app.extensions["engine"].dispose()
+
+
+def test_the_table_names_every_route_and_nothing_else(app):
+    words, routes = read_table(), list_routes(app)
+    assert [key for key in routes if key not in words and (key[0], "") not in words] == []
+    assert {endpoint for endpoint, _ in words} | WITHOUT_OBJECT == {key[0] for key in routes}
+    known = {"anyone", *INVOLVED}.union(*STRANGERS.values())
+    assert set().union(*words.values()) <= known
+
+
+@pytest.mark.slow
+def test_every_route_lets_in_those_of_the_table_and_nobody_else(trial, monkeypatch):
+    routes = list_routes(trial.app)
+    faults = [fault for key, rule in routes.items() for fault in trial.find_faults(*key, rule)]
+    assert faults == [], "\n".join(faults)
+
+    # The same test finds a route that is opened too far, and an object that is not checked.
+    key = "registry.close_case", "POST"
+    opened = permission("test.opened", is_signed_in)
+    monkeypatch.setattr(trial.app.view_functions[key[0]], "permission", opened)
+    assert trial.find_faults(*key, routes[key])
+    key = "applications.workspace", "GET"
+    monkeypatch.setattr(type(opened), "allows", lambda _self, actor, _obj=None: actor is not None)
+    assert any("another applicant" in fault for fault in trial.find_faults(*key, routes[key]))
