@@ -67,7 +67,9 @@ from app.site.dashboard import wiring as dashboard
 from app.site.imports import wiring as imports
 from app.site.personal_data import wiring as personal_data
 from app.site.public import wiring as public
+from app.site.record_requests import wiring as record_requests
 from app.site.search import wiring as search
+from app.site.web_register import wiring as web_register
 
 # The order is visible: subscribers to a hook, such as the panels of a page, are called in it.
 PACKAGES = (
@@ -122,6 +124,8 @@ PACKAGES = (
     archive,
     dashboard,
     personal_data,
+    record_requests,
+    web_register,
     search,
     imports,
 )

@@ -63,6 +63,7 @@ RECORD = FilePart(
     left={
         "struck_at": _STRUCK,
         "moved_in": Omitted("told by the register where the file is read"),
+        "is_public": Omitted("an authority chooses what its own register shows"),
         "serial": Omitted("given by the register where the file is read"),
         "registered_at": Omitted("given by the register where the file is read"),
         "registered_by": Omitted("given by the register where the file is read"),

@@ -82,6 +82,8 @@ class Record(Base):
     confidentiality_marked_on: Mapped[date | None]
     moved_in: Mapped[bool] = mapped_column(default=False)  # first registered elsewhere: never late
     struck_at: Mapped[datetime | None]  # as a case's
+    # Klubba worded the content, or the office has approved it for the public register.
+    is_public: Mapped[bool] = mapped_column(default=False)
 
     case: Mapped[Case] = relationship()
     files: Mapped[list[RecordFile]] = relationship(order_by="RecordFile.id")
@@ -117,6 +119,6 @@ append_only(
 )
 append_only(
     Record,
-    mutable=(*_MARK, "direction", "dated", "counterpart", "content", "struck_at"),
+    mutable=(*_MARK, "direction", "dated", "counterpart", "content", "struck_at", "is_public"),
 )
 append_only(RecordFile)

@@ -289,10 +289,12 @@ def register_record(
     counterpart: str = "",
     file_version_ids: Sequence[int] = (),
     moved_in: bool = False,
+    is_public: bool = False,
 ) -> Record:
     """Register a record in a case with its statutory facts and files (rule O2); dated today.
 
-    What is ``moved_in`` was registered elsewhere first, and is not late here.
+    What is ``moved_in`` was registered elsewhere first, and is not late here. Set ``is_public``
+    only for a content without typed words: the public register shows it unreviewed.
 
     Raises:
         DomainError: on ``dated``, ``counterpart`` or ``content``.
@@ -301,9 +303,11 @@ def register_record(
     today = clock.today()
     facts = domain.RecordFacts(direction, dated or today, counterpart.strip(), content.strip())
     domain.check_record(facts, today=today)
-    return _register(
+    record = _register(
         session, actor, queries.case(session, case_id), facts, file_version_ids, moved_in=moved_in
     )
+    record.is_public = is_public
+    return record
 
 
 def register_document(
@@ -320,6 +324,7 @@ def register_document(
     direction: domain.RecordDirection = domain.RecordDirection.INTERNAL,
     dated: date | None = None,
     counterpart: str = "",
+    is_public: bool = False,
 ) -> FileVersion:
     """Render and store a document, and register it as ``content`` in a case."""
     made = files.render_and_store(
@@ -334,6 +339,7 @@ def register_document(
         dated=dated,
         counterpart=counterpart,
         file_version_ids=[made.id],
+        is_public=is_public,
     )
     return made
 
@@ -384,6 +390,7 @@ def register_decision(
     facts = domain.RecordFacts(domain.RecordDirection.INTERNAL, meeting_on, body_name, content)
     files = () if file_version_id is None else (file_version_id,)
     record = _register(session, actor, queries.case(session, case_id), facts, files)
+    record.is_public = True
     session.flush()
     return record
 

@@ -305,6 +305,7 @@ class _Sending:
                 dated=dated,
                 counterpart=_names(own),
                 content=f"Protokollsutdrag {self.extract.paragraphs}, expedierat {how}",
+                is_public=True,
                 file_version_ids=[self.extract.file_version_id],
             )
 

@@ -17,6 +17,7 @@ from app.devtools.demo import (
     earlier_years,
     following_goals,
     paying,
+    public_records,
     reporting,
 )
 from app.devtools.demo.applications import VAGEN_VIDARE_MET
@@ -53,6 +54,7 @@ def load(session: Session) -> None:
     following_goals.follow_goals(cast, today)
     annual.account_for_the_year(player)
     asking.show_to_everybody(session, office)
+    public_records.answer_a_request(session, office, today)
     player.mail_has_left()
 
 

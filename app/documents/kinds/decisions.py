@@ -136,6 +136,30 @@ DELEGATIONSBESLUT = DocumentKind(
 )
 
 
+UTLAMNANDEBESLUT = DocumentKind(
+    path="records/utlamnandebeslut.docx",
+    title="Beslut om utlämnande av allmän handling",
+    about=Metadata(keywords=("allmän handling", "{dnr}"), subject="{dokumenttyp}"),
+    fields={
+        **COMMON_FIELDS,
+        "beteckning": expected("Delegationsbeslutets nummer eller styrelsens paragraf."),
+        "beslutsdag": expected("”3 februari 2017”."),
+        "beslutsfattare": expected("”Maj Lindell, förbundschef” eller ”Styrelsen”."),
+        "stod": optional("Stödet för ett delegationsbeslut."),
+        "inkom": expected("Dagen då begäran kom in."),
+        "begaran": prose("Det som har begärts."),
+        "att": lines("Beslutets att-satser utan ordet ”att”.", Empty.GAP),
+        "bestammelse": expected("Bestämmelsen som avslaget stöder sig på."),
+        "skal": prose("Skälen för beslutet."),
+        "overklagande": lines("Hur beslutet överklagas till kammarrätten.", Empty.GAP),
+    },
+    required=(
+        *("rubrik", "dnr", "beslutsdag", "beslutsfattare", "att.text"),
+        *("bestammelse", "skal.stycke", "overklagande.text"),
+    ),
+)
+
+
 PER_CAPSULAM = DocumentKind(
     path="per_capsulam/per_capsulam.docx",
     title="Beslut per capsulam",
@@ -313,4 +337,5 @@ KINDS = (
     ANSLAGSTID,
     OMEDELBAR_JUSTERING,
     RATTELSE,
+    UTLAMNANDEBESLUT,
 )

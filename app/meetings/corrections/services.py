@@ -211,6 +211,7 @@ def _register(
             actor=actor,
             case_id=case_id,
             content=f"{title(kept.number)} av {name} den {meeting.day.text}",
+            is_public=True,
             file_version_ids=[kept.file_version_id],
         )
     said = f"rättade {name}: ”{kept.was}” ska vara ”{kept.should_be}”"

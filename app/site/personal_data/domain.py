@@ -288,6 +288,11 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         Held("outbox_message", "recipient", {"heading": "Brev", "sent_at": "Skickat"}),
         Held("dispatch", "address", {"recipient": "Utdrag till", "made_at": "Skickat"}),
         Held("year_sending", "address", {"name": "Till", "sent_on": "Skickat"}, ("year_document",)),
+        Held(
+            "record_request",
+            "email",
+            {"subject": "Begärde ut", "received_on": "Inkom", "reply_note": "Svar till"},
+        ),
         Held("notice_subscription", "email", {"asked_at": "Bad om nya beslut med e-post"}),
     ),
     "Egna anteckningar och val": (

@@ -215,6 +215,7 @@ class Charter:
     interim_report: bool = True  # whether the year has a delårsrapport
     equity_percent: int = 20  # rule EQ: of the year's contributions
     case_pattern: str = "{year}/{serial:04d}"  # rule O9
+    register_on_web: bool = False  # no law demands it
     appeal_text: str = APPEAL_TEXT  # rule F28
     appeal_court: str = ""  # name and address, in lines; which one depends on where the seat is
     decisions_by_mail: bool = True  # whether everybody may ask for the notices by mail

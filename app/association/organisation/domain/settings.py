@@ -105,6 +105,7 @@ BY_HEADING = {
     },
     "Diarium": {
         "case_pattern": SettingDescription("Så skrivs ärendenummer", "Diarieplanen"),
+        "register_on_web": SettingDescription("Diariet publiceras på webben", _CHOICE),
     },
     "Inloggning": {
         "login_second_factor": SettingDescription("Tvåstegsinloggning", _CHOICE),

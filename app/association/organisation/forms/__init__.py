@@ -553,6 +553,10 @@ class SettingsForm(InlineConflictForm):
         limit=60,
         description="{nummer} är löpnumret, {år} året. {nummer:4} ger fyra siffror och {år:2} två.",
     )
+    register_on_web = BooleanField(
+        _called("register_on_web"),
+        description="Utan filer. Det som någon har skrivit visas först när kansliet har valt det.",
+    )
     term_years = _count("term_years")
     term_starts = TextField(
         _called("term_starts"),

@@ -100,6 +100,7 @@ def prove_posting(
         case_id=minutes.case_id,
         dated=posting.posted_on,
         content=f"Bevis om anslag {minutes.paragraphs}, {posting.notice_board.name}",
+        is_public=True,
     ).id
 
 
@@ -136,6 +137,7 @@ def prove_closing(
         case_id=minutes.case_id,
         dated=down_on,
         content=f"Bevis om anslagstid {minutes.paragraphs}, {posting.notice_board.name}",
+        is_public=True,
     ).id
 
 

@@ -70,6 +70,7 @@ def send_out(
         actor=actor,
         case_id=case_id,
         content=f"{paper.title}, förslag för samråd",
+        is_public=True,
         direction=RecordDirection.OUT,
         counterpart=join_words(one.name for one in members),
         file_version_ids=[file.id],

@@ -145,6 +145,7 @@ def _ask(
         filename=f"{context['rubrik']}, {member.name}.docx",
         case_id=db.or_404(found.case_id),
         content=f"{context['rubrik']}: {format_kronor(ore)}",
+        is_public=True,
         direction=RecordDirection.OUT,
         counterpart=member.name,
     )

@@ -405,6 +405,7 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
             dated=meeting.held_on,
             counterpart=meeting.body.name,
             content=f"Rapport från {meeting.body.name} {meeting.held_on.isoformat()}",
+            is_public=True,
             file_version_ids=[version.id],
         )
     _note(session, actor, meeting, "report", "gjorde rapporten från gruppens möte")

@@ -287,6 +287,7 @@ def _record(
         direction=RecordDirection.OUT,
         counterpart=f"{recipients} sammankallade",
         content=f"{domain.SUMMONS_WORDS[kind]}, sammanträde {meeting.day.text}",
+        is_public=True,
         file_version_ids=tuple(dict.fromkeys([file.id, *annexes])) if file else (),
     )
     return sent

@@ -232,6 +232,7 @@ def _register(
         case_id=facts.case_id,
         dated=max(one.attested_on for one in version.attestations),
         content=f"Protokoll {facts.span}, justerat",
+        is_public=True,
         file_version_ids=[version.file_version_id],
     )
     clauses = _signed_clauses(version)
@@ -380,6 +381,7 @@ def make_extract(
         filename=extract_filename(held.day, numbers),
         case_id=held.case_id,
         content=f"Protokollsutdrag {span}",
+        is_public=True,
     )
     made = Extract(
         minutes_version_id=version.id,

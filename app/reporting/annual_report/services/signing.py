@@ -186,6 +186,7 @@ def make_final(session: Session, actor: Actor | None, found: YearDocument) -> No
         actor=actor,
         case_id=db.or_404(found.case_id),
         content=f"{found.title}, {'underskriven' if found.signatures else 'fastställd'}",
+        is_public=True,
         file_version_ids=[found.final.id],
     )
     sealing.request_pdf(session, source=found.final, sealed=True)

@@ -109,6 +109,7 @@ def _beside(session: Session, today: date) -> dict[str, Any]:
             if one.party_type is kind
         ],
         "by_mail": organisation.charter(session).decisions_by_mail,
+        "register_on_web": organisation.charter(session).register_on_web,
     }
 
 

@@ -70,7 +70,13 @@ LISTS = {
     SAMMANTRADESPLAN,
     UPPDRAGSLISTA,
 }
-ONLY_IN_WORD = {KINDS["rekvisition"], KINDS["medlemsbidrag"], KOMPLETTERING, TJANSTESKRIVELSE}
+ONLY_IN_WORD = {
+    KINDS["utlamnandebeslut"],
+    KINDS["rekvisition"],
+    KINDS["medlemsbidrag"],
+    KOMPLETTERING,
+    TJANSTESKRIVELSE,
+}
 EMPTY: dict[str, Any] = {"forbund": {}, "tid": {}}
 every_page = pytest.mark.parametrize(
     "name", [n for n, kind in KINDS.items() if kind not in LISTS | ONLY_IN_WORD]

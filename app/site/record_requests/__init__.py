@@ -1,0 +1,1 @@
+"""Requests for public records: the answer, the written decision and the appeal."""

@@ -1,0 +1,118 @@
+"""Requests, the records that they are about, and the decisions in their cases."""
+
+from collections.abc import Collection, Sequence
+
+from sqlalchemy import ColumnElement, Select, or_, select
+from sqlalchemy.orm import Session, contains_eager, selectinload
+
+from app.association.register import queries as register
+from app.association.register.models import Case, Record, RecordFile
+from app.decisions.delegated import queries as delegated
+from app.kernel.database import db, text_search
+from app.kernel.text import search_terms
+from app.meetings.minutes.models import Paragraph
+from app.site.record_requests.domain import Decision
+from app.site.record_requests.models import RecordRequest, RequestedRecord
+
+MAX_HITS = 50
+_IS_WAITING = or_(
+    RecordRequest.outcome.is_(None),
+    RecordRequest.decision_asked_on.is_not(None),
+    RecordRequest.appealed_on.is_not(None),
+)
+
+
+def get_request(session: Session, request_id: int, *, lock: bool = False) -> RecordRequest:
+    """Return a request; raises NotFound."""
+    return db.or_404(session.get(RecordRequest, request_id, with_for_update=lock or None))
+
+
+def find_request_of_case(session: Session, case_id: int) -> RecordRequest | None:
+    return session.scalar(select(RecordRequest).filter_by(case_id=case_id))
+
+
+def list_requests(session: Session) -> Sequence[RecordRequest]:
+    """Return those that wait first, then the newest."""
+    order = (_IS_WAITING.desc(), RecordRequest.received_on.desc(), RecordRequest.id.desc())
+    return session.scalars(select(RecordRequest).order_by(*order)).all()
+
+
+def list_waiting(session: Session) -> Sequence[RecordRequest]:
+    statement = select(RecordRequest).where(_IS_WAITING).order_by(RecordRequest.id)
+    return session.scalars(statement).all()
+
+
+def find_last_court(session: Session) -> str:
+    named = select(RecordRequest.court).where(RecordRequest.court != "")
+    return session.scalar(named.order_by(RecordRequest.id.desc()).limit(1)) or ""
+
+
+def _select_records(*conditions: ColumnElement[bool]) -> Select[Record]:
+    return (
+        select(Record)
+        .join(Record.case)
+        .where(Record.struck_at.is_(None), *conditions)
+        .options(
+            contains_eager(Record.case),
+            selectinload(Record.files).joinedload(RecordFile.file_version),
+        )
+        .order_by(Record.dated.desc(), Record.id.desc())
+    )
+
+
+def _is_listed(request_id: int) -> ColumnElement[bool]:
+    return Record.id.in_(select(RequestedRecord.record_id).filter_by(request_id=request_id))
+
+
+def list_records(session: Session, request_id: int) -> Sequence[Record]:
+    return session.scalars(_select_records(_is_listed(request_id))).all()
+
+
+def list_unlisted(session: Session, request_id: int, ids: Collection[int]) -> Sequence[Record]:
+    return session.scalars(_select_records(Record.id.in_(ids), ~_is_listed(request_id))).all()
+
+
+def search_records(session: Session, request: RecordRequest, text: str) -> Sequence[Record]:
+    """Return the records that match a text or have a number, without those already listed."""
+    others = (Record.case_id != request.case_id, ~_is_listed(request.id))
+    case_number, _, serial = text.strip().rpartition("-")
+    if serial.isdecimal() and len(serial) < len("10000") and case_number:
+        numbered = (Case.number == case_number, Record.serial == int(serial))
+        if records := session.scalars(_select_records(*others, *numbered)).all():
+            return records
+    columns = (Case.number, Case.heading, Record.content, Record.counterpart)
+    matches = [
+        text_search.contains_any_spelling(session, word, *columns)
+        for word in search_terms.split_query(register.sought(session, text))
+    ]
+    if not matches:
+        return []
+    return session.scalars(_select_records(*others, *matches).limit(MAX_HITS)).all()
+
+
+def list_decisions(session: Session, case_id: int) -> list[Decision]:
+    """Return the delegated decisions and the signed §§ of a case, the newest first."""
+    decisions = [
+        Decision(
+            f"delegated:{decision.id}",
+            decision.label,
+            decision.decided_on,
+            decision.decided_by,
+            decision.ground,
+            tuple(decision.clauses),
+        )
+        for decision in delegated.of_case(session, case_id)
+    ]
+    signed = select(Paragraph, Record).join(Record, Record.id == Paragraph.record_id)
+    decisions += [
+        Decision(
+            f"paragraph:{paragraph.id}",
+            record.content,
+            record.dated,
+            record.counterpart,
+            "",
+            tuple(clause.text for clause in paragraph.clauses),
+        )
+        for paragraph, record in session.execute(signed.where(Paragraph.case_id == case_id))
+    ]
+    return sorted(decisions, key=lambda decision: decision.decided_on, reverse=True)

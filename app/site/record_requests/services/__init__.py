@@ -1,0 +1,174 @@
+"""Receiving a request and finding its records; what the answer and the decision share."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from datetime import date
+from typing import TYPE_CHECKING
+
+from sqlalchemy import delete
+from sqlalchemy.orm import Session
+
+from app.association.register import services as register
+from app.association.register.domain import CaseState, RecordDirection
+from app.documents.files import services as files
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
+from app.kernel.mail import outbox
+from app.site.record_requests import domain, queries
+from app.site.record_requests.domain import Outcome, Step, Upload
+from app.site.record_requests.models import RecordRequest, RequestedRecord
+
+if TYPE_CHECKING:
+    from app.association.register.models import Record
+    from app.documents.files.models import FileVersion
+
+log = audit_log.Recorder("record_request")
+
+
+def receive_request(
+    session: Session,
+    *,
+    actor: Actor,
+    received_on: date,
+    subject: str,
+    name: str = "",
+    email: str = "",
+    reply_note: str = "",
+    uploads: Sequence[Upload] = (),
+) -> RecordRequest:
+    """Open a case for a request. Neither name nor purpose is needed (TF 2 kap. 18 §)."""
+    domain.check_day(received_on, field="received_on", today=clock.today())
+    case = register.open_case(
+        session, actor=actor, heading=domain.HEADING, responsible_id=actor.person_id
+    )
+    session.flush()
+    record = register.register_record(
+        session,
+        actor=actor,
+        case_id=case.id,
+        direction=RecordDirection.IN,
+        dated=received_on,
+        counterpart=name or "Anonym",
+        content=domain.HEADING,
+        file_version_ids=[file.id for file in store_uploads(session, actor, uploads)],
+        is_public=True,
+    )
+    session.flush()
+    request = RecordRequest(
+        case=case,
+        record_id=record.id,
+        received_on=received_on,
+        subject=subject,
+        email=email,
+        reply_note=reply_note,
+    )
+    session.add(request)
+    session.flush()
+    return request
+
+
+def add_records(
+    session: Session, *, actor: Actor, request_id: int, record_ids: Collection[int]
+) -> None:
+    request = queries.get_request(session, request_id, lock=True)
+    for record in queries.list_unlisted(session, request.id, record_ids):
+        session.add(RequestedRecord(request_id=request.id, record_id=record.id))
+        sentence = f"lade till handling {format_number(record)} i begäran"
+        log(session, actor, request.case, "add_record", sentence)
+
+
+def remove_record(session: Session, *, actor: Actor, request_id: int, record_id: int) -> None:
+    request = queries.get_request(session, request_id, lock=True)
+    for record in queries.list_records(session, request.id):
+        if record.id == record_id:
+            link = {"request_id": request.id, "record_id": record_id}
+            session.execute(delete(RequestedRecord).filter_by(**link))
+            sentence = f"tog bort handling {format_number(record)} ur begäran"
+            log(session, actor, request.case, "remove_record", sentence)
+
+
+def withdraw_request(session: Session, *, actor: Actor, request_id: int) -> None:
+    """Record that the requester no longer wants the answer, or the decision, that is waited for."""
+    request = queries.get_request(session, request_id, lock=True)
+    if not {Step.ANSWER, Step.DECIDE} & set(request.steps):
+        raise DomainError("record_request.nothing_waiting")
+    request.outcome = request.outcome or Outcome.WITHDRAWN
+    request.decision_asked_on = None
+    log(session, actor, request.case, "withdraw", "registrerade att begäran är återtagen")
+    update_case(session, actor, request)
+
+
+def format_number(record: Record) -> str:
+    return f"{record.case.number}-{record.serial}"
+
+
+def store_uploads(session: Session, actor: Actor, uploads: Sequence[Upload]) -> list[FileVersion]:
+    media_types = [files.detect_incoming_type(*upload) for upload in uploads]
+    return [
+        files.store(
+            session,
+            actor=actor,
+            kind="handling",
+            title=domain.HEADING,
+            filename=upload.filename,
+            media_type=media_type,
+            content=upload.content,
+        )
+        for upload, media_type in zip(uploads, media_types, strict=True)
+    ]
+
+
+def register_in_case(
+    session: Session,
+    actor: Actor,
+    request: RecordRequest,
+    direction: RecordDirection,
+    content: str,
+    *,
+    attached: Sequence[FileVersion] = (),
+    dated: date | None = None,
+    counterpart: str = domain.REQUESTER,
+) -> None:
+    """Register a record with a fixed wording, and open or close the case to match the request."""
+    register.register_record(
+        session,
+        actor=actor,
+        case_id=request.case_id,
+        direction=direction,
+        dated=dated,
+        counterpart=counterpart,
+        content=content,
+        file_version_ids=[file.id for file in attached],
+        is_public=True,
+    )
+    update_case(session, actor, request)
+
+
+def update_case(session: Session, actor: Actor, request: RecordRequest) -> None:
+    """Keep the case open exactly while the request waits for something."""
+    is_open = request.case.state is CaseState.OPEN
+    if request.steps and not is_open:
+        register.reopen_case(session, actor=actor, case_id=request.case_id)
+    elif is_open and not request.steps:
+        register.close_case(session, actor=actor, case_id=request.case_id)
+
+
+def send_email(
+    session: Session,
+    request: RecordRequest,
+    heading: str,
+    body: str,
+    attached: Sequence[FileVersion],
+) -> None:
+    outbox.queue_mail(
+        session,
+        recipient=request.email,
+        heading=f"{heading}, dnr {request.case.number}",
+        body=body,
+        subject_type=RecordRequest.__tablename__,
+        subject_id=request.id,
+        attachments=[outbox.to_attachment(file) for file in attached],
+    )

@@ -1,0 +1,121 @@
+"""The office's answer to a request, and what it is reminded of before records go out."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.register.domain import RecordDirection
+from app.documents.files import services as files
+from app.documents.screening import queries as screening_queries
+from app.documents.screening import services as screening
+from app.documents.screening.services.scanning import scan_file, scan_stored_file
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.text import sensitive
+from app.kernel.text.sensitive import SensitiveFinding
+from app.site.record_requests import documents, domain, queries, services
+from app.site.record_requests.domain import Answer, Delivery, Upload
+
+if TYPE_CHECKING:
+    from app.association.register.models import Record
+    from app.site.record_requests.models import RecordRequest
+
+_HEADING = "Svar på begäran om allmän handling"
+
+
+def list_findings(record: Record) -> list[SensitiveFinding]:
+    """Return a record's secrecy marks, and what its files hold that may have to stay inside."""
+    where = f"Handling {services.format_number(record)}"
+    provision = record.confidentiality_provision or record.case.confidentiality_provision
+    findings = list(sensitive.secrecy_findings(provision, place=f"record:{record.id}", where=where))
+    for link in record.files:
+        findings += scan_stored_file(link.file_version.sha256, link.file_version.media_type, where)
+    return findings
+
+
+def answer_request(
+    session: Session,
+    *,
+    actor: Actor,
+    request_id: int,
+    answer: Answer,
+    uploads: Sequence[Upload] = (),
+    release_reason: str = "",
+) -> None:
+    """Register the answer, and send it if it goes by e-mail. A request can be answered again.
+
+    ``uploads`` are masked copies, or records that are not in the register.
+    """
+    request = queries.get_request(session, request_id, lock=True)
+    listed = queries.list_records(session, request.id)
+    listed_ids = frozenset(record.id for record in listed)
+    if not answer.record_ids <= listed_ids:
+        raise NotFound
+    domain.check_answer(answer, listed_ids=listed_ids, has_uploads=bool(uploads))
+    given = [record for record in listed if record.id in answer.record_ids]
+    if answer.delivery is Delivery.EMAIL:
+        _check_attachments(given, uploads)
+        findings = list(_scan_email(request, answer, given, uploads))
+        screening.approve_findings(session, actor=actor, findings=findings, reason=release_reason)
+        if unapproved := screening_queries.list_unapproved_findings(session, findings):
+            names = "; ".join(finding.description for finding in unapproved)
+            raise DomainError("record_request.unapproved", field="release_reason", findings=names)
+
+    request.outcome, request.answered_on = answer.outcome, clock.today()
+    request.email = answer.email
+    request.provision = answer.provision if answer.outcome.withholds else ""
+    if not answer.outcome.withholds:
+        request.decision_asked_on = None
+    numbers = [services.format_number(record) for record in given]
+    text = documents.build_answer(session, request, answer, numbers)
+    copies = services.store_uploads(session, actor, uploads)
+    letter = files.store(
+        session,
+        actor=actor,
+        kind="handling",
+        title=_HEADING,
+        filename=f"Svar {clock.today()}.txt",
+        media_type="text/plain",
+        content=text.encode("utf-8-sig"),
+    )
+    label = domain.OUTCOME_LABELS[answer.outcome].lower()
+    facts = {"outcome": answer.outcome, "delivery": answer.delivery, "records": numbers}
+    services.log(session, actor, request.case, "answer", f"besvarade begäran: {label}", **facts)
+    services.register_in_case(
+        session, actor, request, RecordDirection.OUT, _HEADING, attached=[letter, *copies]
+    )
+    if answer.delivery is Delivery.EMAIL:
+        whole = [link.file_version for record in given for link in record.files]
+        services.send_email(session, request, _HEADING, text, [*whole, *copies])
+
+
+def _check_attachments(given: Sequence[Record], uploads: Sequence[Upload]) -> None:
+    on_paper = [record for record in given if not record.files]
+    if on_paper and not uploads:
+        number = services.format_number(on_paper[0])
+        raise DomainError("record_request.no_file", field="file", number=number)
+    size = sum(link.file_version.size for record in given for link in record.files)
+    if size + sum(len(upload.content) for upload in uploads) > domain.MAX_ATTACHED_MB * 1024**2:
+        raise DomainError("record_request.too_large", field="delivery")
+
+
+def _scan_email(
+    request: RecordRequest, answer: Answer, given: Sequence[Record], uploads: Sequence[Upload]
+) -> Iterator[SensitiveFinding]:
+    """Yield findings whose approval holds for this request and this address only."""
+    findings = [finding for record in given for finding in list_findings(record)]
+    findings += sensitive.scan_text(answer.message, place="message", where="Meddelandet")
+    for number, upload in enumerate(uploads, start=1):
+        sha256 = hashlib.sha256(upload.content).hexdigest()
+        findings += [
+            screening_queries.to_file_finding(sha256, f"Bifogad fil {number}", *row)
+            for row in scan_file(upload.content, files.detect_incoming_type(*upload))
+        ]
+    for finding in findings:
+        yield replace(finding, place=f"request:{request.id}:{answer.email}:{finding.place}")

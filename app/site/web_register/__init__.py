@@ -1,0 +1,1 @@
+"""The register on the web: what everybody may read of each record."""

@@ -1,0 +1,58 @@
+"""What the register shows of a record to everybody (OSL 5 kap. 2 §). Pure."""
+
+from collections.abc import Set as AbstractSet
+from datetime import date
+from typing import NamedTuple
+
+from app.association.register.domain import DIRECTION_WORDS, RecordDirection
+from app.kernel.text.sensitive import personal_number_spans
+
+
+class RegisterRow(NamedTuple):
+    """A record as the office has it. ``applicant`` is the organisation that applied in its case."""
+
+    id: int
+    case_number: str
+    serial: int
+    dated: date
+    direction: RecordDirection
+    counterpart: str
+    content: str
+    is_public: bool
+    is_marked: bool
+    applicant: str | None
+
+    @property
+    def number(self) -> str:
+        return f"{self.case_number}-{self.serial}"
+
+    @property
+    def obstacle(self) -> str:
+        """Why only number and date can be shown, whatever the office ticks; or nothing."""
+        if self.is_marked:
+            return "Sekretess"
+        has_number = personal_number_spans(self.content) or personal_number_spans(self.counterpart)
+        return "Personnummer" if has_number else ""
+
+
+class PublicRow(NamedTuple):
+    number: str
+    dated: date
+    direction: str = ""
+    counterpart: str = ""
+    content: str = ""
+
+
+def preview_row(row: RegisterRow, members: AbstractSet[str]) -> PublicRow:
+    """Return the row as it reads once it is public. Any other counterpart may be a person."""
+    is_organisation = row.counterpart in members or row.counterpart == row.applicant
+    counterpart = row.counterpart if is_organisation else ""
+    return PublicRow(
+        row.number, row.dated, DIRECTION_WORDS[row.direction], counterpart, row.content
+    )
+
+
+def to_public_row(row: RegisterRow, members: AbstractSet[str]) -> PublicRow:
+    if row.is_public and not row.obstacle:
+        return preview_row(row, members)
+    return PublicRow(row.number, row.dated)

@@ -1,0 +1,53 @@
+"""A year's records, for the office's review and for everybody."""
+
+from datetime import date
+
+from sqlalchemy import extract, or_, select
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.association.register.models import Case, Record
+from app.funding.applications.models import Application
+from app.kernel.database import db
+from app.site.web_register.domain import PublicRow, RegisterRow, to_public_row
+
+
+def list_years(session: Session) -> list[int]:
+    """Return the years that have records, the latest first."""
+    years = select(extract("year", Record.dated)).where(Record.struck_at.is_(None)).distinct()
+    return sorted(map(int, session.scalars(years)), reverse=True)
+
+
+def list_rows(session: Session, year: int) -> list[RegisterRow]:
+    applicant = select(Application.organisation).where(Application.case_id == Case.id)
+    is_marked = or_(Record.confidentiality_provision != "", Case.confidentiality_provision != "")
+    statement = (
+        select(
+            Record.id,
+            Case.number.label("case_number"),
+            Record.serial,
+            Record.dated,
+            Record.direction,
+            Record.counterpart,
+            Record.content,
+            Record.is_public,
+            is_marked.label("is_marked"),
+            applicant.order_by(Application.id).limit(1).scalar_subquery().label("applicant"),
+        )
+        .join(Record.case)
+        .where(
+            Record.struck_at.is_(None), Record.dated.between(date(year, 1, 1), date(year, 12, 31))
+        )
+        .order_by(Record.dated.desc(), Record.id.desc())
+    )
+    return db.fetch_all(session, RegisterRow, statement)
+
+
+def list_member_names(session: Session) -> frozenset[str]:
+    return frozenset(member.name for member in organisation.members(session))
+
+
+def list_public_rows(session: Session, year: int) -> list[PublicRow]:
+    """Return all that the public page and the exported list get to know."""
+    members = list_member_names(session)
+    return [to_public_row(row, members) for row in list_rows(session, year)]

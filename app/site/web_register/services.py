@@ -1,0 +1,28 @@
+"""Choosing the records whose content everybody may read."""
+
+from collections.abc import Collection
+
+from sqlalchemy.orm import Session
+
+from app.association.register import queries as register
+from app.kernel.core.actor import Actor
+from app.kernel.database import audit_log
+from app.site.web_register import queries
+
+_log = audit_log.Recorder("web_register")
+
+
+def choose_public_records(
+    session: Session, *, actor: Actor, year: int, record_ids: Collection[int]
+) -> None:
+    """Show these of a year's records and hide the others. One with an obstacle is left as it is."""
+    changed_ids = [
+        row.id
+        for row in queries.list_rows(session, year)
+        if not row.obstacle and row.is_public != (row.id in record_ids)
+    ]
+    for record in register.records_among(session, changed_ids):
+        record.is_public = not record.is_public
+        action, verb = ("show", "visade") if record.is_public else ("hide", "dolde")
+        number = f"{record.case.number}-{record.serial}"
+        _log(session, actor, record.case, action, f"{verb} handling {number} i det publika diariet")

@@ -1,0 +1,26 @@
+"""Addresses of requests for public records, the public register and retention."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.site.record_requests.models import RecordRequest
+from app.site.web_register.queries import list_years
+
+
+def _requests(session: Session) -> Iterable[dict[str, Any]]:
+    return [{"record_request_id": key} for key in session.scalars(select(RecordRequest.id))]
+
+
+def _years(session: Session) -> Iterable[dict[str, Any]]:
+    return [{"year": list_years(session)[-1]}]
+
+
+BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
+    **{f"record_requests.{view}": _requests for view in ("show", "answer", "decide", "appeal")},
+    **{f"web_register.{view}": _years for view in ("show", "review", "export")},
+}

@@ -1,0 +1,214 @@
+"""A request for a public record, from the office's form to the court."""
+
+from __future__ import annotations
+
+from datetime import date
+from io import BytesIO
+
+import docx
+import pytest
+from sqlalchemy import select
+
+from app.association.register import queries as register_queries
+from app.association.register import services as register
+from app.association.register.domain import CaseState, Confidentiality
+from app.decisions.delegated import queries as delegated
+from app.documents.files import services as files
+from app.documents.files.models import FileVersion
+from app.kernel.database.storage import get_storage
+from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.services.agenda import add_item
+from app.site.record_requests import domain, queries, routes
+from app.site.record_requests.domain import Outcome, Step
+from app.site.record_requests.models import RecordRequest
+from tests.factories import board, meetings
+
+PATH = "/diarium/utlamnande"
+LAW = "28 kap. 1 § offentlighets- och sekretesslagen"
+BY_EMAIL = {"delivery": "email", "email": "fragar@annat.example"}
+REFUSAL = BY_EMAIL | {"outcome": "refused", "provision": LAW}
+DECISION = BY_EMAIL | {"reasons": "Uppgifterna rör hälsa.", "court": "Kammarrätten i Sundsvall"}
+
+
+@pytest.fixture
+def add_record(db_session, director):
+    case = register.open_case(db_session, actor=director, heading="Lokaler")
+
+    def add(content, text=None):
+        names = {"kind": "handling", "title": content, "filename": f"{content}.txt"}
+        file = text and files.store(
+            db_session, actor=director, media_type="text/plain", content=text.encode(), **names
+        )
+        db_session.flush()
+        record = register.register_record(
+            db_session,
+            actor=director,
+            case_id=case.id,
+            content=content,
+            file_version_ids=[file.id] if file else [],
+        )
+        db_session.flush()
+        return record
+
+    return add
+
+
+@pytest.fixture
+def ask(office, db_session):
+    """Register an anonymous request about some records; return it and its address."""
+
+    def register_request(*records):
+        form = {"subject": "Allt om lokalerna", "received_on": "2017-02-14"}
+        page = office.post(f"{PATH}/ny", data=form).location
+        office.post(f"{page}/handlingar", data={"record_ids": [record.id for record in records]})
+        return db_session.scalars(select(RecordRequest).order_by(-RecordRequest.id)).first(), page
+
+    return register_request
+
+
+def list_attached(message):
+    return [get_storage().get(attachment["sha256"]) for attachment in message.attachments]
+
+
+def test_an_anonymous_request_is_a_task_from_its_first_day_until_it_is_answered(
+    app, office, db_session, director, add_record, ask, outbox
+):
+    def list_due_days():
+        with app.test_request_context():
+            return [task.due for task in routes.list_tasks(db_session, director, date.min)]
+
+    lease, other = add_record("Hyresavtal", "Hyra 4 500 kr"), add_record("Offert", "Annat")
+    request, page = ask(lease, other)
+    assert list_due_days() == [date(2017, 2, 14)]
+    assert routes.list_deadlines(db_session).keys() == {request.case_id}
+    assert page in office.get(f"/diarium/{request.case_id}").text
+    office.post(f"{page}/handlingar", data={"remove": other.id})
+    for text in ("offert", "2017/0001-2", "2017/1"):
+        assert queries.search_records(db_session, request, text) == [other]
+    assert office.get(f"{page}?text=offert").status_code == 200
+
+    form = BY_EMAIL | {"outcome": "given", "record_ids": lease.id}
+    assert office.post(f"{page}/svar", data=form).status_code == 303
+
+    (message,) = outbox()
+    assert (message.recipient, list_attached(message)) == (BY_EMAIL["email"], [b"Hyra 4 500 kr"])
+    assert "6 kap. 3 §" not in message.body
+    assert (request.outcome, request.case.state) == (Outcome.GIVEN, CaseState.CLOSED)
+    records = register_queries.records(db_session, request.case_id)
+    assert [(row.direction, row.counterpart) for row in records] == [
+        ("in", "Anonym"),
+        ("out", domain.REQUESTER),
+    ]
+    assert list_due_days() == []
+    assert office.get(PATH).status_code == office.get(page).status_code == 200
+
+
+def test_a_part_goes_as_the_masked_copy_and_never_as_the_original(office, add_record, ask, outbox):
+    request, page = ask(add_record("Intyg", "Anna är sjuk"))
+    copy = {"outcome": "partly_given", "file": (BytesIO(b"XXX"), "maskad.txt")}
+
+    office.post(f"{page}/svar", data=REFUSAL | copy)
+
+    (message,) = outbox()
+    assert list_attached(message) == [b"XXX"]
+    assert LAW in message.body
+    assert "6 kap. 3 §" in message.body
+    assert request.outcome is Outcome.PARTLY_GIVEN
+
+
+@pytest.mark.parametrize("is_marked", [True, False], ids=["mark", "personnummer"])
+def test_secrecy_is_tried_anew_at_every_request(
+    office, db_session, director, add_record, ask, outbox, is_marked
+):
+    record = add_record("Intyg", "Intyg" if is_marked else "Gäller 121212-1212")
+    if is_marked:
+        mark = Confidentiality(LAW, "Förbundet", date(2017, 2, 1))
+        register.mark_case(db_session, actor=director, case_id=record.case_id, mark=mark)
+    form = BY_EMAIL | {"outcome": "given", "record_ids": record.id}
+
+    for sent in (0, 1):
+        _, page = ask(record)
+        assert office.post(f"{page}/svar", data=form).status_code == 422
+        assert len(outbox()) == sent
+        office.post(f"{page}/svar", data=form | {"release_reason": "Gäller personen själv"})
+        assert len(outbox()) == sent + 1
+
+
+def test_what_cannot_be_attached_is_handed_over(office, add_record, ask, outbox, monkeypatch):
+    paper, large = add_record("Brev"), add_record("Bok", "Lång text")
+    request, page = ask(paper, large)
+    form = BY_EMAIL | {"outcome": "given", "record_ids": [paper.id, large.id]}
+    assert office.post(f"{page}/svar", data=form).status_code == 422
+    monkeypatch.setattr(domain, "MAX_ATTACHED_MB", 0)
+    part = REFUSAL | {"outcome": "partly_given", "record_ids": large.id}
+    assert office.post(f"{page}/svar", data=part).status_code == 422
+    assert request.outcome is None
+
+    office.post(f"{page}/svar", data=form | {"delivery": "by_hand"})
+
+    assert (request.outcome, outbox()) == (Outcome.GIVEN, [])
+
+
+def test_a_refusal_is_decided_in_word_and_appealed_to_kammarratten(office, db_session, ask, outbox):
+    request, page = ask()
+    for action in ("ask", "forward"):
+        office.post(page, data={"do": action})
+    assert (
+        office.post(f"{page}/overklagande", data={"received_on": "2017-02-15"}).status_code == 422
+    )
+    assert request.steps == (Step.ANSWER,)
+    office.post(f"{page}/svar", data=REFUSAL)
+    office.post(page, data={"do": "ask"})
+    assert (request.steps, request.case.state) == ((Step.DECIDE,), CaseState.OPEN)
+    form = office.get(f"{page}/beslut").form() | DECISION
+    assert office.post(f"{page}/beslut", data=form).status_code == 422  # no ground for delegation
+
+    office.post(f"{page}/beslut", data=form | {"ground": "Delegationsordningen 2.4"})
+
+    (decision,) = delegated.unreported(db_session)
+    assert (decision.case_id, decision.clauses) == (request.case_id, ["avslå begäran"])
+    (content,) = list_attached(outbox()[-1])
+    text = " ".join(paragraph.text for paragraph in docx.Document(BytesIO(content)).paragraphs)
+    for words in (LAW, DECISION["reasons"], DECISION["court"], "tre veckor"):
+        assert words in text.replace("\N{NO-BREAK SPACE}", " ")
+    assert "förvaltningsrätt" not in text.lower()
+    assert "laglighet" not in text.lower()
+    assert request.steps == ()
+
+    for day, status in (("2017-02-14", 422), ("2017-02-16", 422), ("2017-02-15", 303)):
+        assert office.post(f"{page}/overklagande", data={"received_on": day}).status_code == status
+    assert request.steps == (Step.FORWARD,)
+    assert office.get(page).status_code == 200
+    office.post(page, data={"do": "forward"})
+    last = register_queries.records(db_session, request.case_id)[-1]
+    assert (last.direction, last.counterpart) == ("out", DECISION["court"])
+    assert (request.steps, request.case.state) == ((), CaseState.CLOSED)
+
+
+def test_the_decision_can_be_a_signed_paragraph(office, db_session, world, director, ask):
+    request, page = ask()
+    office.post(f"{page}/svar", data=REFUSAL)
+    office.post(page, data={"do": "ask"})
+    meeting = meetings.create_meeting(db_session, world)
+    item = {"heading": "Utlämnande", "kind": ItemKind.DECISION, "case_id": request.case_id}
+    add_item(db_session, actor=director, meeting=meeting, clauses=["avslå begäran"], **item)
+    board.opened(db_session, world, meeting)
+    assert queries.list_decisions(db_session, request.case_id) == []
+    board.attested(db_session, world, meeting)
+    (decision,) = queries.list_decisions(db_session, request.case_id)
+
+    form = office.get(f"{page}/beslut").form() | DECISION | {"decision_key": decision.key}
+    office.post(f"{page}/beslut", data=form)
+
+    context = db_session.scalars(select(FileVersion.data).order_by(-FileVersion.id)).first()
+    assert (context["beslutsfattare"], context["att"]) == ("Styrelsen", ["avslå begäran"])
+    assert (request.decided_on, delegated.unreported(db_session)) == (meeting.held_on, [])
+
+
+def test_a_withdrawn_request_is_closed(office, ask, as_user, world):
+    request, page = ask()
+    assert as_user(world.chair).post(page, data={"do": "withdraw"}).status_code == 403
+
+    office.post(page, data={"do": "withdraw"})
+
+    assert (request.outcome, request.case.state) == (Outcome.WITHDRAWN, CaseState.CLOSED)
