@@ -64,6 +64,7 @@ from app.reporting.surveys import wiring as surveys
 from app.reporting.year_end import wiring as year_end
 from app.site.archive import wiring as archive
 from app.site.dashboard import wiring as dashboard
+from app.site.erasure import wiring as erasure
 from app.site.imports import wiring as imports
 from app.site.personal_data import wiring as personal_data
 from app.site.public import wiring as public
@@ -124,6 +125,7 @@ PACKAGES = (
     personal_data,
     search,
     imports,
+    erasure,
 )
 
 

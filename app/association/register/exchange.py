@@ -62,6 +62,7 @@ RECORD = FilePart(
     parent="case_id",
     left={
         "struck_at": _STRUCK,
+        "erased_at": Omitted("the content of an erased record says so itself"),
         "moved_in": Omitted("told by the register where the file is read"),
         "serial": Omitted("given by the register where the file is read"),
         "registered_at": Omitted("given by the register where the file is read"),
@@ -443,8 +444,9 @@ def _file(file: Exporter, version: FileVersion, part: FilePart = VERSION) -> Jso
 def _keep(file: Importer, document: Document, given: Json) -> FileVersion:
     content = decoded(given["content"]) or b""
     facts = {"number": 1, "edited_by_hand": False} | read_row(VERSION, given)
-    facts |= {"sha256": get_storage().put(content), "size": len(content)}
+    facts |= {"sha256": hashlib.sha256(content).hexdigest(), "size": len(content)}
     made: FileVersion = file.add(FileVersion(document_id=document.id, **facts))
+    get_storage().put(content)  # after the row, as in ``files.store``
     return made
 
 

@@ -84,10 +84,9 @@ class CaseForm(EditForm):
         return form
 
 
-class RecordForm(Form):
-    """A record with its statutory facts and files."""
+class RecordFactsForm(Form):
+    """A record's statutory facts."""
 
-    prevent_double_submit = True
     direction = RadioField(
         "Vilken sorts handling är det?",
         choices={str(value): word for value, word in domain.DIRECTION_WORDS.items()},
@@ -105,14 +104,26 @@ class RecordForm(Form):
         description="Skriv kort vad handlingen gäller, utan uppgifter som kan omfattas av "
         "sekretess.",
     )
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        # Who the other party is may be left out only for what is made inside.
+        self.counterpart.flags.optional = False
+
+    def to_facts(self) -> domain.RecordFacts:
+        return self.to_dataclass(domain.RecordFacts, direction=RecordDirection(self.direction.data))
+
+
+class RecordForm(RecordFactsForm):
+    """A new record with its files."""
+
+    prevent_double_submit = True
     file = UploadsField("Filer", description="Alla slags filer. De sparas som de kom. Högst 25 MB.")
 
     @classmethod
     def for_today(cls) -> Self:
         """Return the form with today as the day."""
         form = cls()
-        # Who the other party is may be left out only for what is made inside.
-        form.counterpart.flags.optional = False
         form.file.flags.optional = True
         if not form.is_submitted():
             form.dated.data = clock.today()

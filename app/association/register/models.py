@@ -82,9 +82,15 @@ class Record(Base):
     confidentiality_marked_on: Mapped[date | None]
     moved_in: Mapped[bool] = mapped_column(default=False)  # first registered elsewhere: never late
     struck_at: Mapped[datetime | None]  # as a case's
+    erased_at: Mapped[datetime | None]  # its content then states the ground (ADR 58)
 
     case: Mapped[Case] = relationship()
     files: Mapped[list[RecordFile]] = relationship(order_by="RecordFile.id")
+
+    @property
+    def number(self) -> str:
+        """Return "2017/0003-2"."""
+        return f"{self.case.number}-{self.serial}"
 
 
 class RecordFile(Base):
@@ -117,6 +123,6 @@ append_only(
 )
 append_only(
     Record,
-    mutable=(*_MARK, "direction", "dated", "counterpart", "content", "struck_at"),
+    mutable=(*_MARK, "direction", "dated", "counterpart", "content", "struck_at", "erased_at"),
 )
 append_only(RecordFile)

@@ -14,7 +14,7 @@ from app.association.organisation.domain import Charter
 from app.association.register import domain
 from app.association.register.domain import CaseState, RecordDirection, days_late
 from app.association.register.models import Case, Record, RecordFile
-from app.documents.files.domain import format_size
+from app.documents.files.domain import ERASED_SHA256, format_size
 from app.documents.files.models import FileVersion
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
@@ -68,6 +68,11 @@ class FileRow:
     filename: str
     size: int
     media_type: str
+    sha256: str
+
+    @property
+    def is_erased(self) -> bool:
+        return self.sha256 == ERASED_SHA256
 
     @property
     def size_words(self) -> str:
@@ -92,6 +97,7 @@ class RecordRow:
     marked_on: date | None
     files: tuple[FileRow, ...]
     moved_in: bool = False
+    erased_at: datetime | None = None
 
     @property
     def days_late(self) -> int:
@@ -252,7 +258,12 @@ def records(session: Session, case_id: int) -> list[RecordRow]:
     """Return a case's records with their files, in the order of registration; one statement."""
     rows = session.execute(
         select(
-            Record, FileVersion.id, FileVersion.filename, FileVersion.size, FileVersion.media_type
+            Record,
+            FileVersion.id,
+            FileVersion.filename,
+            FileVersion.size,
+            FileVersion.media_type,
+            FileVersion.sha256,
         )
         .outerjoin(Record.files)
         .outerjoin(RecordFile.file_version)
@@ -262,7 +273,7 @@ def records(session: Session, case_id: int) -> list[RecordRow]:
     files: dict[Record, list[FileRow]] = {}
     for row in rows:
         own = files.setdefault(row.Record, [])
-        if row.id is not None:
+        if row.id is not None and row.Record.erased_at is None:
             own.append(db.from_row(FileRow, row))
     return [_record_row(row, tuple(own)) for row, own in files.items()]
 
@@ -289,7 +300,8 @@ def record_file(
     session: Session, *, case_id: int, serial: int, file_version_id: int
 ) -> FileVersion:
     """Return a file of one record; raises NotFound for any other file."""
-    files = record(session, case_id=case_id, serial=serial).files
+    holder = record(session, case_id=case_id, serial=serial)
+    files = () if holder.erased_at else holder.files  # another record may still hold them
     own = (one.file_version for one in files if one.file_version_id == file_version_id)
     return db.or_404(next(own, None))
 

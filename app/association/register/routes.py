@@ -11,11 +11,18 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.register import domain, queries, services
 from app.association.register.domain import CaseDeadline, CaseState, RecordDirection
-from app.association.register.forms import CaseForm, FilterForm, MarkForm, RecordForm
+from app.association.register.forms import (
+    CaseForm,
+    FilterForm,
+    MarkForm,
+    RecordFactsForm,
+    RecordForm,
+)
 from app.association.register.models import Case, Record
 from app.association.register.queries import CaseFilter
 from app.documents.files import services as files
 from app.kernel.core import clock
+from app.kernel.core.errors import NotFound
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import (
@@ -235,6 +242,26 @@ def _register(
         content=form.content.data or "",
         file_version_ids=[version.id for version in stored],
     )
+
+
+@pages.route(f"{_RECORD}/ratta", methods=GET_POST)
+@requires(domain.KEEP_REGISTER)
+def correct_record(case_id: int, serial: int) -> ViewResponse:
+    """Correct a record's facts."""
+    record = queries.record(db.session(), case_id=case_id, serial=serial)
+    if record.erased_at is not None:
+        raise NotFound
+    form = RecordFactsForm(obj=record)
+    if form.validate_on_submit() and form.run_service(
+        services.correct_record,
+        actor=require_actor(),
+        case_id=case_id,
+        serial=serial,
+        facts=form.to_facts(),
+    ):
+        message = f"Handling {record.number} är sparad."
+        return flash_and_redirect(message, "registry.case", case_id=case_id)
+    return form.render("association/register/correct_record.html", record=record, case=record.case)
 
 
 @pages.route(f"{_CASE}/sekretess", methods=GET_POST)

@@ -1,4 +1,4 @@
-"""What can be done in the register, where nothing is ever deleted (rule O7); the packages' hub.
+"""What can be done in the register, where no row is ever deleted (rule O7); the packages' hub.
 
 The register and the meetings cannot import the areas above them. They ask through the hooks here,
 and those areas answer, in the same transaction, by subscribing in their ``wiring.py``.
@@ -357,12 +357,36 @@ def _register(
         **asdict(facts),
     )
     session.add(made)
-    sentence = f"registrerade handlingen {case.number}-{made.serial}: {facts.content}"
+    sentence = f"registrerade handlingen {case.number}-{made.serial}"
     details = {"serial": made.serial, "direction": made.direction, "dated": made.dated.isoformat()}
-    _note(
-        session, actor, case, "register_record", sentence, **details, counterpart=made.counterpart
-    )
+    _note(session, actor, case, "register_record", sentence, **details)
     return made
+
+
+def correct_record(
+    session: Session, *, actor: Actor | None, case_id: int, serial: int, facts: domain.RecordFacts
+) -> None:
+    """Change a record's statutory facts. The log names the fields and keeps no earlier wording.
+
+    Raises:
+        DomainError: as :func:`register_record`; ``registry.record_erased``.
+    """
+    record = queries.record(session, case_id=case_id, serial=serial)
+    session.refresh(record, with_for_update={"of": Record})
+    if record.erased_at is not None:
+        raise DomainError("registry.record_erased")
+    domain.check_record(facts, today=clock.today())
+    values = asdict(facts)
+    before = {name: str(getattr(record, name)) for name in values}
+    changes = domain.differences(before, {name: str(value) for name, value in values.items()})
+    if not changes:
+        return
+    for name, value in values.items():
+        setattr(record, name, value)
+    fields = ", ".join(domain.RECORD_FIELD_WORDS[name] for name in changes)
+    logged = {name: changes[name] for name in ("direction", "dated") if name in changes}
+    sentence = f"rättade handlingen {record.number}: {fields}"
+    _note(session, actor, record.case, "correct_record", sentence, serial=serial, changes=logged)
 
 
 def register_decision(

@@ -129,17 +129,21 @@ def add_paper(
     session.add(paper)
     session.flush()
     session.refresh(found, ["papers"])
-    _note(session, actor, found, "paper", f"lade till handlingen {title}")
+    sentence = f"lade till en handling (fil {stored.id})"
+    _note(session, actor, found, "paper", sentence, file_version_id=stored.id)
     return paper
 
 
 def remove_paper(session: Session, *, actor: Actor, decision_id: int, paper_id: int) -> None:
-    """Take a paper from a draft; the file stays stored (rule O7)."""
+    """Take a paper from a draft. It was never sent, so its file is erased."""
     found = _draft(session, decision_id)
     paper = queries.paper(found, paper_id)
-    _note(session, actor, found, "paper", f"tog bort handlingen {paper.title}")
+    file_id = paper.file_version_id
+    sentence = f"tog bort en handling (fil {file_id})"
+    _note(session, actor, found, "paper", sentence, file_version_id=file_id)
     session.delete(paper)
     session.flush()
+    files.files_detached(session, actor, [file_id])
     session.refresh(found, ["papers"])
 
 

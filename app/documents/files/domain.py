@@ -1,5 +1,6 @@
 """Upload validation (name, size, content matching the extension) and filename helpers. Pure."""
 
+import hashlib
 import lzma
 import re
 import unicodedata
@@ -96,6 +97,13 @@ ALLOWED_TYPES_TEXT = (
 )
 
 SENTENCES = {
+    "documents.over_quota": (
+        "Filen får inte plats. Ett konto kan ladda upp högst {limit} MB på tolv månader. Ta bort "
+        "bilagor som inte är inskickade, välj en mindre fil eller skicka den till kansliet."
+    ),
+    "documents.too_many_uploads": (
+        "Du har laddat upp {limit} filer det senaste dygnet. Försök igen i morgon."
+    ),
     "documents.no_file": "Välj en fil.",
     "documents.empty": (
         "Filen {name} är tom. Öppna den i programmet där den skrevs, spara den på nytt "
@@ -360,3 +368,10 @@ def format_size(size: int) -> str:
     if size < 1_000_000:  # noqa: PLR2004 -- a megabyte
         return f"{max(1, round(size / 1000))}\u00a0kB"
     return f"{size / 1_000_000:.1f}\u00a0MB".replace(".", ",")
+
+
+# What stands in for every erased file, so that whatever refers to it still finds a file (ADR 58).
+ERASED_TITLE = "Gallrad fil"
+ERASED_FILENAME = f"{ERASED_TITLE}.txt"
+ERASED_CONTENT = "Filen är gallrad och finns inte längre.\n".encode()
+ERASED_SHA256 = hashlib.sha256(ERASED_CONTENT).hexdigest()

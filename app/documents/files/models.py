@@ -6,7 +6,8 @@ from typing import Any
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
-from app.kernel.database.append_only import append_only
+from app.documents.files.domain import ERASED_FILENAME, ERASED_SHA256, TXT
+from app.kernel.database.append_only import REDACTED, append_only
 from app.kernel.database.db import Base
 from app.kernel.database.storage import FILE_REFERENCE
 
@@ -45,8 +46,22 @@ class FileVersion(Base):
 
     document: Mapped[Document] = relationship()
 
+    @property
+    def is_erased(self) -> bool:
+        return self.sha256 == ERASED_SHA256
 
-append_only(FileVersion)
+
+# A generated document that names an erased file gets new bytes and data without the name.
+append_only(
+    FileVersion,
+    erasable={
+        "filename": ERASED_FILENAME,
+        "media_type": TXT,
+        "sha256": REDACTED,
+        "size": REDACTED,
+        "data": REDACTED,
+    },
+)
 
 
 class Stationery(Base):

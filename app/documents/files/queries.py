@@ -1,6 +1,7 @@
 """Queries for stored files. Results have a deterministic order."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
+from datetime import datetime
 from typing import NamedTuple
 
 from sqlalchemy import func, select
@@ -48,6 +49,20 @@ def get_current_stationery(session: Session) -> dict[str, Stationery]:
     }
 
 
+def list_uploads(
+    session: Session, user_id: int, kinds: Collection[str], *, since: datetime
+) -> list[tuple[datetime, int]]:
+    """List the time and the present size of each file that a login has stored."""
+    statement = (
+        select(AuditEntry.at, FileVersion.size)
+        .join(FileVersion, FileVersion.id == AuditEntry.subject_id)
+        .join(Document, Document.id == FileVersion.document_id)
+        .where(AuditEntry.subject_type == FileVersion.__tablename__, Document.kind.in_(kinds))
+        .where(AuditEntry.user_id == user_id, AuditEntry.at >= since)
+    )
+    return [(at, size) for at, size in session.execute(statement)]
+
+
 class ChecksumRow(NamedTuple):
     """A file version's checksum, with the one in the audit log (``logged``) for comparison."""
 
@@ -68,6 +83,7 @@ def list_checksums(session: Session) -> list[ChecksumRow]:
                 AuditEntry.action == "documents.stored",
             )
         )
+        if details  # an erasure has blanked the entry
     }
     rows = session.execute(
         select(FileVersion.id, FileVersion.filename, FileVersion.sha256, FileVersion.size).order_by(

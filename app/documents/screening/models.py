@@ -8,6 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.text.sensitive import SensitiveKind
 
 
@@ -39,4 +40,4 @@ class FileScan(Base):
     finds: Mapped[list[Any]] = mapped_column(JSON)  # [what, place in the file, text]
 
 
-append_only(FindingApproval)
+append_only(FindingApproval, erasable={"found_in": ERASED_TEXT, "reason": ERASED_TEXT})

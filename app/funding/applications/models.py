@@ -26,7 +26,7 @@ from app.funding.applications.domain import calls, changes, opinions, tailoring
 from app.funding.applications.domain.calls import CallDays, CallState
 from app.funding.applications.domain.form import LATEST_FORM
 from app.funding.applications.domain.opinions import Tally, Voice
-from app.kernel.database.append_only import append_only, freeze_once_set
+from app.kernel.database.append_only import REDACTED, append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
 
 
@@ -276,7 +276,7 @@ class Collaborator(Base):
 
 
 class ApplicationFile(Base):
-    """An attachment to the application; taking it off keeps the row and the bytes."""
+    """An attachment to the application; the row stays when it is taken off."""
 
     __tablename__ = "application_file"
 
@@ -319,7 +319,7 @@ class Submission(Base):
         return tailoring.read(self.form_version, self.own_form)
 
 
-append_only(Submission)
+append_only(Submission, erasable={"content": REDACTED})  # the name of an erased attachment
 
 
 class CompletionRequest(Base):

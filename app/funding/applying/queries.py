@@ -1,7 +1,7 @@
 """What the applicant's side asks: drafts, what is sent, remarks and questions."""
 
 from collections.abc import Sequence
-from datetime import date
+from datetime import date, datetime
 
 from sqlalchemy import Select, exists, func, or_, select
 from sqlalchemy.orm import Session, joinedload
@@ -25,6 +25,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db, editing
+from app.kernel.database.audit_log import AuditEntry
 from app.meetings.minutes import queries as minutes
 
 
@@ -210,3 +211,14 @@ def draft_version(session: Session, application_id: int) -> int:
     answers = sorted(application_queries.answers(session, application_id).items())
     file_ids = [file.id for file in application_queries.attached_files(session, application_id)]
     return editing.content_version((answers, file_ids))
+
+
+def list_drafts_begun_by(session: Session, user_id: int) -> list[tuple[ApplicationState, datetime]]:
+    """List the present state and the start of every application that a login has begun."""
+    statement = (
+        select(Application.state, Application.created_at)
+        .join(AuditEntry, AuditEntry.subject_id == Application.id)
+        .where(AuditEntry.subject_type == Application.__tablename__, AuditEntry.user_id == user_id)
+        .where(AuditEntry.action == "application.draft_created")
+    )
+    return [(state, created_at) for state, created_at in session.execute(statement)]

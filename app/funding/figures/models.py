@@ -9,6 +9,7 @@ from app.funding.figures.domain import Common, Gender, Listing, Measure
 from app.funding.figures.domain.goals import GoalVerdict
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.erasure_log import ERASED_TEXT
 
 
 class Breakdown(Base):
@@ -101,5 +102,6 @@ class Goal(Base):
     comment: Mapped[str]
 
 
-for _model in (FigureBatch, Figure, Goal):
-    append_only(_model)
+append_only(FigureBatch)
+append_only(Figure)
+append_only(Goal, erasable={"result": ERASED_TEXT, "comment": ERASED_TEXT})

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.documents.files.models import FileVersion
 from app.funding.figures.models import FigureBatch
 from app.funding.reports.domain import Period, ReportState
-from app.kernel.database.append_only import append_only, freeze_once_set
+from app.kernel.database.append_only import REDACTED, append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check, from_row
 
 
@@ -67,5 +67,5 @@ class ReportVersion(Base):
     file_version: Mapped[FileVersion] = relationship()
 
 
-append_only(ReportVersion, mutable=("accepted_at",))
+append_only(ReportVersion, mutable=("accepted_at",), erasable={"answers": REDACTED})
 freeze_once_set(ReportVersion, "accepted_at")

@@ -37,17 +37,39 @@ SEALED_TABLES: dict[str, tuple[Table, tuple[str, ...]]] = {}
 """The tables that ``audit_chain`` seals, by name, each with its immutable columns."""
 
 
-def append_only(model: type[Base], *, mutable: Iterable[str] = (), sealed: bool = True) -> None:
+ERASABLE_COLUMNS: dict[str, Mapping[str, str | None]] = {}
+"""By table, the immutable columns that an erasure may overwrite, each with its blank."""
+
+REDACTED = None
+"""In place of a blank: the column keeps other facts too, so its new value is not fixed."""
+
+
+def append_only(
+    model: type[Base],
+    *,
+    mutable: Iterable[str] = (),
+    sealed: bool = True,
+    erasable: Mapping[str, str | None] | None = None,
+) -> None:
     """Forbid deleting a model's rows, and updating any column that is not ``mutable``.
 
     The immutable columns are also sealed, so that a change that bypasses the triggers is detected
     (ADR 30). That requires an increasing ``id``. ``sealed`` is False for the seals themselves.
+
+    An ``erasable`` column may change in a row that an erasure names, and only to its blank, which
+    is given as the database stores it (ADR 58).
     """
     table, mutable_columns = get_table(model), set(mutable)
     frozen = [column.name for column in table.columns if column.name not in mutable_columns]
     if sealed:
         SEALED_TABLES[table.name] = (table, tuple(frozen))
     message = f"append-only: {table.name}"
+    if erasable:
+        ERASABLE_COLUMNS[table.name] = erasable
+        frozen = [name for name in frozen if name not in erasable]
+        update = f"UPDATE OF {', '.join(erasable)}"
+        condition = _erasure_condition(table, erasable)
+        reject_unless(model, "only_erased", condition, operation=update, message=message)
     for dialect in DRIVERS:
         _add_rejecting_trigger(table, dialect, "no_delete", "DELETE", message=message)
         _add_rejecting_trigger(
@@ -58,6 +80,17 @@ def append_only(model: type[Base], *, mutable: Iterable[str] = (), sealed: bool 
         "postgresql",
         f"{_trigger_header(table, 'no_truncate', 'TRUNCATE')} {_CALL_REFUSE_FUNCTION}",
     )
+
+
+def _erasure_condition(table: Table, blanks: Mapping[str, str | None]) -> str:
+    is_named = f"table_name = '{table.name}' AND row_id = OLD.id"
+    conditions = [f"EXISTS (SELECT 1 FROM erased_row WHERE {is_named})"]  # noqa: S608 -- no input
+    conditions += [
+        f"CAST(NEW.{name} AS TEXT) IN (CAST(OLD.{name} AS TEXT), '{blank}')"
+        for name, blank in blanks.items()
+        if blank is not REDACTED
+    ]
+    return " AND ".join(conditions)
 
 
 def freeze_once_set(model: type[Base], key: str, *others: str, unless: str = "") -> None:
@@ -85,16 +118,17 @@ def _as_comparable(table: Table, column: str, dialect: str) -> str:
 
 
 def reject_unless(
-    model: type[Base], name: str, condition: str, *, operation: str = "INSERT"
+    model: type[Base], name: str, condition: str, *, operation: str = "INSERT", message: str = ""
 ) -> None:
     """Reject an INSERT, or another trigger event, unless a SQL condition on NEW and OLD holds."""
     table = get_table(model)
-    _add_rejecting_trigger(table, "sqlite", name, operation, f"NOT ({condition})")
+    _add_rejecting_trigger(table, "sqlite", name, operation, f"NOT ({condition})", message=message)
+    exception = f"'{message}'" if message else "'refused: %', TG_NAME"
     # PostgreSQL allows no subquery in a trigger's WHEN clause, so the check needs a function.
     function = f"klubba_{table.name}_{name}()"
     body = f"""
 CREATE OR REPLACE FUNCTION {function} RETURNS trigger LANGUAGE plpgsql AS $$
-BEGIN IF NOT ({condition}) THEN RAISE EXCEPTION 'refused: %', TG_NAME
+BEGIN IF NOT ({condition}) THEN RAISE EXCEPTION {exception}
 USING ERRCODE = 'restrict_violation'; END IF; RETURN NEW; END $$
 """
     trigger = f"{_trigger_header(table, name, operation)} FOR EACH ROW EXECUTE FUNCTION {function}"

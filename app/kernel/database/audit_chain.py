@@ -17,7 +17,7 @@ from itertools import groupby
 from time import monotonic
 from typing import Any
 
-from sqlalchemy import JSON, Table, Text, func, select, text, type_coerce
+from sqlalchemy import JSON, Table, Text, func, or_, select, text, type_coerce
 from sqlalchemy import cast as in_sql
 from sqlalchemy.exc import OperationalError
 from sqlalchemy.orm import Mapped, Session, defer, mapped_column
@@ -26,9 +26,10 @@ from sqlalchemy.sql.elements import ColumnElement
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
 from app.kernel.database import db
-from app.kernel.database.append_only import SEALED_TABLES, append_only
+from app.kernel.database.append_only import ERASABLE_COLUMNS, REDACTED, SEALED_TABLES, append_only
 from app.kernel.database.db import Base
 from app.kernel.database.encryption import EmailBody
+from app.kernel.database.erasure_log import ErasedRow
 from app.kernel.text.swedish import format_datetime, pluralize
 
 
@@ -321,8 +322,50 @@ def verify_chain(session: Session) -> list[Verification]:
     return [
         links,
         Verification(f"{count} förseglade rader i {tables}", tuple(findings)),
+        *_verify_erased_rows(session),
         Verification(f"{count_unsealed(session)} rader som ännu inte är förseglade"),
     ]
+
+
+def _verify_erased_rows(session: Session) -> Iterator[Verification]:
+    """Count the erased rows aloud, and check that those with fixed blanks hold nothing else."""
+    count = session.scalar(select(func.count(ErasedRow.id)))
+    if not count:
+        return
+    findings: list[Finding] = []
+    for name, blanks in ERASABLE_COLUMNS.items():
+        if REDACTED not in blanks.values():
+            table = SEALED_TABLES[name][0]
+            erased_ids = select(ErasedRow.row_id).where(ErasedRow.table_name == name)
+            has_text = or_(
+                *(in_sql(table.c[key], Text).not_in([blank, ""]) for key, blank in blanks.items())
+            )
+            row_ids = select(table.c.id).where(table.c.id.in_(erased_ids), has_text)
+            findings += (
+                _row_finding(table, row_id, "anges som gallrad men innehåller text.")
+                for row_id in session.scalars(row_ids.order_by(table.c.id))
+            )
+    changes = pluralize(count, "1 ändring", "ändringar")
+    yield Verification(f"{changes} av rader genom gallring", tuple(findings))
+
+
+def _list_erasures(session: Session, table: Table) -> dict[tuple[int, str], str]:
+    """Return {(row id, hash before an erasure): hash after it} for an erasable table."""
+    if table.name not in ERASABLE_COLUMNS:
+        return {}
+    statement = select(ErasedRow.row_id, ErasedRow.sha256_before, ErasedRow.sha256_after)
+    return {
+        (row_id, before): after
+        for row_id, before, after in session.execute(statement.filter_by(table_name=table.name))
+    }
+
+
+def _follow_erasures(erasures: dict[tuple[int, str], str], row_id: int, sealed: bytes) -> str:
+    """Return the hash that a sealed row should have now. Consumes the erasures it follows."""
+    sha256 = sealed.hex()
+    while (row_id, sha256) in erasures:
+        sha256 = erasures.pop((row_id, sha256))
+    return sha256
 
 
 def _find_broken_links(chain: Iterable[AuditSeal]) -> Iterator[Finding]:
@@ -351,7 +394,7 @@ def _verify_table(session: Session, name: str, chain: list[AuditSeal]) -> list[F
 
 def _find_changed_rows(session: Session, table: Table, chain: list[AuditSeal]) -> Iterator[Finding]:
     """Report every row that was changed, deleted or inserted among the sealed ones."""
-    last_id = 0
+    last_id, erasures = 0, _list_erasures(session, table)
     # A table may have gained or lost a column between two seals.
     for columns, group in groupby(chain, key=lambda seal: seal.columns):
         group_seals = list(group)
@@ -368,7 +411,7 @@ def _find_changed_rows(session: Session, table: Table, chain: list[AuditSeal]) -
             expected = sealed_rows.pop(row_id, None)
             if expected is None:
                 yield _row_finding(table, row_id, "är inlagd bland rader som redan var förseglade.")
-            elif expected[0] != row_hash:
+            elif _follow_erasures(erasures, row_id, expected[0]) != row_hash.hex():
                 yield _row_finding(
                     table,
                     row_id,

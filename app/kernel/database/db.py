@@ -94,6 +94,7 @@ PRAGMAS = (
     "foreign_keys=ON",
     "busy_timeout=10000",
     "temp_store=MEMORY",
+    "secure_delete=ON",  # what is deleted or overwritten is zeroed in the file
 )
 QUERY_CACHE_SIZE = 500  # enough for the busiest pages, and uses little memory
 _CONNECT_TIMEOUT_SECONDS = "5"  # after this, startup goes on without checking the database
@@ -264,11 +265,24 @@ def startup_engine(database_url: str) -> Iterator[Engine]:
         temporary_engine.dispose()
 
 
-def truncate_wal() -> None:
-    """Empty SQLite's write-ahead log, which still holds old versions of rows. Commit first."""
+def truncate_wal() -> bool:
+    """Empty SQLite's write-ahead log, which still holds old versions of rows. Commit first.
+
+    Returns False if a reader kept it from being emptied.
+    """
+    if not sqlite_path(engine()):
+        return True
+    with closing(engine().raw_connection()) as connection:
+        cursor = connection.cursor()
+        cursor.execute("PRAGMA wal_checkpoint(TRUNCATE)")
+        return not any(is_busy for is_busy, _, _ in cursor.fetchall())
+
+
+def compact_sqlite() -> None:
+    """Rewrite SQLite's file from its present rows. Writers wait meanwhile. Commit first."""
     if sqlite_path(engine()):
         with closing(engine().raw_connection()) as connection:
-            connection.cursor().execute("PRAGMA wal_checkpoint(TRUNCATE)")
+            connection.cursor().execute("VACUUM")
 
 
 def new_session(*, read_only: bool = False) -> Session:

@@ -17,7 +17,7 @@ import sqlite3
 import tempfile
 import time
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from enum import Enum
 from io import BytesIO
 from pathlib import Path
@@ -231,6 +231,40 @@ class Storage:
             file.close()
             raise ValueError(f"the stored file {sha256} has been changed")
         return file
+
+    def remove(self, sha256: str) -> None:
+        """Remove a file durably, if it exists. Only for bytes that no row refers to."""
+        path = path_for(self._root, sha256)
+        with suppress(FileNotFoundError):
+            path.unlink()
+            fsync_directory(path.parent)
+
+
+@contextmanager
+def hold_files(root: Path) -> Iterator[None]:
+    """Keep stored files from being removed, for as long as a backup needs them."""
+    with _lock_directory(root, fcntl.LOCK_SH):
+        yield
+
+
+@contextmanager
+def exclude_backups(root: Path) -> Iterator[bool]:
+    """Keep backups waiting while files are removed. Yields False if one is running."""
+    with _lock_directory(root, fcntl.LOCK_EX | fcntl.LOCK_NB) as is_free:
+        yield is_free
+
+
+@contextmanager
+def _lock_directory(directory: Path, operation: int) -> Iterator[bool]:
+    with ExitStack() as stack:
+        is_free = True
+        try:
+            descriptor = os.open(directory, os.O_RDONLY)
+            stack.callback(os.close, descriptor)
+            fcntl.flock(descriptor, operation)
+        except OSError as error:  # a missing directory, or a disk without locks, stops nothing
+            is_free = not isinstance(error, BlockingIOError)
+        yield is_free
 
 
 def path_for(root: Path, sha256: str) -> Path:

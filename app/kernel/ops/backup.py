@@ -26,6 +26,7 @@ from app.kernel.core import clock
 from app.kernel.core.settings import settings
 from app.kernel.database import storage
 from app.kernel.database.db import Base, make_engine, sqlite_path
+from app.kernel.database.erasure_log import PendingCleanup
 from app.kernel.health.conditions import CheckResult, HealthState
 from app.kernel.ops import backup_convert, backup_database, schema
 from app.kernel.ops.backup_database import BackupError
@@ -174,7 +175,7 @@ def create_backup(
         raise BackupError(f"{target} finns redan. Ange en plats som inte finns.")
     backup_database.ensure_exists(engine)
     storage.make_directory(target.absolute().parent)
-    with _staging_directory(target.absolute()) as folder:
+    with storage.hold_files(storage_dir), _staging_directory(target.absolute()) as folder:
         manifest = _write_backup(engine, storage_dir, folder, allow_missing=allow_missing)
         storage.fsync_directory(folder)
     storage.fsync_directory(target.absolute().parent)
@@ -225,7 +226,8 @@ def _write_backup(
         row_counts, seal = backup_database.count_rows(connection), _seal(connection)
         revision = schema.current_revision(connection)
         filenames = find_referenced_files(connection)
-    stored_names = [path.name for path in list_stored_files(storage_dir)]
+        erased = _find_released_files(connection).difference(filenames)
+    stored_names = [path.name for path in list_stored_files(storage_dir) if path.name not in erased]
     missing = sorted(set(filenames).difference(stored_names))
     if missing and not allow_missing:
         raise BackupError(
@@ -250,6 +252,13 @@ def _write_backup(
     )
     storage.write_file(folder / MANIFEST, json.dumps(asdict(manifest), ensure_ascii=False).encode())
     return manifest
+
+
+def _find_released_files(connection: Connection) -> set[str | None]:
+    """Return the files that an erasure has left for the worker to remove."""
+    if not inspect(connection).has_table(PendingCleanup.__tablename__):
+        return set()
+    return set(connection.scalars(select(PendingCleanup.sha256)))
 
 
 def _extra_directories(storage_dir: Path) -> list[tuple[str, Path]]:

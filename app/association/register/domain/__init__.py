@@ -53,6 +53,13 @@ COUNTERPART_WORDS = {
     RecordDirection.INTERNAL: "Av",
 }
 
+RECORD_FIELD_WORDS = {
+    "direction": "typ",
+    "dated": "datum",
+    "counterpart": "avsändare eller mottagare",
+    "content": "innehåll",
+}
+
 CASE_MACHINE: StateMachine[CaseState, CaseEvent, None] = StateMachine(
     "case",
     CaseState.OPEN,
@@ -66,6 +73,7 @@ SENTENCES = {
     "registry.heading_missing": "Fyll i en ärendemening: vad ärendet gäller, i en rad.",
     "registry.counterpart_missing": "Fyll i vem handlingen kom från eller skickades till.",
     "registry.content_missing": "Fyll i kort vad handlingen gäller.",
+    "registry.record_erased": "Handlingen är gallrad och kan inte rättas.",
     "registry.dated_in_future": (
         "Dagen {day} har inte varit ännu. Ange den dag då handlingen kom in, skickades "
         "eller upprättades."

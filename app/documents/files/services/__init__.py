@@ -11,6 +11,8 @@ from app.documents.files.services.branding import (
     upload_branding,
     upload_template,
 )
+from app.documents.files.services.erasing import blank_file, redact_document
+from app.documents.files.services.quota import store_applicant_upload
 from app.documents.files.services.rendering import (
     RenderedFile,
     is_field_omitted,
@@ -35,6 +37,7 @@ from app.documents.files.services.templates import (
 )
 from app.documents.files.services.versions import (
     describe_file_damage,
+    files_detached,
     open_content,
     read_content,
     store,

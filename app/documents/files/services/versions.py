@@ -1,6 +1,6 @@
 """Store, read and verify file versions."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from io import SEEK_END, BytesIO
 from typing import Any, BinaryIO, Protocol
 
@@ -10,11 +10,15 @@ from app.documents.files import domain, queries
 from app.documents.files.models import Document, FileVersion
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
 from app.kernel.database.audit_chain import Finding, Verification
-from app.kernel.database.storage import get_storage
+from app.kernel.database.storage import get_storage, hash_file
 
 _audit = audit_log.Recorder("documents")
+
+files_detached: Hook[[Session, Actor | None, Collection[int]], None] = Hook()
+"""Called with uploads (their ids) that were taken off a draft. Those never sent are erased."""
 
 
 def store(
@@ -45,7 +49,7 @@ def store(
     version = FileVersion(
         document_id=document.id,
         number=queries.get_last_version_number(session, document.id) + 1,
-        sha256=get_storage().put_file(file),
+        sha256=hash_file(file),
         size=file.seek(0, SEEK_END),
         media_type=media_type,
         filename=domain.clean_filename(filename),
@@ -56,9 +60,15 @@ def store(
     )
     version.document = document
     session.add(version)
-    description = f"sparade filen {version.filename}"
-    _audit(session, actor, version, "stored", description, kind=kind, sha256=version.sha256)
+    session.flush()  # first, or the cleanup after an erasure could remove the same bytes again
+    get_storage().put_file(file)
+    log_stored(session, actor, version, kind)
     return version
+
+
+def log_stored(session: Session, actor: Actor | None, version: FileVersion, kind: str) -> None:
+    description = f"sparade fil {version.id}"
+    _audit(session, actor, version, "stored", description, kind=kind, sha256=version.sha256)
 
 
 class StoredFile(Protocol):

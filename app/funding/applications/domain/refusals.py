@@ -107,6 +107,14 @@ SENTENCES = {
         "Det går bara att förlänga eller ändra en insats som styrelsen har beviljat."
     ),
     "application.comment_missing": "Skriv en kommentar innan du sparar.",
+    "application.too_many_drafts": (
+        "Du har redan {limit} utkast som inte är inskickade. Skicka in eller återta något av dem "
+        "innan du börjar på ett nytt."
+    ),
+    "application.too_many_new_drafts": (
+        "Du har börjat på {limit} ansökningar det senaste dygnet. Försök igen i morgon, eller "
+        "kontakta kansliet."
+    ),
     "application.too_many_files": (
         "Ansökan kan ha högst {limit} bilagor. Slå ihop filer eller ta bort någon."
     ),

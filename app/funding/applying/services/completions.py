@@ -6,6 +6,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import RecordDirection
+from app.documents.files import services as file_services
 from app.documents.files import services as files
 from app.documents.kinds import KOMPLETTERING
 from app.funding.applications import notifications, services
@@ -74,6 +75,7 @@ def _put_back_files(
     for file in again.values():
         file.removed_at = None
     session.flush()
+    file_services.files_detached(session, None, [file.file_version_id for file in added])
     return bool(added or again)
 
 

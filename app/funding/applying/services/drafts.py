@@ -44,12 +44,13 @@ from app.funding.applications.services import (
 )
 from app.funding.applying import queries
 from app.kernel.core import clock
-from app.kernel.core.actor import Actor
+from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import db
 from app.kernel.text.swedish import pluralize
 
 _SAME_SITTING = timedelta(minutes=15)
+MAX_OPEN_DRAFTS, MAX_NEW_DRAFTS_A_DAY = 10, 20  # for each login outside the office
 
 
 def create_draft(
@@ -76,9 +77,10 @@ def create_draft(
 
     Raises:
         DomainError: ``application.cannot_extend`` when the earlier one has not been granted;
-            see ``in_force.obstacle``.
+            see ``in_force.obstacle``; over the login's limits on drafts.
         NotFound: when there is no such earlier application.
     """
+    _refuse_too_many_drafts(session, actor)
     earlier = (
         application_queries.application(session, extends_id) if extends_id is not None else None
     )
@@ -110,6 +112,17 @@ def create_draft(
         _take_over_who(session, actor, last, made)
     note(session, actor, made, "draft_created", "började skriva en ansökan")
     return made
+
+
+def _refuse_too_many_drafts(session: Session, actor: Actor) -> None:
+    if is_office(actor, None):
+        return
+    begun = queries.list_drafts_begun_by(session, actor.user_id)
+    if sum(state is domain.ApplicationState.DRAFT for state, _ in begun) >= MAX_OPEN_DRAFTS:
+        raise DomainError("application.too_many_drafts", limit=MAX_OPEN_DRAFTS)
+    since = clock.now() - timedelta(days=1)
+    if sum(created_at > since for _, created_at in begun) >= MAX_NEW_DRAFTS_A_DAY:
+        raise DomainError("application.too_many_new_drafts", limit=MAX_NEW_DRAFTS_A_DAY)
 
 
 def _take_over_who(session: Session, actor: Actor, last: Application, made: Application) -> None:
@@ -334,7 +347,7 @@ def add_file(
     Raises:
         DomainError: on ``file`` when it is of the wrong kind, holds macros, is too large or has a
             personnummer in its name (rule F4);
-            ``application.too_many_files``, ``application.not_writable``.
+            ``application.too_many_files``, ``application.not_writable``; over the login's quota.
     """
     application = application_queries.application_for_update(session, application_id)
     refuse_unwritable(session, application, FILES)
@@ -344,7 +357,7 @@ def add_file(
     code, names = "application.file_personal_number", f"{title}\n\n\n{filename}"
     refuse_personal_numbers(session, names_place(application_id), code, file=names)
     named = choose_annex_title(title, filename)
-    file = files.store(
+    file = files.store_applicant_upload(
         session,
         actor=actor,
         kind="bilaga",
@@ -354,14 +367,15 @@ def add_file(
         content=content,
     )
     made = services.attach(session, actor, application, named, file)
-    note(session, actor, application, "file_added", f"lade till bilagan ”{named}”")
+    sentence = f"lade till en bilaga (fil {file.id})"
+    note(session, actor, application, "file_added", sentence, file_version_id=file.id)
     return made
 
 
 def remove_file(
     session: Session, *, actor: Actor, application_id: int, file_id: int
 ) -> models.ApplicationFile:
-    """Take an attachment off; the row and the bytes stay, for what has already been sent.
+    """Take an attachment off. Its bytes and name stay only if it has been sent.
 
     Raises:
         NotFound: when this application has no such attachment.
@@ -371,5 +385,9 @@ def remove_file(
     refuse_unwritable(session, application, FILES)
     found = queries.attachment(session, application_id, file_id)
     found.removed_at = clock.now()
-    note(session, actor, application, "file_removed", f"tog bort bilagan ”{found.title}”")
+    sentence = f"tog bort en bilaga (fil {found.file_version_id})"
+    note(
+        session, actor, application, "file_removed", sentence, file_version_id=found.file_version_id
+    )
+    files.files_detached(session, actor, [found.file_version_id])
     return found

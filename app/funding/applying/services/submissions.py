@@ -388,6 +388,7 @@ def reopen(
 def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str = "") -> None:
     """Take an application back, at any time before the board treats it; it cannot be undone.
 
+    A draft's files are erased.
     What has been sent stays in its case, where the withdrawal is registered too (rule O7). An open
     request for completion is taken back, and the case leaves the agenda that it is on. Those who
     wrote it get a receipt, and a group that was preparing it is told.
@@ -411,6 +412,8 @@ def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str
         )
     event = application_domain.ApplicationEvent.WITHDRAW
     advance(session, actor, application, event, "återtog ansökan", reason=reason)
+    attached = application_queries.attached_files(session, application.id)
+    file_services.files_detached(session, actor, [row.file_version_id for row in attached])
     if application.case_id is None:
         return
     content = "Återtagande av ansökan" + (f": {reason}" if reason else "")

@@ -92,9 +92,12 @@ def save(
         for key, ore in asked.amounts.items()
         if ore
     ]
+    detached = [file.file_version_id for file in row.files if file.id in removed]
     row.files = [one for one in row.files if one.id not in removed]
     session.add(row)
     flag_modified(row, "purpose")  # other lines or files alone are a new version too
+    if detached:
+        files.files_detached(session, actor, detached)
     for filename, content in uploads:
         _attach(session, actor, row, filename, content)
     _note(session, actor, row, "saved", f"sparade {row.amount_words} till {row.giro.lower()}")
@@ -105,7 +108,7 @@ def _attach(session: Session, actor: Actor, row: PaymentRequest, name: str, cont
     media_type = files.validate_upload(name, content)
     domain.refuse_personal_numbers(file=name)
     if hashlib.sha256(content).hexdigest() not in {one.file_version.sha256 for one in row.files}:
-        kept = files.store(
+        kept = files.store_applicant_upload(
             session,
             actor=actor,
             kind="underlag",

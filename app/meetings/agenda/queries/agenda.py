@@ -15,6 +15,7 @@ from app.documents.files.models import FileVersion
 from app.kernel.database import audit_log, db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Statement, execute, prepared
+from app.kernel.database.erasure_log import ERASED_TEXT
 from app.meetings.agenda.domain import AGENDA_OPEN, ItemDetails, MeetingState
 from app.meetings.agenda.domain.agenda import item_labels
 from app.meetings.agenda.models import (
@@ -382,6 +383,7 @@ def removed(session: Session, meeting_id: int) -> list[AuditEntry]:
             AuditEntry.subject_type == Meeting.__tablename__,
             AuditEntry.subject_id == meeting_id,
             AuditEntry.action.in_((ITEM_REMOVED, PARAGRAPH_REMOVED, _PUT_BACK)),
+            AuditEntry.sentence != ERASED_TEXT,
         )
         .order_by(AuditEntry.id.desc())
     ).all()

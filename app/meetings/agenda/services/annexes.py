@@ -58,7 +58,7 @@ def _add(
     annex.number = next_number(session, meeting)
     session.add(annex)
     renumber(session, meeting)
-    _note(session, actor, meeting, "annex_added", f"lade till bilagan ”{annex.title}”")
+    _log(session, actor, meeting, annex, "annex_added", "lade till")
     return annex
 
 
@@ -85,7 +85,7 @@ def add_stored(
             _add(session, actor, meeting, item_id, made)
         elif found.file_version_id != version_id:
             found.file_version_id = version_id
-            _note(session, actor, meeting, "annex_renewed", f"bytte ut bilagan ”{found.title}”")
+            _log(session, actor, meeting, found, "annex_renewed", "bytte ut")
 
 
 def edit_annex(
@@ -103,21 +103,29 @@ def edit_annex(
     """
     open_agenda(session, actor, meeting)
     annex = agenda.annex(session, meeting_id=meeting.id, number=number)
-    before = annex.title
-    if strip_annex_number(title) not in {"", before}:
+    if strip_annex_number(title) not in {"", annex.title}:
         annex.title = strip_annex_number(title)
-        sentence = f"döpte om bilagan ”{before}” till ”{annex.title}”"
-        _note(session, actor, meeting, "annex_renamed", sentence)
+        _log(session, actor, meeting, annex, "annex_renamed", "döpte om")
     if secrecy.strip() != annex.secrecy:
         annex.secrecy = secrecy.strip()
         did = "sekretessmarkerade" if annex.secrecy else "tog bort sekretessmarkeringen på"
-        _note(session, actor, meeting, "annex_marked", f"{did} bilagan ”{annex.title}”")
+        _log(session, actor, meeting, annex, "annex_marked", did)
 
 
 def remove_annex(session: Session, *, actor: Actor | None, meeting: Meeting, number: int) -> None:
-    """Take an annex away from the meeting; a file that has been sent stays in the register."""
+    """Take an annex away from the meeting; a file stays only if it has been sent."""
     open_agenda(session, actor, meeting)
     annex = agenda.annex(session, meeting_id=meeting.id, number=number)
     session.delete(annex)
     renumber(session, meeting)
-    _note(session, actor, meeting, "annex_removed", f"tog bort bilagan ”{annex.title}”")
+    _log(session, actor, meeting, annex, "annex_removed", "tog bort")
+    files.files_detached(session, actor, [annex.file_version_id])
+
+
+def _log(
+    session: Session, actor: Actor | None, meeting: Meeting, annex: Annex, action: str, verb: str
+) -> None:
+    """Name the annex by number: its title may have to be erased (ADR 58)."""
+    file_id = annex.file_version_id
+    sentence = f"{verb} bilaga {annex.number} (fil {file_id})"
+    _note(session, actor, meeting, action, sentence, file_version_id=file_id)

@@ -1,0 +1,48 @@
+"""Replace the bytes of a file version under an erasure (ADR 58)."""
+
+from collections.abc import Mapping
+from typing import Any
+
+from sqlalchemy.orm import Session
+
+from app.documents.files import domain, queries
+from app.documents.files.models import FileVersion
+from app.documents.files.services.rendering import render_document
+from app.documents.files.services.versions import log_stored
+from app.documents.kinds import KINDS
+from app.kernel.database import audit_log, erasure
+from app.kernel.database.erasure_log import Erasure
+from app.kernel.database.storage import get_storage
+
+
+def blank_file(session: Session, act: Erasure, version: FileVersion) -> None:
+    """Put the placeholder in the place of a version's bytes and name."""
+    names = {"filename": domain.ERASED_FILENAME, "media_type": domain.TXT}
+    _replace_content(session, act, version, domain.ERASED_CONTENT, **names)
+    if all(other.is_erased for other in queries.list_versions(session, version.document_id)):
+        version.document.title = domain.ERASED_TITLE
+
+
+def redact_document(
+    session: Session, act: Erasure, version: FileVersion, data: Mapping[str, Any]
+) -> None:
+    """Give a generated document new data, and render it again unless its bytes are not ours."""
+    if version.is_erased or version.edited_by_hand:
+        erasure.overwrite(session, act, version, data=dict(data))
+        return
+    kind = KINDS[version.document.kind]
+    content = render_document(
+        session, kind, data, kind.properties(data, version.created_at)
+    ).content
+    _replace_content(session, act, version, content, data=dict(data))
+    log_stored(session, None, version, kind.name)
+
+
+def _replace_content(
+    session: Session, act: Erasure, version: FileVersion, content: bytes, **values: Any
+) -> None:
+    erasure.release_file(session, version.sha256)
+    sha256 = get_storage().put(content)
+    erasure.overwrite(session, act, version, sha256=sha256, size=len(content), **values)
+    for entry in audit_log.list_entries(session, version):
+        erasure.blank_log_entry(session, act, entry)

@@ -1,0 +1,153 @@
+"""The grounds for erasing, what is never erased, and how a name leaves a document's data."""
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass
+from datetime import date
+from enum import Enum, StrEnum
+from typing import Any
+
+from app.documents.files.domain import ERASED_FILENAME, ERASED_SHA256, ERASED_TITLE
+from app.kernel.core.actor import is_office, permission
+from app.kernel.core.errors import DomainError
+from app.kernel.text.sensitive import personal_number_spans
+
+ERASE_RECORDS = permission("erasure.erase", is_office)
+
+BOOKKEEPING_YEARS = 7  # after the end of the calendar year; lag (2018:597) 3 kap. 13 §
+
+
+class GroundKind(StrEnum):
+    PLAN = "plan"
+    DECISION = "decision"
+    NOT_A_RECORD = "not_a_record"
+    NEVER_SENT = "never_sent"  # the program's own ground; nobody can choose it
+
+
+GROUND_LABELS = {
+    GroundKind.PLAN: "Dokumenthanteringsplanen",
+    GroundKind.DECISION: "Ett gallringsbeslut",
+    GroundKind.NOT_A_RECORD: "Det har aldrig varit en allmän handling",
+}
+_GROUND_PHRASES = {
+    GroundKind.PLAN: "enligt dokumenthanteringsplanen",
+    GroundKind.DECISION: "enligt gallringsbeslut",
+    GroundKind.NOT_A_RECORD: "eftersom den aldrig var en allmän handling",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Ground:
+    """Why something may be erased. ``reference`` is the plan's line, the decision or the reason."""
+
+    kind: GroundKind
+    reference: str
+
+    @property
+    def words(self) -> str:
+        return f"{_GROUND_PHRASES[self.kind]}: {self.reference}"
+
+
+def check_ground(ground: Ground) -> None:
+    """The reference is sealed for good, so it must not itself need erasing."""
+    if ground.kind not in GROUND_LABELS or not ground.reference.strip():
+        raise DomainError("erasure.reference_missing", field="reference")
+    if personal_number_spans(ground.reference):
+        raise DomainError("erasure.reference_has_number", field="reference")
+
+
+class Protection(Enum):
+    """Why a record or a file cannot be erased."""
+
+    MINUTES = "Protokoll, rättelser och underskrifter bevaras alltid."
+    NOTICE = "Bevis om anslag bevaras alltid."
+    DECISION = "Beslut, och det som ett beslut har låsts till, bevaras alltid."
+    ANNUAL_REPORT = "Årsredovisningen och det som hör till den bevaras alltid."
+    AGREEMENT = "Överenskommelser bevaras alltid."
+    BOOKKEEPING = "Räkenskapsinformation bevaras till och med det sjunde året efter räkenskapsåret."
+    MEETING_AHEAD = "En kallelse kan gallras först efter sammanträdet."
+    IN_USE = "Dokumentet är skapat av uppgifter som ärendet bygger på, och bevaras med dem."
+
+
+def is_within_bookkeeping_term(created_on: date, today: date) -> bool:
+    return today.year <= created_on.year + BOOKKEEPING_YEARS
+
+
+@dataclass(frozen=True, slots=True)
+class FileIdentity:
+    """What a file is known by in other documents. ``titles`` includes earlier ones."""
+
+    sha256: str
+    filename: str
+    titles: frozenset[str]
+
+
+def is_quoted(sentence: str, titles: Collection[str]) -> bool:
+    """Tell whether a log sentence from before files were named by number quotes a title."""
+    return any(
+        f"”{title}”" in sentence or sentence.endswith(f" handlingen {title}") for title in titles
+    )
+
+
+def follow_renames(titles: Collection[str], sentences: Collection[str]) -> frozenset[str]:
+    """Add the other titles that a file has had, from old log sentences about renaming."""
+    renames = [
+        set(sentence.partition("”")[2].removesuffix("”").split("” till ”"))
+        for sentence in sentences
+    ]
+    known = set(titles)
+    while more := {title for pair in renames if pair & known for title in pair} - known:
+        known |= more
+    return frozenset(known)
+
+
+_BLANKS = {
+    "title": ERASED_TITLE,
+    "titel": ERASED_TITLE,
+    "filename": ERASED_FILENAME,
+    "fil": ERASED_FILENAME,
+    "sha256": ERASED_SHA256,
+}
+_FILE_LISTS = {"files", "bilagor", "ovriga_bilagor", "underlag"}
+
+
+def redact_file_lists(data: Mapping[str, Any], file: FileIdentity) -> dict[str, Any]:
+    """Return a submission or a document's data with the file blanked in its lists of files."""
+    redacted = dict(data)
+    for key in _FILE_LISTS.intersection(data):
+        redacted[key] = [_redact_listed_file(entry, file) for entry in data[key]]
+    if "arenden" in data:
+        redacted["arenden"] = [redact_file_lists(item, file) for item in data["arenden"]]
+    return redacted
+
+
+def _redact_listed_file(entry: str | Mapping[str, str], file: FileIdentity) -> object:
+    if isinstance(entry, str):
+        return ERASED_FILENAME if entry == file.filename else entry
+    # A summons of the first release names no checksums.
+    if entry["sha256"] != file.sha256 if "sha256" in entry else entry["titel"] not in file.titles:
+        return entry
+    blanks = _BLANKS | {"text": f"Bilaga {entry.get('nr')}, {ERASED_TITLE}"}
+    return {key: blanks.get(key, value) for key, value in entry.items()}
+
+
+def redact_report(data: Mapping[str, Any], blank: str) -> dict[str, Any]:
+    """Return a report's data without the owner's running text and words about the goals."""
+    goals = [
+        goal | {key: blank for key in ("resultat", "kommentar") if goal.get(key)}
+        for goal in data.get("mal", ())
+    ]
+    return {**data, "texter": [], "mal": goals}
+
+
+SENTENCES = {
+    "erasure.reference_missing": "Ange raden i planen, beslutet eller skälet.",
+    "erasure.reference_has_number": (
+        "Texten ser ut att innehålla ett personnummer. Den sparas för alltid: ta bort numret."
+    ),
+    "erasure.protected": "Det går inte att gallra. {reason}",
+    "erasure.already_erased": "Det här är redan gallrat.",
+    "erasure.bookkeeping_by_plan": (
+        "Underlag till en rekvisition är räkenskapsinformation och kan gallras enligt planen först "
+        "efter sju år. En fil som inte hör dit gallras på en annan grund."
+    ),
+}

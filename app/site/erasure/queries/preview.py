@@ -1,0 +1,57 @@
+"""What the page tells the office before an erasure: what goes with it, and what stays."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from sqlalchemy.orm import Session
+
+from app.association.register.models import Record
+from app.documents.files.models import FileVersion
+from app.site.erasure.queries import Plan, list_holding_records, list_identical_files, traces
+from app.site.erasure.queries.protection import find_file_protection
+
+
+@dataclass(frozen=True, slots=True)
+class Preview:
+    separately_erasable: Sequence[FileVersion]  # the record's files that can go by themselves
+    other_records: Sequence[Record]  # lose the same file
+    rewritten_documents: Sequence[FileVersion]
+    packet_count: int
+    email_count: int
+    is_named_in_minutes: bool
+    identical_files: Sequence[tuple[FileVersion, Record | None]]
+
+
+def build_preview(session: Session, plan: Plan) -> Preview:
+    files = () if plan.protection else plan.files
+    all_traces = [traces.find_traces(session, file) for file in files]
+    documents = [
+        document
+        for trace in all_traces
+        for document in (*trace.documents, *(row.file_version for row in trace.submissions))
+        if document not in files and not document.is_erased
+    ]
+    return Preview(
+        separately_erasable=[
+            file
+            for file in (link.file_version for link in plan.record.files)
+            if plan.is_whole_record and not file.is_erased
+            if find_file_protection(session, file) is None
+        ],
+        other_records=[
+            record
+            for file in files
+            for record in list_holding_records(session, file.id)
+            if record is not plan.record
+        ],
+        rewritten_documents=list(dict.fromkeys(documents)),
+        packet_count=len({packet.id for trace in all_traces for packet in trace.packets}),
+        email_count=len(
+            {email.id for file in files for email in traces.list_emails_with(session, file.sha256)}
+        ),
+        is_named_in_minutes=any(traces.is_named_in_minutes(session, trace) for trace in all_traces),
+        identical_files=[
+            (file, next(iter(list_holding_records(session, file.id)), None))
+            for file in list_identical_files(session, plan)
+        ],
+    )

@@ -1,0 +1,133 @@
+"""Decide from the rows that refer to a file or a record whether it may be erased."""
+
+from collections.abc import Iterator
+from typing import Any
+
+from sqlalchemy import Column, Select, literal, select, union
+from sqlalchemy.orm import Session
+
+from app.association.register.models import Record, RecordFile
+from app.decisions.per_capsulam.models import PerCapsulamDecision, PerCapsulamPaper
+from app.documents.files.models import FileVersion
+from app.kernel.core import clock
+from app.kernel.database import db
+from app.meetings.agenda.models import Meeting, Summons
+from app.meetings.legacy_minutes.models import EarlierMinutes
+from app.site.erasure.domain import Protection, is_within_bookkeeping_term
+
+# The tables that do without a file's bytes. One that is listed nowhere here protects its files.
+_ALLOWING_TABLES = {
+    "record_file",
+    "annex",
+    "summons",
+    "packet",
+    "pdf_export",
+    "application_file",
+    "request_file",
+    "payment_request",
+    "report_version",
+    "contribution_entry",
+    "per_capsulam_paper",
+}
+_PROTECTING_TABLES = {
+    Protection.MINUTES: {
+        "minutes_version",
+        "attestation",
+        "attested_document",
+        "correction",
+        "extract",
+        "published_version",
+        "signing_request",
+    },
+    Protection.NOTICE: {"posting"},
+    Protection.DECISION: {"delegated_decision", "per_capsulam_decision", "decision_letter"},
+    Protection.ANNUAL_REPORT: {
+        "year_document",
+        "year_picture",
+        "year_sending",
+        "year_signature",
+        "audit_report",
+        "discharge",
+    },
+    Protection.AGREEMENT: {"agreement"},
+}
+_BOOKKEEPING_KINDS = {"rekvisition", "medlemsbidrag"}
+_ERASABLE_GENERATED_KINDS = {"kallelse", "insatsrapport", *_BOOKKEEPING_KINDS}
+# The tables that cite a record as the place of a decision.
+_DECISION_TABLES = {
+    "paragraph",
+    "signed_ruling",
+    "recorded_decision",
+    "application_decision",
+    "budget",
+    "year_document",
+}
+
+
+def list_referring_columns(model: type[db.Base]) -> Iterator[Column[Any]]:
+    """Ask the schema, so that a table that is added later is not forgotten."""
+    for table in db.Base.metadata.tables.values():
+        for key in table.foreign_keys:
+            if key.column is model.__table__.c.id:
+                yield key.parent
+
+
+def _find_referring_tables(session: Session, model: type[db.Base], ids: Select[int]) -> set[str]:
+    parts = [
+        select(literal(column.table.name)).where(column.in_(ids))
+        for column in list_referring_columns(model)
+    ]
+    return set(session.scalars(union(*parts)))
+
+
+def find_file_protection(session: Session, file: FileVersion) -> Protection | None:
+    """Return why a file must stay. What protects one version protects the whole document."""
+    versions = select(FileVersion.id).where(FileVersion.document_id == file.document_id)
+    tables = _find_referring_tables(session, FileVersion, versions)
+    for protection, protecting in _PROTECTING_TABLES.items():
+        if tables & protecting:
+            return protection
+    kind, today = file.document.kind, clock.today()
+    conditions = {
+        Protection.MINUTES: _select_earlier_minutes()
+        .join(RecordFile, RecordFile.record_id == Record.id)
+        .where(RecordFile.file_version_id == file.id),
+        Protection.DECISION: select(PerCapsulamPaper.id)
+        .join(PerCapsulamDecision, PerCapsulamDecision.id == PerCapsulamPaper.decision_id)
+        .where(
+            PerCapsulamPaper.file_version_id == file.id, PerCapsulamDecision.sent_at.is_not(None)
+        ),
+        Protection.MEETING_AHEAD: select(Summons.id)
+        .join(Meeting, Meeting.id == Summons.meeting_id)
+        .where(Summons.file_version_id == file.id, Meeting.held_on >= today),
+    }
+    for protection, statement in conditions.items():
+        if session.scalar(statement.limit(1)):
+            return protection
+    if kind in _BOOKKEEPING_KINDS and is_recent_bookkeeping(file):
+        return Protection.BOOKKEEPING
+    if tables - _ALLOWING_TABLES or (file.data and kind not in _ERASABLE_GENERATED_KINDS):
+        return Protection.IN_USE
+    return None
+
+
+def is_recent_bookkeeping(file: FileVersion) -> bool:
+    """Tell whether a file belongs to a payment whose books must still be kept."""
+    return file.document.kind in {"underlag", *_BOOKKEEPING_KINDS} and is_within_bookkeeping_term(
+        clock.local_date(file.created_at), clock.today()
+    )
+
+
+def find_record_protection(session: Session, record: Record) -> Protection | None:
+    """Return why a record must stay, apart from its files."""
+    if session.scalar(_select_earlier_minutes().where(Record.id == record.id)):
+        return Protection.MINUTES
+    own_id = select(Record.id).where(Record.id == record.id)
+    is_cited = _find_referring_tables(session, Record, own_id) & _DECISION_TABLES
+    return Protection.DECISION if is_cited else None
+
+
+def _select_earlier_minutes() -> Select[int]:
+    """Select the records that hold minutes from before Klubba."""
+    statement = select(Record.id).join(EarlierMinutes, EarlierMinutes.case_id == Record.case_id)
+    return statement.where(Record.moved_in)

@@ -1,0 +1,83 @@
+"""The page that erases a record or one of its files, and the list of erasures."""
+
+from flask import Blueprint, render_template, request
+
+from app.association.accounts import queries as accounts
+from app.association.register import queries as register
+from app.association.register.domain import READ_REGISTER
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
+from app.kernel.text.swedish import capfirst
+from app.site.erasure import notifications, queries, services
+from app.site.erasure.domain import ERASE_RECORDS, GROUND_LABELS
+from app.site.erasure.forms import ErasureForm
+from app.site.erasure.queries import preview
+
+pages = Blueprint("erasure", __name__, url_prefix="/diarium")
+
+_RECORD = "/<int:case_id>/handling/<int:serial>"
+_PAGE_SIZE, _LAST_PAGE = 100, 10_000
+
+
+@pages.get("/gallrat")
+@requires(READ_REGISTER)
+def index() -> ViewResponse:
+    """List what has been erased, by whom and on what ground."""
+    page = min(max(1, request.args.get("sida", 1, type=int)), _LAST_PAGE)
+    offset = (page - 1) * _PAGE_SIZE
+    erasures = queries.list_erasures(db.session(), offset=offset, limit=_PAGE_SIZE + 1)
+    return render_template(
+        "site/erasure/index.html",
+        erasures=erasures[:_PAGE_SIZE],
+        next_page=page + 1 if len(erasures) > _PAGE_SIZE else None,
+        ground_labels=GROUND_LABELS,
+    )
+
+
+@pages.route(f"{_RECORD}/gallra", methods=GET_POST)
+@requires(ERASE_RECORDS)
+def record(case_id: int, serial: int) -> ViewResponse:
+    """Erase a record with its files."""
+    session = db.session()
+    row = register.record(session, case_id=case_id, serial=serial)
+    if row.erased_at is not None:
+        return _back_to_case(case_id, f"Handling {row.number} är redan gallrad.")
+    return _erasure_page(queries.plan_record_erasure(session, row))
+
+
+@pages.route(f"{_RECORD}/fil/<int:file_version_id>/gallra", methods=GET_POST)
+@requires(ERASE_RECORDS)
+def file(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
+    """Erase one file of a record."""
+    session = db.session()
+    row = register.record(session, case_id=case_id, serial=serial)
+    version = register.record_file(
+        session, case_id=case_id, serial=serial, file_version_id=file_version_id
+    )
+    if version.is_erased:
+        return _back_to_case(case_id, f"Fil {version.id} är redan gallrad.")
+    return _erasure_page(queries.plan_file_erasure(session, row, version))
+
+
+def _erasure_page(plan: queries.Plan) -> ViewResponse:
+    session, actor, form = db.session(), require_actor(), ErasureForm()
+    if form.validate_on_submit() and form.run_service(
+        services.confirm_and_erase,
+        actor=actor,
+        plan=plan,
+        ground=form.to_ground(),
+        credentials=form.credentials,
+    ):
+        return _back_to_case(plan.record.case_id, f"{capfirst(plan.subject)} är gallrad.")
+    return form.render(
+        "site/erasure/erase.html",
+        plan=plan,
+        preview=preview.build_preview(session, plan),
+        recipients=list(notifications.list_recipients(session).values()),
+        has=accounts.second_factors(session, actor.user_id),
+    )
+
+
+def _back_to_case(case_id: int, message: str) -> ViewResponse:
+    return flash_and_redirect(message, "registry.case", case_id=case_id)

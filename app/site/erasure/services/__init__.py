@@ -1,0 +1,124 @@
+"""Erase a record or a file on a recorded ground, and the uploads that were never sent (ADR 58).
+
+A caller confirms the person with ``confirm_strongly`` first and calls :func:`notify_chair`
+afterwards, once for any number of erasures, all in one transaction.
+"""
+
+from collections.abc import Collection, Mapping
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts.services.strong import confirm_strongly
+from app.association.register import queries as register
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, erasure
+from app.kernel.database.erasure_log import Erasure
+from app.site.erasure import domain, queries
+from app.site.erasure.domain import Ground, GroundKind
+from app.site.erasure.notifications import notify_chair
+from app.site.erasure.queries import Plan
+from app.site.erasure.queries.protection import is_recent_bookkeeping
+from app.site.erasure.queries.traces import list_record_entries
+from app.site.erasure.queries.unsent import list_unsent_files
+from app.site.erasure.services.files import erase_file_everywhere
+
+__all__ = ["confirm_and_erase", "erase_file", "erase_record", "erase_unsent_files", "notify_chair"]
+
+_log = audit_log.Recorder("erasure")
+
+
+def erase_record(session: Session, *, actor: Actor, record_id: int, ground: Ground) -> Erasure:
+    """Erase a record's words, and its files that no other record holds. Number and date stay.
+
+    Raises:
+        DomainError: on ``reference`` or ``kind``; ``erasure.protected``, ``.already_erased``.
+    """
+    record = queries.get_record(session, record_id, lock=True)
+    if record.erased_at is not None:
+        raise DomainError("erasure.already_erased")
+    act = _carry_out(session, actor, queries.plan_record_erasure(session, record), ground)
+    record.content = f"Gallrad {clock.today().isoformat()} {ground.words}"
+    record.counterpart, record.erased_at = "–", act.erased_at
+    for entry in list_record_entries(session, record):
+        erasure.blank_log_entry(session, act, entry)
+    session.flush()
+    return act
+
+
+def erase_file(
+    session: Session, *, actor: Actor, record_id: int, file_version_id: int, ground: Ground
+) -> Erasure:
+    """Erase one file of a record, in every other place too. The record stays.
+
+    Raises:
+        DomainError: as :func:`erase_record`.
+        NotFound: if the record does not hold the file.
+    """
+    record = queries.get_record(session, record_id, lock=True)
+    file = register.record_file(
+        session, case_id=record.case_id, serial=record.serial, file_version_id=file_version_id
+    )
+    session.refresh(file, with_for_update=True)
+    if file.is_erased:
+        raise DomainError("erasure.already_erased")
+    return _carry_out(session, actor, queries.plan_file_erasure(session, record, file), ground)
+
+
+def _carry_out(session: Session, actor: Actor, plan: Plan, ground: Ground) -> Erasure:
+    """Check the plan, record the act and erase the plan's files."""
+    domain.check_ground(ground)
+    if plan.protection is not None:
+        raise DomainError("erasure.protected", reason=plan.protection.value)
+    if ground.kind is GroundKind.PLAN and any(map(is_recent_bookkeeping, plan.files)):
+        raise DomainError("erasure.bookkeeping_by_plan", field="kind")
+    act = _record_act(session, actor, plan.subject, ground)
+    for file in plan.files:
+        erase_file_everywhere(session, act, file)
+    erasure.request_compaction(session)
+    sentence = f"gallrade {plan.subject} {ground.words}"
+    _log(session, actor, plan.record.case, "erased", sentence, erasure_id=act.id)
+    return act
+
+
+def _record_act(session: Session, actor: Actor | None, subject: str, ground: Ground) -> Erasure:
+    act = Erasure(
+        erased_at=clock.now(),
+        erased_by=actor.name if actor else audit_log.SYSTEM_NAME,
+        subject=subject,
+        ground=ground.kind,
+        reference=ground.reference,
+    )
+    session.add(act)
+    session.flush()
+    return act
+
+
+def confirm_and_erase(
+    session: Session, *, actor: Actor, plan: Plan, ground: Ground, credentials: Mapping[str, str]
+) -> Erasure:
+    """Confirm who acts with two factors, erase, and tell the chair."""
+    confirm_strongly(session, actor=actor, bound_to=plan.sha256, **credentials)
+    record_id = plan.record.id
+    if plan.is_whole_record:
+        act = erase_record(session, actor=actor, record_id=record_id, ground=ground)
+    else:
+        file_id = plan.files[0].id
+        act = erase_file(
+            session, actor=actor, record_id=record_id, file_version_id=file_id, ground=ground
+        )
+    notify_chair(session, [act])
+    return act
+
+
+def erase_unsent_files(
+    session: Session, actor: Actor | None = None, file_version_ids: Collection[int] | None = None
+) -> None:
+    """Erase those of some uploads, or of all, that left a draft without having been sent.
+
+    They were never public records, so this takes no person and no ground.
+    """
+    for file in list_unsent_files(session, file_version_ids):
+        act = _record_act(session, actor, f"fil {file.id}", Ground(GroundKind.NEVER_SENT, ""))
+        erase_file_everywhere(session, act, file)

@@ -1,0 +1,117 @@
+"""Erase one file with its name, wherever that stands, and all that was made from its bytes."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.documents.files import services as files
+from app.documents.files.domain import ERASED_TITLE
+from app.funding.applying.documents import rebuilt_context
+from app.funding.reports.domain.sheet import is_prose
+from app.kernel.core import clock
+from app.kernel.database import audit_log, erasure
+from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
+from app.kernel.mail import outbox
+from app.site.erasure.domain import FileIdentity, redact_file_lists, redact_report
+from app.site.erasure.queries import traces as queries
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+    from app.funding.applications.models import Submission
+    from app.meetings.packets.models import Packet
+
+
+def erase_file_everywhere(session: Session, act: Erasure, file: FileVersion) -> None:
+    """The caller has checked that the file may be erased."""
+    traces = queries.find_traces(session, file)
+    for row in traces.titled_rows:
+        row.title = ERASED_TITLE
+    for entry in traces.log_entries:
+        erasure.blank_log_entry(session, act, entry)
+    for submission in traces.submissions:
+        _redact_submission(session, act, submission, traces.identity)
+    for document in traces.documents:
+        _redact(session, act, document, redact_file_lists(document.data or {}, traces.identity))
+    for packet in traces.packets:
+        _drop_packet(session, act, packet)
+    _blank(session, act, file)
+    _erase_report_texts(session, act, file)
+    session.flush()
+
+
+def _blank(session: Session, act: Erasure, file: FileVersion) -> None:
+    old_sha256 = file.sha256
+    files.blank_file(session, act, file)
+    _drop_copies(session, act, file, old_sha256)
+
+
+def _redact(session: Session, act: Erasure, file: FileVersion, data: dict[str, object]) -> None:
+    old_sha256 = file.sha256
+    files.redact_document(session, act, file, data)
+    _drop_copies(session, act, file, old_sha256)
+
+
+def _redact_submission(
+    session: Session, act: Erasure, submission: Submission, identity: FileIdentity
+) -> None:
+    """The submission keeps the checksum that the applicant's receipt states."""
+    content = redact_file_lists(submission.content, identity)
+    erasure.overwrite(session, act, submission, content=content)
+    application = queries.get_application(session, submission)
+    data = submission.file_version.data or rebuilt_context(session, application, submission)
+    _redact(session, act, submission.file_version, redact_file_lists(data, identity))
+
+
+def _drop_packet(session: Session, act: Erasure, packet: Packet) -> None:
+    if packet.file_version is None:
+        # A worker may have read the file already. This ends its lease, so the packet is remade.
+        packet.tries += 1
+        packet.claimed_until = clock.now()
+        return
+    _blank(session, act, packet.file_version)
+    session.delete(packet)
+
+
+def _drop_copies(session: Session, act: Erasure, file: FileVersion, old_sha256: str) -> None:
+    """Drop what was made from bytes that a file no longer has."""
+    for export in queries.list_pdf_exports(session, file):
+        if export.file_version is not None:
+            _blank(session, act, export.file_version)
+        session.delete(export)
+    if queries.is_still_stored(session, old_sha256):
+        return
+    if pdf_copy := queries.find_pdf_copy(session, old_sha256):
+        erasure.release_file(session, pdf_copy.pdf_sha256)
+        session.delete(pdf_copy)
+    for approval in queries.list_approvals(session, old_sha256):
+        erasure.overwrite(session, act, approval, found_in=ERASED_TEXT, reason=ERASED_TEXT)
+        for entry in audit_log.list_entries(session, approval):
+            erasure.blank_log_entry(session, act, entry)
+    if scan := queries.find_scan(session, old_sha256):
+        session.delete(scan)
+    for message in queries.list_emails_with(session, old_sha256):
+        message.attachments = [
+            outbox.to_attachment(file) if attachment["sha256"] == old_sha256 else attachment
+            for attachment in message.attachments
+        ]
+
+
+def _erase_report_texts(session: Session, act: Erasure, file: FileVersion) -> None:
+    """A report is kept as answers too. Its running text goes with it, and its figures stay."""
+    if (report_and_version := queries.find_report(session, file)) is None:
+        return
+    report, version = report_and_version
+    texts = {name: text for name, text in version.answers.items() if is_prose(name) and text}
+    if version is report.versions[-1]:  # a later version has sent the present answers anew
+        report.answers = {
+            name: ERASED_TEXT if name in texts and text == texts[name] else text
+            for name, text in report.answers.items()
+        }
+    answers = version.answers | dict.fromkeys(texts, ERASED_TEXT)
+    erasure.overwrite(session, act, version, answers=answers)
+    for goal in queries.list_goals(session, version):
+        blanks = {name: ERASED_TEXT for name in ("result", "comment") if getattr(goal, name)}
+        erasure.overwrite(session, act, goal, **blanks)
+    files.redact_document(session, act, file, redact_report(file.data or {}, ERASED_TEXT))
