@@ -82,11 +82,17 @@ class Record(Base):
     confidentiality_marked_on: Mapped[date | None]
     moved_in: Mapped[bool] = mapped_column(default=False)  # first registered elsewhere: never late
     struck_at: Mapped[datetime | None]  # as a case's
+    erased_at: Mapped[datetime | None]  # its content then states the ground (ADR 58)
     # Klubba worded the content, or the office has approved it for the public register.
     is_public: Mapped[bool] = mapped_column(default=False)
 
     case: Mapped[Case] = relationship()
     files: Mapped[list[RecordFile]] = relationship(order_by="RecordFile.id")
+
+    @property
+    def number(self) -> str:
+        """Return "2017/0003-2"."""
+        return f"{self.case.number}-{self.serial}"
 
 
 class RecordFile(Base):
@@ -119,6 +125,10 @@ append_only(
 )
 append_only(
     Record,
-    mutable=(*_MARK, "direction", "dated", "counterpart", "content", "struck_at", "is_public"),
+    mutable=(
+        *_MARK,
+        *("direction", "dated", "counterpart", "content"),
+        *("struck_at", "erased_at", "is_public"),
+    ),
 )
 append_only(RecordFile)
