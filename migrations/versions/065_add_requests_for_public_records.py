@@ -1,6 +1,6 @@
 """add requests for public records.
 
-Revision: 063, after 062
+Revision: 065, after 064
 """
 
 from __future__ import annotations
@@ -8,8 +8,8 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "063"
-down_revision = "062"
+revision = "065"
+down_revision = "064"
 branch_labels = None
 depends_on = None
 
