@@ -69,6 +69,7 @@ from app.site.imports import wiring as imports
 from app.site.personal_data import wiring as personal_data
 from app.site.public import wiring as public
 from app.site.record_requests import wiring as record_requests
+from app.site.retention import wiring as retention
 from app.site.search import wiring as search
 from app.site.web_register import wiring as web_register
 
@@ -127,6 +128,7 @@ PACKAGES = (
     personal_data,
     record_requests,
     web_register,
+    retention,
     search,
     imports,
     erasure,

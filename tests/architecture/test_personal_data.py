@@ -7,6 +7,7 @@ from sqlalchemy import Column
 from app.kernel.database.db import Base
 from app.site.personal_data.domain import ABOUT, LEFT, PARTS
 from app.site.personal_data.queries import pointed_at, way
+from app.site.retention.domain.kinds import KINDS
 
 # Rows that stand for a person: what points at them names somebody too.
 IN_SOMEBODYS_PLACE = {"person", "user_account", "attendance", "per_capsulam_voter"}
@@ -52,3 +53,11 @@ def test_the_copy_asks_for_what_there_is(app):
             assert way(tables[held.table], tables[name])
             assert ABOUT[name][0] in tables[name].columns
     assert set(LEFT) <= set(tables)
+
+
+def test_every_table_about_a_person_belongs_to_one_kind_of_record(app):
+    tables = [table for kind in KINDS for table in kind.tables]
+
+    assert {held.table for held in HELD} - set(tables) == set(), "add it to retention's KINDS"
+    assert len(tables) == len(set(tables))
+    assert set(tables) <= set(Base.metadata.tables)

@@ -20,7 +20,13 @@ def _years(session: Session) -> Iterable[dict[str, Any]]:
     return [{"year": list_years(session)[-1]}]
 
 
+def _kinds(_session: Session) -> Iterable[dict[str, Any]]:
+    return [{"record_kind": "kallelser"}]
+
+
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
     **{f"record_requests.{view}": _requests for view in ("show", "answer", "decide", "appeal")},
     **{f"web_register.{view}": _years for view in ("show", "review", "export")},
+    **{f"retention.{view}": _kinds for view in ("edit_term", "dispose")},
+    "retention.document": lambda _session: [{"retention_document": "dokumenthanteringsplan"}],
 }

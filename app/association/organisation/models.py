@@ -30,6 +30,7 @@ class Association(Base):
     web_page: Mapped[str] = mapped_column(default="")
     hidden_features: Mapped[list[str]] = mapped_column(JSON, default=list)  # values of Feature
     shows_first_steps: Mapped[bool] = mapped_column(default=False)  # from set-up until dismissed
+    disposal_review_year: Mapped[int | None]  # the next one; None without retention terms
     version_id: Mapped[int] = mapped_column()
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it

@@ -44,6 +44,7 @@ class PageHead(NamedTuple):
     postal_address: str
     hidden_features: list[str]
     shows_first_steps: bool
+    disposal_review_year: int | None
 
     @property
     def hidden(self) -> frozenset[Feature]:
@@ -126,6 +127,7 @@ def _page_head() -> Statement:
         Association.postal_address,
         Association.hidden_features,
         Association.shows_first_steps,
+        Association.disposal_review_year,
     )
 
 

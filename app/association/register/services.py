@@ -389,6 +389,8 @@ def correct_record(
         return
     for name, value in values.items():
         setattr(record, name, value)
+    if "content" in changes:
+        record.is_public = False
     fields = ", ".join(domain.RECORD_FIELD_WORDS[name] for name in changes)
     logged = {name: changes[name] for name in ("direction", "dated") if name in changes}
     sentence = f"rättade handlingen {record.number}: {fields}"

@@ -54,7 +54,7 @@ def load(session: Session) -> None:
     following_goals.follow_goals(cast, today)
     annual.account_for_the_year(player)
     asking.show_to_everybody(session, office)
-    public_records.answer_a_request(session, office, today)
+    public_records.keep_records(session, office, today)
     player.mail_has_left()
 
 

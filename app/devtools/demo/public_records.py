@@ -1,4 +1,4 @@
-"""The demonstration's public register, and a request that has been answered in part."""
+"""The demonstration's public register, a retention term, and a request answered in part."""
 
 from dataclasses import replace
 from datetime import date, timedelta
@@ -12,13 +12,19 @@ from app.kernel.core.actor import Actor
 from app.site.record_requests import services as requests
 from app.site.record_requests.domain import Answer, Delivery, Outcome
 from app.site.record_requests.services import answering
+from app.site.retention import services as retention
+from app.site.retention.domain import Term
+from app.site.retention.domain.kinds import Disposable
 
 
-def answer_a_request(session: Session, office: Actor, today: date) -> None:
+def keep_records(session: Session, office: Actor, today: date) -> None:
     day = workday(today - timedelta(days=20))
     with at(day):
         charter = replace(organisation.charter(session), register_on_web=True)
         change_settings(session, actor=office, charter=charter)
+        term = Term(2, "Arkivmyndighetens gallringsbeslut", day)
+        retention.set_term(session, actor=office, key=Disposable.SUMMONSES, term=term)
+        retention.finish_review(session, actor=office)
         request = requests.receive_request(
             session,
             actor=office,

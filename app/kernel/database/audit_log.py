@@ -15,7 +15,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.state_machine import StateMachine
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base
-from app.kernel.database.erasure_log import ERASED_TEXT
+from app.kernel.database.erasure_log import ERASED_NAME, ERASED_TEXT
 
 
 class AuditEntry(Base):
@@ -52,7 +52,9 @@ class StateChange(Base):
     note: Mapped[str]
 
 
-append_only(AuditEntry, erasable={"sentence": ERASED_TEXT, "details": "{}"})
+append_only(
+    AuditEntry, erasable={"actor_name": ERASED_NAME, "sentence": ERASED_TEXT, "details": "{}"}
+)
 append_only(StateChange)
 
 SYSTEM_NAME = "Klubba"

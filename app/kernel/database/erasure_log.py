@@ -9,6 +9,7 @@ from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base
 
 ERASED_TEXT = "(texten är gallrad)"
+ERASED_NAME = "(namnet är gallrat)"
 
 
 class Erasure(Base):

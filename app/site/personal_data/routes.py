@@ -18,6 +18,9 @@ from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx
 from app.kernel.text.table_writer import Cell, to_xlsx
 from app.site.personal_data import queries, services
 from app.site.personal_data.domain import GIVE_OUT_DATA, READ_OWN_DATA, Told
+from app.site.retention import queries as retention
+from app.site.retention.domain import word_term
+from app.site.retention.domain.kinds import KINDS
 
 pages = Blueprint("personal_data", __name__, url_prefix="/personuppgifter")
 
@@ -38,8 +41,12 @@ _FILE = "fil"
 @requires(PUBLIC)
 def notice() -> ViewResponse:
     """Tell who is responsible, why, how long, and whom to ask."""
+    session = db.session()
+    terms = retention.get_terms(session)
     return render_template(
-        "site/personal_data/notice.html", charter=organisation.charter(db.session())
+        "site/personal_data/notice.html",
+        charter=organisation.charter(session),
+        kinds=[(kind, word_term(kind, terms)) for kind in KINDS],
     )
 
 

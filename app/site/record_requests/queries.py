@@ -1,6 +1,7 @@
 """Requests, the records that they are about, and the decisions in their cases."""
 
 from collections.abc import Collection, Sequence
+from datetime import timedelta
 
 from sqlalchemy import ColumnElement, Select, or_, select
 from sqlalchemy.orm import Session, contains_eager, selectinload
@@ -8,6 +9,7 @@ from sqlalchemy.orm import Session, contains_eager, selectinload
 from app.association.register import queries as register
 from app.association.register.models import Case, Record, RecordFile
 from app.decisions.delegated import queries as delegated
+from app.kernel.core import clock
 from app.kernel.database import db, text_search
 from app.kernel.text import search_terms
 from app.meetings.minutes.models import Paragraph
@@ -15,6 +17,7 @@ from app.site.record_requests.domain import Decision
 from app.site.record_requests.models import RecordRequest, RequestedRecord
 
 MAX_HITS = 50
+_APPEAL_MAY_LAST = timedelta(days=365)
 _IS_WAITING = or_(
     RecordRequest.outcome.is_(None),
     RecordRequest.decision_asked_on.is_not(None),
@@ -29,6 +32,17 @@ def get_request(session: Session, request_id: int, *, lock: bool = False) -> Rec
 
 def find_request_of_case(session: Session, case_id: int) -> RecordRequest | None:
     return session.scalar(select(RecordRequest).filter_by(case_id=case_id))
+
+
+def find_request_of_record(session: Session, record_id: int) -> RecordRequest | None:
+    return session.scalar(select(RecordRequest).filter_by(record_id=record_id))
+
+
+def select_awaited_record_ids() -> Select[int]:
+    """Select the records of requests that wait, or were decided so lately that a court may ask."""
+    is_recent = RecordRequest.decided_on > clock.today() - _APPEAL_MAY_LAST
+    statement = select(RequestedRecord.record_id).join(RecordRequest)
+    return statement.where(_IS_WAITING | is_recent)
 
 
 def list_requests(session: Session) -> Sequence[RecordRequest]:
@@ -51,7 +65,7 @@ def _select_records(*conditions: ColumnElement[bool]) -> Select[Record]:
     return (
         select(Record)
         .join(Record.case)
-        .where(Record.struck_at.is_(None), *conditions)
+        .where(Record.struck_at.is_(None), Record.erased_at.is_(None), *conditions)
         .options(
             contains_eager(Record.case),
             selectinload(Record.files).joinedload(RecordFile.file_version),

@@ -214,7 +214,7 @@ def _confirm_delivery(document: str, delivery: Delivery) -> str:
 
 
 def _label_record(record: Record) -> str:
-    return f"{services.format_number(record)} {record.content}"
+    return f"{record.number} {record.content}"
 
 
 def _describe_record(record: Record) -> str:
@@ -222,7 +222,7 @@ def _describe_record(record: Record) -> str:
     parts = (
         f"{DIRECTION_WORDS[record.direction]} {record.dated}",
         record.case.heading,
-        "" if record.files else "Ingen fil",
+        "" if answering.list_files(record) else "Ingen fil",
         f"Sekretessmarkering: {provision}" if provision else "",
     )
     return ". ".join(filter(None, parts))

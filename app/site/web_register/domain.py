@@ -7,6 +7,8 @@ from typing import NamedTuple
 from app.association.register.domain import DIRECTION_WORDS, RecordDirection
 from app.kernel.text.sensitive import personal_number_spans
 
+_ERASED = "Gallrad"
+
 
 class RegisterRow(NamedTuple):
     """A record as the office has it. ``applicant`` is the organisation that applied in its case."""
@@ -20,6 +22,7 @@ class RegisterRow(NamedTuple):
     content: str
     is_public: bool
     is_marked: bool
+    is_erased: bool
     applicant: str | None
 
     @property
@@ -29,6 +32,8 @@ class RegisterRow(NamedTuple):
     @property
     def obstacle(self) -> str:
         """Why only number and date can be shown, whatever the office ticks; or nothing."""
+        if self.is_erased:
+            return _ERASED
         if self.is_marked:
             return "Sekretess"
         has_number = personal_number_spans(self.content) or personal_number_spans(self.counterpart)
@@ -55,4 +60,4 @@ def preview_row(row: RegisterRow, members: AbstractSet[str]) -> PublicRow:
 def to_public_row(row: RegisterRow, members: AbstractSet[str]) -> PublicRow:
     if row.is_public and not row.obstacle:
         return preview_row(row, members)
-    return PublicRow(row.number, row.dated)
+    return PublicRow(row.number, row.dated, content=_ERASED if row.is_erased else "")

@@ -32,6 +32,7 @@ def list_rows(session: Session, year: int) -> list[RegisterRow]:
             Record.content,
             Record.is_public,
             is_marked.label("is_marked"),
+            Record.erased_at.is_not(None).label("is_erased"),
             applicant.order_by(Application.id).limit(1).scalar_subquery().label("applicant"),
         )
         .join(Record.case)

@@ -24,5 +24,5 @@ def choose_public_records(
     for record in register.records_among(session, changed_ids):
         record.is_public = not record.is_public
         action, verb = ("show", "visade") if record.is_public else ("hide", "dolde")
-        number = f"{record.case.number}-{record.serial}"
-        _log(session, actor, record.case, action, f"{verb} handling {number} i det publika diariet")
+        sentence = f"{verb} handling {record.number} i det publika diariet"
+        _log(session, actor, record.case, action, sentence)

@@ -236,6 +236,9 @@ class Charter:
     per_capsulam: bool = False  # rule PC: the form lacks clear support in statute
     data_protection_contact: str = ""  # rule GDPR: whom to ask; empty: the association's address
     data_protection_officer: str = ""  # rule GDPR: name, address and telephone, in lines
+    data_processor: str = ""  # who runs the server and the e-mail for the association
+    archive_authority: str = ""
+    records_kept_elsewhere: str = ""  # what the association keeps outside Klubba
     paragraph_patterns: tuple[BodyPattern, ...] = ()  # rows of their own, no setting (rule NUM)
 
     def pattern_of(self, body_id: int, year: int) -> str:

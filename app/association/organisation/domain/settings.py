@@ -106,6 +106,8 @@ BY_HEADING = {
     "Diarium": {
         "case_pattern": SettingDescription("Så skrivs ärendenummer", "Diarieplanen"),
         "register_on_web": SettingDescription("Diariet publiceras på webben", _CHOICE),
+        "archive_authority": SettingDescription("Arkivmyndighet", _CHARTER),
+        "records_kept_elsewhere": SettingDescription("Handlingar utanför Klubba", _CHOICE),
     },
     "Inloggning": {
         "login_second_factor": SettingDescription("Tvåstegsinloggning", _CHOICE),
@@ -113,6 +115,9 @@ BY_HEADING = {
     "Personuppgifter": {
         "data_protection_contact": SettingDescription(
             "Frågor om personuppgifter", "Artikel 13 i EU:s dataskyddsförordning"
+        ),
+        "data_processor": SettingDescription(
+            "Drift och personuppgiftsbiträden", "Artikel 28 i EU:s dataskyddsförordning"
         ),
         "data_protection_officer": SettingDescription(
             "Dataskyddsombud", "Artikel 37 i EU:s dataskyddsförordning"

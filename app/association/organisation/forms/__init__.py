@@ -572,6 +572,20 @@ class SettingsForm(InlineConflictForm):
         _called("register_on_web"),
         description="Utan filer. Det som någon har skrivit visas först när kansliet har valt det.",
     )
+    archive_authority = TextField(
+        _called("archive_authority"), description="Till exempel kommunstyrelsen i en medlemskommun."
+    )
+    records_kept_elsewhere = LongTextField(
+        _called("records_kept_elsewhere"),
+        limit=3000,
+        description="Till exempel personalakter och bokföring, och var de finns. Står i "
+        "dokumenthanteringsplanen.",
+    )
+    data_processor = LongTextField(
+        _called("data_processor"),
+        limit=_ADDRESS,
+        description="Vem som sköter servern och e-posten, och i vilket land. Visas för alla.",
+    )
     term_years = _count("term_years")
     term_starts = TextField(
         _called("term_starts"),

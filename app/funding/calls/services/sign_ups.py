@@ -4,7 +4,7 @@ import secrets
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from sqlalchemy import delete, update
+from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
 
 from app.association.accounts import domain
@@ -22,6 +22,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
+from app.kernel.mail import outbox
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,9 +89,12 @@ def _refuse_closed(call: Call) -> None:
 
 
 def tidy(session: Session) -> None:
-    """Forget the questions that are too old to be gone on with; the worker calls it."""
+    """Delete old sign-ups and their e-mails, whose addresses may never have been confirmed."""
     session.execute(
         delete(SignUp).where(SignUp.created_at < clock.now() - call_domain.SIGN_UP_KEPT)
+    )
+    outbox.delete_orphans(
+        session, subject_type=SignUp.__tablename__, existing_ids=select(SignUp.id)
     )
 
 

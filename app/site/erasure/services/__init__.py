@@ -22,9 +22,18 @@ from app.site.erasure.queries import Plan
 from app.site.erasure.queries.protection import is_recent_bookkeeping
 from app.site.erasure.queries.traces import list_record_entries
 from app.site.erasure.queries.unsent import list_unsent_files
+from app.site.erasure.services.emails import blank_email
 from app.site.erasure.services.files import erase_file_everywhere
+from app.site.record_requests.services import forget_request
 
-__all__ = ["confirm_and_erase", "erase_file", "erase_record", "erase_unsent_files", "notify_chair"]
+__all__ = [
+    "confirm_and_erase",
+    "erase_file",
+    "erase_record",
+    "erase_unsent_files",
+    "notify_chair",
+    "record_act",
+]
 
 _log = audit_log.Recorder("erasure")
 
@@ -43,6 +52,8 @@ def erase_record(session: Session, *, actor: Actor, record_id: int, ground: Grou
     record.counterpart, record.erased_at = "–", act.erased_at
     for entry in list_record_entries(session, record):
         erasure.blank_log_entry(session, act, entry)
+    for message in forget_request(session, record.id):
+        blank_email(session, act, message)
     session.flush()
     return act
 
@@ -73,7 +84,7 @@ def _carry_out(session: Session, actor: Actor, plan: Plan, ground: Ground) -> Er
         raise DomainError("erasure.protected", reason=plan.protection.value)
     if ground.kind is GroundKind.PLAN and any(map(is_recent_bookkeeping, plan.files)):
         raise DomainError("erasure.bookkeeping_by_plan", field="kind")
-    act = _record_act(session, actor, plan.subject, ground)
+    act = record_act(session, actor, plan.subject, ground)
     for file in plan.files:
         erase_file_everywhere(session, act, file)
     erasure.request_compaction(session)
@@ -82,7 +93,7 @@ def _carry_out(session: Session, actor: Actor, plan: Plan, ground: Ground) -> Er
     return act
 
 
-def _record_act(session: Session, actor: Actor | None, subject: str, ground: Ground) -> Erasure:
+def record_act(session: Session, actor: Actor | None, subject: str, ground: Ground) -> Erasure:
     act = Erasure(
         erased_at=clock.now(),
         erased_by=actor.name if actor else audit_log.SYSTEM_NAME,
@@ -120,5 +131,5 @@ def erase_unsent_files(
     They were never public records, so this takes no person and no ground.
     """
     for file in list_unsent_files(session, file_version_ids):
-        act = _record_act(session, actor, f"fil {file.id}", Ground(GroundKind.NEVER_SENT, ""))
+        act = record_act(session, actor, f"fil {file.id}", Ground(GroundKind.NEVER_SENT, ""))
         erase_file_everywhere(session, act, file)

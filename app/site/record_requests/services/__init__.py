@@ -16,13 +16,13 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
+from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.mail import outbox
 from app.site.record_requests import domain, queries
 from app.site.record_requests.domain import Outcome, Step, Upload
 from app.site.record_requests.models import RecordRequest, RequestedRecord
 
 if TYPE_CHECKING:
-    from app.association.register.models import Record
     from app.documents.files.models import FileVersion
 
 log = audit_log.Recorder("record_request")
@@ -76,7 +76,7 @@ def add_records(
     request = queries.get_request(session, request_id, lock=True)
     for record in queries.list_unlisted(session, request.id, record_ids):
         session.add(RequestedRecord(request_id=request.id, record_id=record.id))
-        sentence = f"lade till handling {format_number(record)} i begäran"
+        sentence = f"lade till handling {record.number} i begäran"
         log(session, actor, request.case, "add_record", sentence)
 
 
@@ -86,7 +86,7 @@ def remove_record(session: Session, *, actor: Actor, request_id: int, record_id:
         if record.id == record_id:
             link = {"request_id": request.id, "record_id": record_id}
             session.execute(delete(RequestedRecord).filter_by(**link))
-            sentence = f"tog bort handling {format_number(record)} ur begäran"
+            sentence = f"tog bort handling {record.number} ur begäran"
             log(session, actor, request.case, "remove_record", sentence)
 
 
@@ -101,8 +101,13 @@ def withdraw_request(session: Session, *, actor: Actor, request_id: int) -> None
     update_case(session, actor, request)
 
 
-def format_number(record: Record) -> str:
-    return f"{record.case.number}-{record.serial}"
+def forget_request(session: Session, record_id: int) -> Sequence[outbox.OutboxMessage]:
+    """When a request's own record is erased, blank its row and return the e-mails about it."""
+    request = queries.find_request_of_record(session, record_id)
+    if request is None:
+        return []
+    request.subject, request.email, request.reply_note = ERASED_TEXT, "", ""
+    return outbox.messages_about(session, subject_type=request.__tablename__, subject_id=request.id)
 
 
 def store_uploads(session: Session, actor: Actor, uploads: Sequence[Upload]) -> list[FileVersion]:

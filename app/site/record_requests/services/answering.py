@@ -24,18 +24,23 @@ from app.site.record_requests.domain import Answer, Delivery, Upload
 
 if TYPE_CHECKING:
     from app.association.register.models import Record
+    from app.documents.files.models import FileVersion
     from app.site.record_requests.models import RecordRequest
 
 _HEADING = "Svar på begäran om allmän handling"
 
 
+def list_files(record: Record) -> list[FileVersion]:
+    return [link.file_version for link in record.files if not link.file_version.is_erased]
+
+
 def list_findings(record: Record) -> list[SensitiveFinding]:
     """Return a record's secrecy marks, and what its files hold that may have to stay inside."""
-    where = f"Handling {services.format_number(record)}"
+    where = f"Handling {record.number}"
     provision = record.confidentiality_provision or record.case.confidentiality_provision
     findings = list(sensitive.secrecy_findings(provision, place=f"record:{record.id}", where=where))
-    for link in record.files:
-        findings += scan_stored_file(link.file_version.sha256, link.file_version.media_type, where)
+    for file in list_files(record):
+        findings += scan_stored_file(file.sha256, file.media_type, where)
     return findings
 
 
@@ -72,7 +77,7 @@ def answer_request(
     request.provision = answer.provision if answer.outcome.withholds else ""
     if not answer.outcome.withholds:
         request.decision_asked_on = None
-    numbers = [services.format_number(record) for record in given]
+    numbers = [record.number for record in given]
     text = documents.build_answer(session, request, answer, numbers)
     copies = services.store_uploads(session, actor, uploads)
     letter = files.store(
@@ -91,16 +96,15 @@ def answer_request(
         session, actor, request, RecordDirection.OUT, _HEADING, attached=[letter, *copies]
     )
     if answer.delivery is Delivery.EMAIL:
-        whole = [link.file_version for record in given for link in record.files]
+        whole = [file for record in given for file in list_files(record)]
         services.send_email(session, request, _HEADING, text, [*whole, *copies])
 
 
 def _check_attachments(given: Sequence[Record], uploads: Sequence[Upload]) -> None:
-    on_paper = [record for record in given if not record.files]
+    on_paper = [record for record in given if not list_files(record)]
     if on_paper and not uploads:
-        number = services.format_number(on_paper[0])
-        raise DomainError("record_request.no_file", field="file", number=number)
-    size = sum(link.file_version.size for record in given for link in record.files)
+        raise DomainError("record_request.no_file", field="file", number=on_paper[0].number)
+    size = sum(file.size for record in given for file in list_files(record))
     if size + sum(len(upload.content) for upload in uploads) > domain.MAX_ATTACHED_MB * 1024**2:
         raise DomainError("record_request.too_large", field="delivery")
 

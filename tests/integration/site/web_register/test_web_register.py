@@ -10,7 +10,9 @@ import pytest
 from app.association.organisation import queries as organisation
 from app.association.organisation.services import change_settings
 from app.association.register import services as register
-from app.association.register.domain import Confidentiality, RecordDirection
+from app.association.register.domain import Confidentiality, RecordDirection, RecordFacts
+from app.site.erasure.domain import Ground, GroundKind
+from app.site.erasure.services import erase_record
 from app.site.web_register import queries
 from app.site.web_register.domain import PublicRow
 from tests.factories import meetings
@@ -107,3 +109,19 @@ def test_what_klubba_worded_is_shown_at_once(db_session, world):
     (row,) = queries.list_public_rows(db_session, 2017)
 
     assert (row.direction, row.counterpart, row.content[:8]) == ("Utgående", "", "Kallelse")
+
+
+def test_a_correction_or_an_erasure_takes_the_words_off_the_web(
+    office, db_session, director, add_record
+):
+    corrected, erased = add_record("Brev"), add_record("Intyg")
+    tick(office, corrected, erased)
+
+    facts = RecordFacts(RecordDirection.IN, DAY, "Anna", "Brev om Anna")
+    register.correct_record(
+        db_session, actor=director, case_id=corrected.case_id, serial=1, facts=facts
+    )
+    ground = Ground(GroundKind.NOT_A_RECORD, "Annas intyg")
+    erase_record(db_session, actor=director, record_id=erased.id, ground=ground)
+
+    assert [row.content for row in queries.list_public_rows(db_session, 2017)] == ["Gallrad", ""]

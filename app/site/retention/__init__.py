@@ -1,0 +1,1 @@
+"""Retention: the kinds of records, their terms, and disposing of what is due."""

@@ -1,0 +1,81 @@
+"""Terms, and when something is due for disposal. Pure."""
+
+from collections.abc import Mapping
+from datetime import date
+from typing import NamedTuple
+
+from app.kernel.core.actor import is_auditor, is_office, permission
+from app.kernel.core.errors import DomainError
+from app.site.retention.domain.kinds import DISPOSABLE_KINDS, Disposable, Disposal, RecordKind
+
+MOST_YEARS = 100
+
+SENTENCES = {
+    "retention.years_out_of_range": "Ange ett antal år från {least} till {most}.",
+    "retention.decided_in_future": "Beslutsdatumet {day} har inte varit ännu.",
+    "retention.no_term": "Inget gallras förrän en gallringsfrist är registrerad med sitt beslut.",
+    "retention.nothing_chosen": "Kryssa i det som ska gallras.",
+    "retention.not_due": (
+        "Inget är gallrat, eftersom något av det som du valde inte längre kan gallras. Läs listan "
+        "och försök igen."
+    ),
+}
+
+
+class Term(NamedTuple):
+    years: int
+    decision: str
+    decided_on: date
+
+    @property
+    def citation(self) -> str:
+        return f"{self.decision}, {self.decided_on.isoformat()}"
+
+
+Terms = Mapping[Disposable, Term]
+
+
+class DueItem(NamedTuple):
+    """What a person confirms with one tick: a record, a draft, or one year's e-mails."""
+
+    id: int
+    label: str
+    note: str = ""
+
+
+def check_term(key: Disposable, term: Term, *, today: date) -> None:
+    least = DISPOSABLE_KINDS[key][1].least_years
+    if not least <= term.years <= MOST_YEARS:
+        code = "retention.years_out_of_range"
+        raise DomainError(code, field="years", least=least, most=MOST_YEARS)
+    if term.decided_on > today:
+        raise DomainError("retention.decided_in_future", field="decided_on", day=term.decided_on)
+
+
+def first_kept_day(years: int, today: date) -> date:
+    """Whatever is older has been kept for ``years`` whole calendar years after its own."""
+    return date(today.year - years, 1, 1)
+
+
+def word_years(disposal: Disposal, years: int) -> str:
+    return f"Gallras {years} år efter utgången av året för {disposal.start}"
+
+
+def find_term(kind: RecordKind, terms: Terms) -> Term | None:
+    return terms.get(kind.disposal.key) if kind.disposal else None
+
+
+def word_term(kind: RecordKind, terms: Terms) -> str:
+    """Return what holds now. A proposal never does."""
+    term = find_term(kind, terms)
+    return word_years(kind.disposal, term.years) if kind.disposal and term else kind.fixed_term
+
+
+def word_proposal(kind: RecordKind) -> str:
+    if kind.disposal and kind.disposal.proposed_years:
+        return word_years(kind.disposal, kind.disposal.proposed_years)
+    return kind.fixed_term
+
+
+READ_RETENTION = permission("retention.read", is_office, is_auditor)
+KEEP_RETENTION = permission("retention.keep", is_office)

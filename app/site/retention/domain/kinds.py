@@ -1,0 +1,269 @@
+"""The one table of what Klubba keeps. Pure.
+
+The plan, the description, the record of processing and the privacy notice are all made from it.
+"""
+
+from dataclasses import dataclass
+from enum import StrEnum
+
+
+class Disposable(StrEnum):
+    """The kinds that the office can give a term. The values are stored, and stand in addresses."""
+
+    SUMMONSES = "kallelser"
+    PAYMENTS = "rekvisitioner"
+    OTHER_CASES = "ovriga-arenden"
+    REQUESTS = "utlamnanden"
+    EMAILS = "e-post"
+    DRAFTS = "utkast"
+
+
+@dataclass(frozen=True, slots=True)
+class Disposal:
+    """How a kind is disposed of. Years count from the end of the year that ``start`` names."""
+
+    key: Disposable
+    start: str
+    effect: str
+    proposed_years: int | None
+    least_years: int = 1
+
+
+@dataclass(frozen=True, slots=True)
+class RecordKind:
+    """``fixed_term`` is what holds while the office has entered no term."""
+
+    name: str
+    purpose: str
+    legal_ground: str
+    subjects: str
+    data: str
+    readers: str
+    tables: tuple[str, ...]
+    fixed_term: str = "Bevaras"
+    disposal: Disposal | None = None
+
+
+UNUSED_LOGIN_MONTHS = 12
+
+_DUTY = "Rättslig förpliktelse (artikel 6.1 c)"
+_PUBLIC_TASK = "Uppgift av allmänt intresse (artikel 6.1 e)"
+_BOARD = "Kansli, styrelse och revisorer"
+_REGISTRY = "Kansli och revisorer"
+_OFFICIALS = "Förtroendevalda, anställda och andra som deltar i sammanträden"
+
+KINDS = (
+    RecordKind(
+        "Protokoll och beslut",
+        "Dokumentera, justera och expediera förbundets beslut",
+        _DUTY,
+        f"{_OFFICIALS}, och de som ett ärende gäller",
+        "Namn, uppdrag, närvaro, jäv, yrkanden, röster och underskrifter",
+        f"{_BOARD}. Granskade protokoll kan publiceras på webben",
+        (
+            *("meeting", "attendance", "attendance_change", "non_participation", "motion_mover"),
+            *("vote", "dissent", "statement", "signer", "attestation", "signing_request"),
+            *("review_reading", "review_mark", "review_comment", "review_draft_request"),
+            *("review_refusal", "review_reminder", "correction", "signed_ruling", "commission"),
+            *("delegated_decision", "per_capsulam_voter", "per_capsulam_answer", "dispatch"),
+        ),
+    ),
+    RecordKind(
+        "Kallelser",
+        "Kalla till sammanträden",
+        _DUTY,
+        _OFFICIALS,
+        "Namn, e-postadress, svar och när kallelsen öppnades",
+        "De kallade och kansliet",
+        ("invitee", "item_author", "summons_recipient", "summons_opening", "reply"),
+        disposal=Disposal(
+            Disposable.SUMMONSES,
+            "sammanträdet",
+            "Kallelsens Word-fil gallras. Dagordningen, bilagorna och vilka som kallades bevaras.",
+            proposed_years=2,
+        ),
+    ),
+    RecordKind(
+        "Anslag och anslagsbevis",
+        "Tillkännage beslut och visa när de kan överklagas",
+        _DUTY,
+        "Den som anslår",
+        "Namn",
+        "Alla",
+        ("posting",),
+    ),
+    RecordKind(
+        "Ansökningar, yttranden och överenskommelser",
+        "Bereda och besluta om finansiering av insatser",
+        _PUBLIC_TASK,
+        "Sökandens kontaktpersoner och de som yttrar sig",
+        "Namn, kontaktuppgifter och det som står i ansökan och yttranden",
+        f"{_BOARD}, sökanden och beredande grupper",
+        (
+            *("application_collaborator", "section_comment", "application_question"),
+            *("opinion", "opinion_link"),
+        ),
+    ),
+    RecordKind(
+        "Utkast till ansökningar",
+        "Låta sökande skriva en ansökan innan den skickas in",
+        _PUBLIC_TASK,
+        "De som skriver utkastet eller nämns i det",
+        "Namn, kontaktuppgifter, text och bilagor",
+        "De som skriver utkastet",
+        ("application_section",),
+        "Sparas tills vidare",
+        Disposal(
+            Disposable.DRAFTS,
+            "den senaste ändringen",
+            "Utkastet tas bort med text, kommentarer och bilagor. Ett utkast med en fråga till "
+            "kansliet ligger kvar.",
+            proposed_years=1,
+        ),
+    ),
+    RecordKind(
+        "Rapporter, enkäter och uppföljning",
+        "Följa upp insatserna och förbundets mål",
+        _PUBLIC_TASK,
+        "De som rapporterar. Deltagare räknas bara i grupp",
+        "Namn på den som rapporterar, antal och enkätsvar utan namn",
+        f"{_BOARD} och insatsägaren. Sammanställningar kan publiceras",
+        ("report_version", "good_example"),
+    ),
+    RecordKind(
+        "Rekvisitioner och begäran om medlemsbidrag",
+        "Betala ut och ta in medel",
+        _DUTY,
+        "De som rekvirerar, granskar och attesterar, och de som nämns i underlagen",
+        "Namn, belopp, konton, fakturor och löneunderlag",
+        "Kansli, presidium, revisorer, insatsägaren och redovisningsbyrån",
+        ("payment_request", "payment"),
+        disposal=Disposal(
+            Disposable.PAYMENTS,
+            "handlingen",
+            "Handlingen gallras med sina underlag. Belopp, konton och attester bevaras.",
+            proposed_years=7,
+            least_years=7,  # lag (2018:597) 3 kap. 13 §
+        ),
+    ),
+    RecordKind(
+        "Budget, bokföring och årsredovisning",
+        "Planera och redovisa förbundets ekonomi och verksamhet",
+        _DUTY,
+        "De som undertecknar eller tar emot handlingarna, och de som nämns i bokföringen",
+        "Namn, uppdrag, e-postadress, underskrifter och verifikationstexter",
+        f"{_BOARD} och medlemmarna. Årsredovisningen kan publiceras",
+        ("year_signature", "year_sending"),
+    ),
+    RecordKind(
+        "Diariet",
+        "Hålla ordning på allmänna handlingar",
+        _DUTY,
+        "Avsändare, mottagare och handläggare",
+        "Nummer, datum, namn och vad handlingen gäller",
+        f"{_REGISTRY}. Ett urval kan publiceras, utan avsändare som är personer",
+        ("case_file", "record"),
+    ),
+    RecordKind(
+        "Handlingar i övriga ärenden",
+        "Handlägga skrivelser och frågor som inte har varit uppe för beslut",
+        _PUBLIC_TASK,
+        "De som skriver till förbundet eller nämns i en handling",
+        "Det som står i handlingen",
+        _REGISTRY,
+        ("record_file",),
+        disposal=Disposal(
+            Disposable.OTHER_CASES,
+            "ärendets sista handling",
+            "De handlingar som kansliet väljer i avslutade ärenden gallras. Nummer, datum och "
+            "ärendemening bevaras.",
+            proposed_years=None,
+        ),
+    ),
+    RecordKind(
+        "Begäran om allmän handling",
+        "Pröva och besvara en begäran",
+        _DUTY,
+        "Den som begär en handling, om personen själv uppger vem den är",
+        "Namn, adress och vad som begärs",
+        f"{_REGISTRY}, och kammarrätten vid ett överklagande",
+        ("record_request",),
+        disposal=Disposal(
+            Disposable.REQUESTS,
+            "ärendets sista handling",
+            "Begäran och svaret gallras. En begäran som har lett till ett beslut bevaras.",
+            proposed_years=2,
+        ),
+    ),
+    RecordKind(
+        "Skickad e-post",
+        "Skicka meddelanden och visa om de kom fram",
+        _PUBLIC_TASK,
+        "Mottagarna",
+        "E-postadress, ämne, text och bilagor",
+        "Mottagaren och kansliet",
+        ("outbox_message",),
+        disposal=Disposal(
+            Disposable.EMAILS,
+            "meddelandet",
+            "Adress, ämne, text och bilagor gallras ur Klubbas kopia. När meddelandet skickades, "
+            "och det som är diariefört, bevaras.",
+            proposed_years=2,
+        ),
+    ),
+    RecordKind(
+        "Personer och uppdrag",
+        "Veta vem som har vilket uppdrag och hur personen nås",
+        _PUBLIC_TASK,
+        "Förtroendevalda, anställda, revisorer och kontaktpersoner",
+        "Namn, titel, arbetsplats, kontaktuppgifter och uppdrag",
+        _BOARD,
+        ("person", "seat"),
+    ),
+    RecordKind(
+        "Användarkonton",
+        "Släppa in rätt person",
+        _PUBLIC_TASK,
+        "De som har ett konto, har bett om ett eller har bjudits in",
+        "E-postadress, inloggningsuppgifter, webbläsare och tider",
+        "Personen själv och kansliet",
+        (
+            *("user_account", "invitation", "entry_link", "totp", "passkey", "recovery_code"),
+            *("login_session", "calendar_feed", "application_sign_up", "application_invitation"),
+        ),
+        f"Sparas tills vidare. Ett konto som du har skapat själv och inte skrivit något med tas "
+        f"bort efter {UNUSED_LOGIN_MONTHS} månader utan inloggning, och en adress som aldrig "
+        "bekräftas efter 30 dagar",
+    ),
+    RecordKind(
+        "Egna anteckningar och val",
+        "Låta användaren förbereda sig och slippa förlora text",
+        _PUBLIC_TASK,
+        "Användarna",
+        "Anteckningar, läsmarkeringar och sparade urval",
+        "Bara personen själv",
+        ("private_note", "read_mark", "application_view", "unsaved_text"),
+        "Sparas tills vidare. Anteckningar och urval tar du bort själv",
+    ),
+    RecordKind(
+        "Prenumerationer",
+        "Skicka nya beslut till den som har bett om det",
+        "Samtycke (artikel 6.1 a)",
+        "Prenumeranterna",
+        "E-postadress",
+        "Ingen; adressen används bara för utskicken",
+        ("notice_subscription",),
+        "Tas bort när du avslutar prenumerationen, med länken i varje meddelande",
+    ),
+    RecordKind(
+        "Händelseloggen",
+        "Visa vem som har gjort vad, och att inget har ändrats i efterhand",
+        _PUBLIC_TASK,
+        "Användarna",
+        "Namn, tid och åtgärd",
+        f"{_REGISTRY}. Andra ser händelserna i det som de får läsa",
+        ("audit_entry",),
+    ),
+)
+
+DISPOSABLE_KINDS = {kind.disposal.key: (kind, kind.disposal) for kind in KINDS if kind.disposal}

@@ -1,0 +1,152 @@
+"""What has outlived its term. A kind is told by the rows that refer to it, never by its words."""
+
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from datetime import date, datetime, time
+from itertools import islice
+
+from sqlalchemy import ColumnElement, Select, select
+from sqlalchemy.orm import Session, contains_eager
+
+from app.association.register.domain import CaseState
+from app.association.register.models import Case, Record, RecordFile
+from app.documents.files.domain import ERASED_SHA256
+from app.documents.files.models import Document, FileVersion
+from app.kernel.core import clock
+from app.kernel.database.erasure_log import ERASED_TEXT
+from app.kernel.mail.outbox import OutboxMessage
+from app.meetings.agenda.models import Meeting, Summons
+from app.site.erasure import queries as erasure
+from app.site.erasure.queries.protection import is_recent_bookkeeping, list_referring_columns
+from app.site.record_requests.models import RecordRequest
+from app.site.record_requests.queries import select_awaited_record_ids
+from app.site.retention.domain import DueItem, Term, first_kept_day
+from app.site.retention.domain.kinds import Disposable
+from app.site.retention.queries.unsent import list_idle_drafts
+
+MAX_ITEMS = 100  # in one confirmation, which is one transaction
+
+
+def list_due(session: Session, key: Disposable, term: Term) -> list[DueItem]:
+    """Return the oldest that are due, at most ``MAX_ITEMS``."""
+    before = first_kept_day(term.years, clock.today())
+    return list(islice(_FINDERS[key](session, before), MAX_ITEMS))
+
+
+def _to_moment(day: date) -> datetime:
+    return datetime.combine(day, time(), clock.STOCKHOLM)
+
+
+def _list_records(session: Session, *conditions: ColumnElement[bool]) -> Sequence[Record]:
+    """Leave out what somebody has asked for and still waits for, or may yet appeal about."""
+    statement = (
+        select(Record)
+        .join(Record.case)
+        .where(Record.struck_at.is_(None), Record.erased_at.is_(None), *conditions)
+        .where(Record.id.not_in(select_awaited_record_ids()))
+        .options(contains_eager(Record.case))
+        .order_by(Record.dated, Record.id)
+    )
+    return session.scalars(statement).all()
+
+
+def _to_item(record: Record) -> DueItem:
+    note = f"{record.dated.isoformat()}. {record.case.heading}"
+    return DueItem(record.id, f"{record.number} {record.content}", note)
+
+
+def _find_erasable(session: Session, *conditions: ColumnElement[bool]) -> Iterator[DueItem]:
+    for record in _list_records(session, *conditions):
+        plan = erasure.plan_record_erasure(session, record)
+        if plan.protection is None and not any(map(is_recent_bookkeeping, plan.files)):
+            yield _to_item(record)
+
+
+def _select_summons_files() -> Select[int, int]:
+    return (
+        select(RecordFile.record_id, RecordFile.file_version_id)
+        .join(Summons, Summons.file_version_id == RecordFile.file_version_id)
+        .join(RecordFile.file_version)
+        .where(FileVersion.sha256 != ERASED_SHA256)
+    )
+
+
+def get_summons_file_id(session: Session, record_id: int) -> int:
+    row = session.execute(_select_summons_files().where(RecordFile.record_id == record_id)).one()
+    return row[1]
+
+
+def _find_summonses(session: Session, before: date) -> Iterator[DueItem]:
+    held = _select_summons_files().join(Meeting, Meeting.id == Summons.meeting_id)
+    file_ids = dict(session.execute(held.where(Meeting.held_on < before)).all())
+    for record in _list_records(session, Record.id.in_(file_ids)):
+        file = session.get_one(FileVersion, file_ids[record.id])
+        if erasure.plan_file_erasure(session, record, file).protection is None:
+            yield _to_item(record)
+
+
+def _find_payments(session: Session, before: date) -> Iterator[DueItem]:
+    holders = (
+        select(RecordFile.record_id)
+        .join(RecordFile.file_version)
+        .join(FileVersion.document)
+        .where(Document.kind.in_(("rekvisition", "medlemsbidrag")))
+    )
+    return _find_erasable(session, Record.id.in_(holders), Record.dated < before)
+
+
+def _has_ended(before: date) -> ColumnElement[bool]:
+    later = select(Record.case_id).where(Record.dated >= before).correlate(None)
+    return (Case.state == CaseState.CLOSED) & Case.id.not_in(later)
+
+
+def _find_other_cases(session: Session, before: date) -> Iterator[DueItem]:
+    """A case that anything points at belongs to a meeting, a decision, a grant or the like."""
+    unreferenced = [
+        Case.id.not_in(select(column).where(column.is_not(None)))
+        for column in list_referring_columns(Case)
+        if column.table is not Record.__table__
+    ]
+    return _find_erasable(session, _has_ended(before), *unreferenced)
+
+
+def _find_requests(session: Session, before: date) -> Iterator[DueItem]:
+    undecided = select(RecordRequest.case_id).where(RecordRequest.decided_on.is_(None))
+    return _find_erasable(session, _has_ended(before), Case.id.in_(undecided))
+
+
+def _is_finished_email() -> ColumnElement[bool]:
+    is_finished = OutboxMessage.sent_at.is_not(None) | OutboxMessage.failed_at.is_not(None)
+    return is_finished & (OutboxMessage.recipient != ERASED_TEXT)
+
+
+def list_emails(session: Session, year: int) -> Sequence[OutboxMessage]:
+    start, end = _to_moment(date(year, 1, 1)), _to_moment(date(year + 1, 1, 1))
+    in_year = (OutboxMessage.created_at >= start) & (OutboxMessage.created_at < end)
+    return session.scalars(select(OutboxMessage).where(_is_finished_email(), in_year)).all()
+
+
+def _find_emails(session: Session, before: date) -> Iterator[DueItem]:
+    statement = select(OutboxMessage.created_at).where(
+        _is_finished_email(), OutboxMessage.created_at < _to_moment(before)
+    )
+    counts = Counter(clock.local_date(moment).year for moment in session.scalars(statement))
+    for year, count in sorted(counts.items()):
+        yield DueItem(year, f"E-post från {year}", f"Antal meddelanden: {count}")
+
+
+def _find_drafts(session: Session, before: date) -> Iterator[DueItem]:
+    """The office may not read drafts, so they are named by number."""
+    for draft in list_idle_drafts(session, _to_moment(before)):
+        begun = clock.local_date(draft.created_at).isoformat()
+        yield DueItem(draft.id, f"Utkast nr {draft.id}", f"Påbörjat {begun}")
+
+
+_FINDERS: dict[Disposable, Callable[[Session, date], Iterator[DueItem]]] = {
+    Disposable.SUMMONSES: _find_summonses,
+    Disposable.PAYMENTS: _find_payments,
+    Disposable.OTHER_CASES: _find_other_cases,
+    Disposable.REQUESTS: _find_requests,
+    Disposable.EMAILS: _find_emails,
+    Disposable.DRAFTS: _find_drafts,
+}
