@@ -176,7 +176,7 @@ def word_appeal(*, court: str, association: str, addresses: tuple[str, ...]) -> 
 
     The association's usual text, about laglighetsprövning, does not apply to these decisions.
     """
-    recipient = ", ".join(filter(None, (association, *addresses)))
+    recipient = ", ".join(dict.fromkeys(filter(None, (association, *addresses))))
     return (
         (
             f"Du kan överklaga beslutet till {court} (6 kap. 7 och 8 §§ offentlighets- och "

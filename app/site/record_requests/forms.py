@@ -1,6 +1,6 @@
 """Forms of a request for a public record."""
 
-from wtforms import RadioField, SelectField
+from wtforms import RadioField, SearchField, SelectField
 from wtforms.validators import InputRequired, Optional
 
 from app.kernel.core import clock
@@ -16,6 +16,7 @@ from app.kernel.http.forms import (
     UploadsField,
     coerce_id,
 )
+from app.kernel.text import cleaning
 from app.site.record_requests import domain
 from app.site.record_requests.domain import Upload
 
@@ -41,6 +42,10 @@ class RequestForm(Form):
         "Annat sätt att svara", description="Till exempel en postadress, eller ”hämtar själv”."
     )
     file = UploadsField("Begäran som fil", [Optional()])
+
+
+class SearchForm(Form):
+    text = SearchField("Sök på ord eller nummer", filters=[cleaning.clean_query])
 
 
 class RecordsForm(Form):

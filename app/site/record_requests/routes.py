@@ -19,7 +19,6 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form, coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.kernel.mail import outbox
-from app.kernel.text import cleaning
 from app.site.record_requests import domain, forms, queries, services
 from app.site.record_requests.domain import HANDLE_REQUESTS, Answer, Delivery, Step
 from app.site.record_requests.services import answering, deciding
@@ -73,8 +72,8 @@ def new() -> ViewResponse:
 def show(record_request_id: int) -> ViewResponse:
     session = db.session()
     request = queries.get_request(session, record_request_id)
-    text = cleaning.clean_query(http_request.args.get("text")) or ""
-    hits = queries.search_records(session, request, text)
+    search = forms.SearchForm(http_request.args, meta={"csrf": False})
+    hits = queries.search_records(session, request, search.text.data or "")
     form = forms.RecordsForm()
     form.record_ids.choices = {str(record.id): _label_record(record) for record in hits}
     messages = outbox.messages_about(
@@ -87,7 +86,7 @@ def show(record_request_id: int) -> ViewResponse:
         case_records=register.records(session, request.case_id),
         emails=[(message, outbox.get_status(message)) for message in messages],
         entries=audit_log.list_entries(session, request.case),
-        text=text,
+        search=search,
         hit_notes={str(record.id): _describe_record(record) for record in hits},
         has_more_hits=len(hits) == queries.MAX_HITS,
         **_LABELS,

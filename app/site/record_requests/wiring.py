@@ -21,5 +21,5 @@ def init_app(app: Flask) -> None:
         "record_requests.index",
         order=66,
         permission=domain.HANDLE_REQUESTS,
-        covers=("record_requests.",),
+        covers=("record_requests.", "web_register.review"),
     )

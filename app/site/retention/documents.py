@@ -30,7 +30,7 @@ def _describe_elsewhere(session: Session) -> Chapter:
 def _describe_contact(session: Session) -> str:
     association = organisation.get_association(session)
     lines = (*association.postal_address.splitlines(), association.email, association.telephone)
-    return ", ".join(filter(None, (association.name, *lines)))
+    return ", ".join(dict.fromkeys(filter(None, (association.name, *lines))))
 
 
 def build_plan(session: Session) -> WholeDocument:
@@ -125,7 +125,7 @@ def build_processing_record(session: Session) -> WholeDocument:
     terms, charter = queries.get_terms(session), organisation.charter(session)
     columns = ("Uppgift", "Beskrivning")
     parties = (
-        ("Personuppgiftsansvarig", _describe_contact(session)),
+        ("Ansvarig", _describe_contact(session)),
         ("Dataskyddsombud", ", ".join(charter.data_protection_officer.splitlines()) or _MISSING),
         ("Drift och biträden", ", ".join(charter.data_processor.splitlines()) or _MISSING),
         ("Överföring till tredje land", "Beror på var server och e-post finns. Se biträdena."),

@@ -19,9 +19,9 @@ def init_app(app: Flask) -> None:
     menu.add_item(
         app,
         "Diarium",
-        "Gallringsplan",
+        "Gallring",
         "retention.index",
         order=68,
         permission=domain.READ_RETENTION,
-        covers=("retention.",),
+        covers=("retention.", "erasure."),
     )

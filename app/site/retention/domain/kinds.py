@@ -231,8 +231,8 @@ KINDS = (
             *("user_account", "invitation", "entry_link", "totp", "passkey", "recovery_code"),
             *("login_session", "calendar_feed", "application_sign_up", "application_invitation"),
         ),
-        f"Sparas tills vidare. Ett konto som du har skapat själv och inte skrivit något med tas "
-        f"bort efter {UNUSED_LOGIN_MONTHS} månader utan inloggning, och en adress som aldrig "
+        f"Sparas tills vidare. Ett konto som en sökande har skapat men inte skrivit något med "
+        f"tas bort efter {UNUSED_LOGIN_MONTHS} månader utan inloggning, och en adress som aldrig "
         "bekräftas efter 30 dagar",
     ),
     RecordKind(
@@ -243,7 +243,7 @@ KINDS = (
         "Anteckningar, läsmarkeringar och sparade urval",
         "Bara personen själv",
         ("private_note", "read_mark", "application_view", "unsaved_text"),
-        "Sparas tills vidare. Anteckningar och urval tar du bort själv",
+        "Sparas tills vidare. Användaren tar själv bort anteckningar och urval",
     ),
     RecordKind(
         "Prenumerationer",
@@ -253,7 +253,7 @@ KINDS = (
         "E-postadress",
         "Ingen; adressen används bara för utskicken",
         ("notice_subscription",),
-        "Tas bort när du avslutar prenumerationen, med länken i varje meddelande",
+        "Tas bort när prenumerationen avslutas, med länken i varje meddelande",
     ),
     RecordKind(
         "Händelseloggen",
