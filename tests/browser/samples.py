@@ -189,6 +189,11 @@ def _record_files(session: Session) -> Iterator[Values]:
         }
 
 
+def _case_files(session: Session) -> Iterator[Values]:
+    for values in _record_files(session):
+        yield {name: values[name] for name in ("case_id", "file_version_id")}
+
+
 def _every(model: Any, argument: str) -> Maker:
     return lambda session: [
         {argument: row.id} for row in session.scalars(select(model).order_by(model.id).limit(3))
@@ -325,6 +330,7 @@ BY_ARGUMENTS: dict[frozenset[str], Maker] = {
     frozenset({"case_id"}): _cases,
     frozenset({"case_id", "serial"}): _records,
     frozenset({"case_id", "serial", "file_version_id"}): _record_files,
+    frozenset({"case_id", "file_version_id"}): _case_files,
     frozenset({"token"}): lambda _session: [{"token": _TOKEN}],
     frozenset({"application_id"}): _applications,
     frozenset({"application_id", "key"}): _parts,

@@ -141,6 +141,7 @@ def case(case_id: int) -> ViewResponse:
     session, actor = db.session(), require_actor()
     found = queries.case(session, case_id)
     records = queries.records(session, case_id)
+    entries = audit_log.list_entries(session, found)
     files = [file.id for record in records for file in record.files]
     return render_template(
         "association/register/case.html",
@@ -155,7 +156,8 @@ def case(case_id: int) -> ViewResponse:
         signed=services.with_signatures(session, files),
         directions=domain.DIRECTION_WORDS,
         counterparts=domain.COUNTERPART_WORDS,
-        entries=audit_log.list_entries(session, found),
+        entries=entries,
+        is_reworded=any(domain.changes_wording(entry.action, entry.details) for entry in entries),
         may_keep=actor.may(domain.KEEP_REGISTER),
     )
 

@@ -632,10 +632,11 @@ RULES: tuple[Rule, ...] = (
     ),
     Rule(
         "O7",
-        "Ingenting gallras utan hänvisning till ett gallringsbeslut.",
+        "Ingen allmän handling gallras utan att en person anger grunden. "
+        "Numret och datumet står kvar.",
         "arkivlagen (1990:782)",
         (E,),
-        "association.register.services",
+        "site.erasure.services",
     ),
     Rule(
         "O9",

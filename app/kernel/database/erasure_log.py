@@ -44,7 +44,7 @@ class PendingCleanup(Base):
     __tablename__ = "pending_cleanup"
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    sha256: Mapped[str | None]  # None: rewrite the database file
+    sha256: Mapped[str | None]  # None: rewrite SQLite's file; "": only empty its log
 
 
 append_only(Erasure)

@@ -22,9 +22,11 @@ def run_pending_cleanups() -> None:
             _remove_unreferenced(session, set(filter(None, pending.values())))
     if None in pending.values():
         db.compact_sqlite()
-    if db.truncate_wal():
-        with db.new_transaction() as session:
-            session.execute(delete(PendingCleanup).where(PendingCleanup.id.in_(pending)))
+    is_log_empty = db.truncate_wal()
+    with db.new_transaction() as session:
+        session.execute(delete(PendingCleanup).where(PendingCleanup.id.in_(pending)))
+        if not is_log_empty:
+            session.add(PendingCleanup(sha256=""))
 
 
 def _remove_unreferenced(session: Session, checksums: set[str]) -> None:

@@ -31,7 +31,7 @@ GROUND_LABELS = {
 _GROUND_PHRASES = {
     GroundKind.PLAN: "enligt dokumenthanteringsplanen",
     GroundKind.DECISION: "enligt gallringsbeslut",
-    GroundKind.NOT_A_RECORD: "eftersom den aldrig var en allmän handling",
+    GroundKind.NOT_A_RECORD: "eftersom det aldrig var en allmän handling",
 }
 
 
@@ -79,6 +79,7 @@ class FileIdentity:
     sha256: str
     filename: str
     titles: frozenset[str]
+    titles_of_twins: frozenset[str] = frozenset()  # other uploads of the same bytes, which stay
 
 
 def is_quoted(sentence: str, titles: Collection[str]) -> bool:
@@ -123,11 +124,24 @@ def redact_file_lists(data: Mapping[str, Any], file: FileIdentity) -> dict[str, 
 def _redact_listed_file(entry: str | Mapping[str, str], file: FileIdentity) -> object:
     if isinstance(entry, str):
         return ERASED_FILENAME if entry == file.filename else entry
-    # A summons of the first release names no checksums.
-    if entry["sha256"] != file.sha256 if "sha256" in entry else entry["titel"] not in file.titles:
+    title = entry.get("titel") or entry["title"]
+    if "sha256" in entry:
+        is_listed = entry["sha256"] == file.sha256 and title not in file.titles_of_twins
+    else:  # a summons of the first release
+        is_listed = title in file.titles
+    if not is_listed:
         return entry
     blanks = _BLANKS | {"text": f"Bilaga {entry.get('nr')}, {ERASED_TITLE}"}
     return {key: blanks.get(key, value) for key, value in entry.items()}
+
+
+def replace_checksum(data: Any, old: str, new: str) -> Any:
+    """Return a summons's data with the new checksum of an annex that was rendered again."""
+    if isinstance(data, dict):
+        return {key: replace_checksum(value, old, new) for key, value in data.items()}
+    if isinstance(data, list):
+        return [replace_checksum(value, old, new) for value in data]
+    return new if data == old else data
 
 
 def redact_report(data: Mapping[str, Any], blank: str) -> dict[str, Any]:

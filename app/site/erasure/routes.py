@@ -1,4 +1,4 @@
-"""The page that erases a record or one of its files, and the list of erasures."""
+"""The page that erases a record, a file or a case's earlier wording, and the list of erasures."""
 
 from flask import Blueprint, render_template, request
 
@@ -8,7 +8,6 @@ from app.association.register.domain import READ_REGISTER
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
-from app.kernel.text.swedish import capfirst
 from app.site.erasure import notifications, queries, services
 from app.site.erasure.domain import ERASE_RECORDS, GROUND_LABELS
 from app.site.erasure.forms import ErasureForm
@@ -16,7 +15,6 @@ from app.site.erasure.queries import preview
 
 pages = Blueprint("erasure", __name__, url_prefix="/diarium")
 
-_RECORD = "/<int:case_id>/handling/<int:serial>"
 _PAGE_SIZE, _LAST_PAGE = 100, 10_000
 
 
@@ -35,7 +33,7 @@ def index() -> ViewResponse:
     )
 
 
-@pages.route(f"{_RECORD}/gallra", methods=GET_POST)
+@pages.route("/<int:case_id>/handling/<int:serial>/gallra", methods=GET_POST)
 @requires(ERASE_RECORDS)
 def record(case_id: int, serial: int) -> ViewResponse:
     """Erase a record with its files."""
@@ -46,18 +44,22 @@ def record(case_id: int, serial: int) -> ViewResponse:
     return _erasure_page(queries.plan_record_erasure(session, row))
 
 
-@pages.route(f"{_RECORD}/fil/<int:file_version_id>/gallra", methods=GET_POST)
+@pages.route("/<int:case_id>/fil/<int:file_version_id>/gallra", methods=GET_POST)
 @requires(ERASE_RECORDS)
-def file(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
-    """Erase one file of a record."""
+def file(case_id: int, file_version_id: int) -> ViewResponse:
+    """Erase one file of a case."""
     session = db.session()
-    row = register.record(session, case_id=case_id, serial=serial)
-    version = register.record_file(
-        session, case_id=case_id, serial=serial, file_version_id=file_version_id
-    )
-    if version.is_erased:
-        return _back_to_case(case_id, f"Fil {version.id} är redan gallrad.")
-    return _erasure_page(queries.plan_file_erasure(session, row, version))
+    plan = queries.plan_file_erasure(session, register.case(session, case_id), file_version_id)
+    if plan.files[0].is_erased:
+        return _back_to_case(case_id, f"Fil {file_version_id} är redan gallrad.")
+    return _erasure_page(plan)
+
+
+@pages.route("/<int:case_id>/tidigare-lydelser/gallra", methods=GET_POST)
+@requires(ERASE_RECORDS)
+def wording(case_id: int) -> ViewResponse:
+    """Erase a case's earlier headings and counterparts from the log."""
+    return _erasure_page(queries.plan_wording_erasure(register.case(db.session(), case_id)))
 
 
 def _erasure_page(plan: queries.Plan) -> ViewResponse:
@@ -69,7 +71,7 @@ def _erasure_page(plan: queries.Plan) -> ViewResponse:
         ground=form.to_ground(),
         credentials=form.credentials,
     ):
-        return _back_to_case(plan.record.case_id, f"{capfirst(plan.subject)} är gallrad.")
+        return _back_to_case(plan.case.id, f"Du har gallrat {plan.subject}.")
     return form.render(
         "site/erasure/erase.html",
         plan=plan,

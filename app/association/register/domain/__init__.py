@@ -372,6 +372,12 @@ def differences(before: Mapping[str, str], after: Mapping[str, str]) -> dict[str
     return {name: [before[name], after[name]] for name in before if before[name] != after[name]}
 
 
+def changes_wording(action: str, details: Mapping[str, Any]) -> bool:
+    """Tell whether a log entry keeps an earlier heading or counterpart of a case."""
+    changes = details.get("changes", {}) if action == "registry.edit_case" else {}
+    return "heading" in changes or "counterpart" in changes
+
+
 LogRow = tuple[datetime, str, str, str, Mapping[str, Any]]
 _LOG_HEAD = ("Tid", "Vem", "Vad (kod)", "Händelse", "Uppgifter")
 

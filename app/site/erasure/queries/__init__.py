@@ -2,33 +2,34 @@
 
 import hashlib
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session, joinedload
 
-from app.association.register.models import Record, RecordFile
+from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
+from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.database.erasure_log import Erasure
+from app.meetings.agenda.models import Annex, Meeting
 from app.site.erasure.domain import GroundKind, Protection
 from app.site.erasure.queries.protection import find_file_protection, find_record_protection
 
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """One erasure: of a whole ``record`` with its ``files``, or of one file in it."""
+    """One erasure in a case: of a ``record`` with its ``files``, or of one file alone.
 
-    record: Record
-    is_whole_record: bool
-    files: Sequence[FileVersion]
+    With neither, it is of the case's earlier headings and counterparts in the log.
+    """
+
+    case: Case
+    subject: str
+    record: Record | None = None
+    files: Sequence[FileVersion] = ()
     protection: Protection | None = None  # if set, nothing may be erased
-    shared_files: Sequence[FileVersion] = field(default=())  # stay, for other records hold them
-
-    @property
-    def subject(self) -> str:
-        record = f"handling {self.record.number}"
-        return record if self.is_whole_record else f"fil {self.files[0].id} i {record}"
+    shared_files: Sequence[FileVersion] = ()  # stay, because other records hold them
 
     @property
     def sha256(self) -> str:
@@ -42,20 +43,46 @@ def get_record(session: Session, record_id: int, *, lock: bool = False) -> Recor
 
 
 def plan_record_erasure(session: Session, record: Record) -> Plan:
-    """Plan to erase a record. Its first file is the record itself; the others are its annexes."""
-    files = [link.file_version for link in record.files if not link.file_version.is_erased]
-    shared = [file for file in files if len(list_holding_records(session, file.id)) > 1]
-    own = [file for file in files if file not in shared]
-    protections = (
-        find_file_protection(session, file) for file in dict.fromkeys([*files[:1], *own])
-    )
+    """Plan to erase a record. Its first file is the record itself, and protects it if shared."""
+    files = [link.file_version for link in record.files]
+    standing = [file for file in files if not file.is_erased]
+    shared = [file for file in standing if len(list_holding_records(session, file.id)) > 1]
+    own = [file for file in standing if file not in shared]
+    protections = (find_file_protection(session, file) for file in files[:1] + own)
     protection = next(filter(None, protections), None) or find_record_protection(session, record)
-    return Plan(record, is_whole_record=True, files=own, protection=protection, shared_files=shared)
+    return Plan(record.case, f"handling {record.number}", record, own, protection, shared)
 
 
-def plan_file_erasure(session: Session, record: Record, file: FileVersion) -> Plan:
+def plan_file_erasure(session: Session, case: Case, file_version_id: int) -> Plan:
+    """Plan to erase a file of one of the case's records, or an annex of its meeting.
+
+    Raises:
+        NotFound: for any other file.
+    """
+    records = [row for row in list_holding_records(session, file_version_id) if row.case is case]
+    annex_ids = {file.id for file in list_unregistered_annexes(session, case.id)}
+    if not records and file_version_id not in annex_ids:
+        raise NotFound
+    file = session.get_one(FileVersion, file_version_id)
+    place = f"handling {records[0].number}" if records else f"ärende {case.number}"
     protection = find_file_protection(session, file)
-    return Plan(record, is_whole_record=False, files=[file], protection=protection)
+    return Plan(case, f"fil {file.id} i {place}", files=[file], protection=protection)
+
+
+def plan_wording_erasure(case: Case) -> Plan:
+    return Plan(case, f"tidigare lydelser av ärende {case.number}")
+
+
+def list_unregistered_annexes(session: Session, case_id: int) -> Sequence[FileVersion]:
+    """List the annexes of the case's meeting that no summons has put in the case."""
+    registered = select(RecordFile.file_version_id).join(Record).where(Record.case_id == case_id)
+    return session.scalars(
+        select(FileVersion)
+        .join(Annex, Annex.file_version_id == FileVersion.id)
+        .join(Meeting, Meeting.id == Annex.meeting_id)
+        .where(Meeting.case_id == case_id, FileVersion.id.not_in(registered))
+        .order_by(Annex.number)
+    ).all()
 
 
 def list_holding_records(session: Session, file_version_id: int) -> Sequence[Record]:

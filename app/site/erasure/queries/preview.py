@@ -7,14 +7,20 @@ from sqlalchemy.orm import Session
 
 from app.association.register.models import Record
 from app.documents.files.models import FileVersion
-from app.site.erasure.queries import Plan, list_holding_records, list_identical_files, traces
+from app.site.erasure.queries import (
+    Plan,
+    list_holding_records,
+    list_identical_files,
+    list_unregistered_annexes,
+    traces,
+)
 from app.site.erasure.queries.protection import find_file_protection
 
 
 @dataclass(frozen=True, slots=True)
 class Preview:
-    separately_erasable: Sequence[FileVersion]  # the record's files that can go by themselves
-    other_records: Sequence[Record]  # lose the same file
+    separately_erasable: Sequence[FileVersion]  # files that can go by themselves
+    other_records: Sequence[Record]  # that lose a file
     rewritten_documents: Sequence[FileVersion]
     packet_count: int
     email_count: int
@@ -32,12 +38,7 @@ def build_preview(session: Session, plan: Plan) -> Preview:
         if document not in files and not document.is_erased
     ]
     return Preview(
-        separately_erasable=[
-            file
-            for file in (link.file_version for link in plan.record.files)
-            if plan.is_whole_record and not file.is_erased
-            if find_file_protection(session, file) is None
-        ],
+        separately_erasable=_list_erasable_files(session, plan.record) if plan.record else (),
         other_records=[
             record
             for file in files
@@ -55,3 +56,10 @@ def build_preview(session: Session, plan: Plan) -> Preview:
             for file in list_identical_files(session, plan)
         ],
     )
+
+
+def _list_erasable_files(session: Session, record: Record) -> list[FileVersion]:
+    """A meeting's late annexes are in no record, so every record of its case offers them."""
+    files = [link.file_version for link in record.files]
+    files += list_unregistered_annexes(session, record.case_id)
+    return [file for file in files if not (file.is_erased or find_file_protection(session, file))]

@@ -4,12 +4,13 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import timedelta
 
-from sqlalchemy import Text, cast, or_, select
+from sqlalchemy import Text, cast, or_, select, union
 from sqlalchemy.orm import Session
 
+from app.association.register.domain import changes_wording
 from app.association.register.models import Record, RecordFile
 from app.decisions.per_capsulam.models import PerCapsulamPaper
-from app.documents.files.models import FileVersion
+from app.documents.files.models import Document, FileVersion
 from app.documents.screening import queries as screening
 from app.documents.screening.models import FileScan, FindingApproval
 from app.documents.sealing.models import PdfExport
@@ -76,13 +77,21 @@ def find_traces(session: Session, file: FileVersion) -> Traces:
         *(("application", attachment.application_id) for attachment in attachments),
         *(("per_capsulam_decision", paper.decision_id) for paper in papers),
         *_find_logged_subjects(session, file),
+        *_find_meetings_with_removed_item(session, file),
     }
     entries = _list_file_entries(session, subjects)
     titles = domain.follow_renames(
-        {file.document.title, *(row.title for row in titled_rows)},
+        {
+            file.document.title,
+            *(row.title for row in titled_rows),
+            # As an annex to a meeting, where it may have been removed since.
+            *(f"{row.title}, {_get_name(session, row)}" for row in attachments),
+        },
         [entry.sentence for entry in entries if entry.action == _RENAMED],
     )
-    identity = domain.FileIdentity(file.sha256, file.filename, titles)
+    identity = domain.FileIdentity(
+        file.sha256, file.filename, titles, _find_twin_titles(session, file) - titles
+    )
     meeting_ids = {row_id for table, row_id in subjects if table == "meeting"}
     return Traces(
         identity=identity,
@@ -93,6 +102,26 @@ def find_traces(session: Session, file: FileVersion) -> Traces:
         packets=_list_packets(session, file, meeting_ids, registering_meetings),
         meeting_ids=meeting_ids,
     )
+
+
+def _get_name(session: Session, attachment: ApplicationFile) -> str:
+    return session.get_one(Application, attachment.application_id).name
+
+
+def _find_meetings_with_removed_item(session: Session, file: FileVersion) -> set[Subject]:
+    statement = select(AuditEntry).filter_by(subject_type="meeting", action=ITEM_REMOVED)
+    return {
+        (entry.subject_type, entry.subject_id)
+        for entry in session.scalars(statement.where(AuditEntry.at >= file.created_at))
+        if _is_naming(entry, file, titles=())
+    }
+
+
+def _find_twin_titles(session: Session, file: FileVersion) -> frozenset[str]:
+    is_twin = (FileVersion.sha256 == file.sha256) & (FileVersion.id != file.id)
+    as_uploaded = select(Document.title).join(FileVersion).where(is_twin)
+    as_annex = select(Annex.title).join(Annex.file_version).where(is_twin)
+    return frozenset(session.scalars(union(as_uploaded, as_annex)))
 
 
 def _is_naming(entry: AuditEntry, file: FileVersion, titles: Collection[str]) -> bool:
@@ -217,6 +246,15 @@ def list_record_entries(session: Session, record: Record) -> list[AuditEntry]:
         for entry in session.scalars(statement)
         if entry.details.get("serial") == record.serial and "counterpart" in entry.details
     ]
+
+
+def list_wording_entries(session: Session, case_id: int) -> list[AuditEntry]:
+    """List the log entries that quote a case's heading or counterpart, if either was changed."""
+    statement = select(AuditEntry).filter_by(subject_type="case_file", subject_id=case_id)
+    entries = session.scalars(statement.order_by(AuditEntry.id)).all()
+    changes = [entry for entry in entries if changes_wording(entry.action, entry.details)]
+    openings = [entry for entry in entries if entry.action == "registry.open_case"]
+    return openings + changes if changes else []
 
 
 def get_application(session: Session, submission: Submission) -> Application:

@@ -1,7 +1,8 @@
 """Erase a record or a file on a recorded ground, and the uploads that were never sent (ADR 58).
 
-A caller confirms the person with ``confirm_strongly`` first and calls :func:`notify_chair`
-afterwards, once for any number of erasures, all in one transaction.
+Nothing registered goes without a person and a ground (rule O7). A caller confirms the person
+with ``confirm_strongly`` first and calls :func:`notify_chair` afterwards, once for any number of
+erasures, all in one transaction.
 """
 
 from collections.abc import Collection, Mapping
@@ -20,7 +21,7 @@ from app.site.erasure.domain import Ground, GroundKind
 from app.site.erasure.notifications import notify_chair
 from app.site.erasure.queries import Plan
 from app.site.erasure.queries.protection import is_recent_bookkeeping
-from app.site.erasure.queries.traces import list_record_entries
+from app.site.erasure.queries.traces import list_record_entries, list_wording_entries
 from app.site.erasure.queries.unsent import list_unsent_files
 from app.site.erasure.services.files import erase_file_everywhere
 
@@ -54,16 +55,29 @@ def erase_file(
 
     Raises:
         DomainError: as :func:`erase_record`.
-        NotFound: if the record does not hold the file.
+        NotFound: if the record's case does not hold the file.
     """
-    record = queries.get_record(session, record_id, lock=True)
-    file = register.record_file(
-        session, case_id=record.case_id, serial=record.serial, file_version_id=file_version_id
-    )
+    case = queries.get_record(session, record_id).case
+    plan = queries.plan_file_erasure(session, case, file_version_id)
+    return _erase_planned_file(session, actor, plan, ground)
+
+
+def _erase_planned_file(session: Session, actor: Actor, plan: Plan, ground: Ground) -> Erasure:
+    (file,) = plan.files
     session.refresh(file, with_for_update=True)
     if file.is_erased:
         raise DomainError("erasure.already_erased")
-    return _carry_out(session, actor, queries.plan_file_erasure(session, record, file), ground)
+    return _carry_out(session, actor, plan, ground)
+
+
+def _erase_earlier_wording(session: Session, actor: Actor, plan: Plan, ground: Ground) -> Erasure:
+    entries = list_wording_entries(session, plan.case.id)
+    if not entries:
+        raise DomainError("erasure.already_erased")
+    act = _carry_out(session, actor, plan, ground)
+    for entry in entries:
+        erasure.blank_log_entry(session, act, entry)
+    return act
 
 
 def _carry_out(session: Session, actor: Actor, plan: Plan, ground: Ground) -> Erasure:
@@ -78,7 +92,7 @@ def _carry_out(session: Session, actor: Actor, plan: Plan, ground: Ground) -> Er
         erase_file_everywhere(session, act, file)
     erasure.request_compaction(session)
     sentence = f"gallrade {plan.subject} {ground.words}"
-    _log(session, actor, plan.record.case, "erased", sentence, erasure_id=act.id)
+    _log(session, actor, plan.case, "erased", sentence, erasure_id=act.id)
     return act
 
 
@@ -100,14 +114,12 @@ def confirm_and_erase(
 ) -> Erasure:
     """Confirm who acts with two factors, erase, and tell the chair."""
     confirm_strongly(session, actor=actor, bound_to=plan.sha256, **credentials)
-    record_id = plan.record.id
-    if plan.is_whole_record:
-        act = erase_record(session, actor=actor, record_id=record_id, ground=ground)
+    if plan.record is not None:
+        act = erase_record(session, actor=actor, record_id=plan.record.id, ground=ground)
+    elif plan.files:
+        act = _erase_planned_file(session, actor, plan, ground)
     else:
-        file_id = plan.files[0].id
-        act = erase_file(
-            session, actor=actor, record_id=record_id, file_version_id=file_id, ground=ground
-        )
+        act = _erase_earlier_wording(session, actor, plan, ground)
     notify_chair(session, [act])
     return act
 

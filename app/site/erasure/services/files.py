@@ -14,7 +14,7 @@ from app.kernel.core import clock
 from app.kernel.database import audit_log, erasure
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.kernel.mail import outbox
-from app.site.erasure.domain import FileIdentity, redact_file_lists, redact_report
+from app.site.erasure.domain import FileIdentity, redact_file_lists, redact_report, replace_checksum
 from app.site.erasure.queries import traces as queries
 
 if TYPE_CHECKING:
@@ -30,12 +30,12 @@ def erase_file_everywhere(session: Session, act: Erasure, file: FileVersion) -> 
         row.title = ERASED_TITLE
     for entry in traces.log_entries:
         erasure.blank_log_entry(session, act, entry)
+    for packet in traces.packets:
+        _drop_packet(session, act, packet)
     for submission in traces.submissions:
         _redact_submission(session, act, submission, traces.identity)
     for document in traces.documents:
         _redact(session, act, document, redact_file_lists(document.data or {}, traces.identity))
-    for packet in traces.packets:
-        _drop_packet(session, act, packet)
     _blank(session, act, file)
     _erase_report_texts(session, act, file)
     session.flush()
@@ -48,8 +48,14 @@ def _blank(session: Session, act: Erasure, file: FileVersion) -> None:
 
 
 def _redact(session: Session, act: Erasure, file: FileVersion, data: dict[str, object]) -> None:
-    old_sha256 = file.sha256
+    """Render a document again without a name. It may itself have been an annex to a meeting."""
+    old_sha256, traces = file.sha256, queries.find_traces(session, file)
     files.redact_document(session, act, file, data)
+    for summons in traces.documents:
+        summons_data = replace_checksum(summons.data, old_sha256, file.sha256)
+        erasure.overwrite(session, act, summons, data=summons_data)
+    for packet in traces.packets:
+        _drop_packet(session, act, packet)
     _drop_copies(session, act, file, old_sha256)
 
 

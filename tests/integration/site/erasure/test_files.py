@@ -21,15 +21,15 @@ from app.kernel.core.state_machine import JobState
 from app.kernel.database import audit_chain
 from app.kernel.database.storage import get_storage
 from app.kernel.mail import outbox
-from app.meetings.agenda.services import annexes
+from app.meetings.agenda.services import agenda, annexes
 from app.meetings.packets import services as packets
 from app.meetings.packets.models import Packet, PdfCopy
 from app.site.erasure import queries, services
 from app.site.erasure.domain import Ground, GroundKind, Protection
-from tests.factories import economy, meetings
+from tests.factories import cycle, economy, meetings
 from tests.factories import reports as report_factories
 from tests.factories.applications import create_application
-from tests.factories.people import actor_for, create_login, create_person
+from tests.factories.people import PASSWORD, actor_for, create_login, create_person
 from tests.integration.site.erasure.conftest import (
     CERTIFICATE,
     DIAGNOSIS,
@@ -39,6 +39,7 @@ from tests.integration.site.erasure.conftest import (
     TITLE,
 )
 from tests.support import traces
+from tests.support.second_factor import strong
 
 UPLOAD = {"filename": FILENAME, "content": CERTIFICATE, "title": TITLE}
 
@@ -47,8 +48,8 @@ def erase(session, office, actor, file, ground=GROUND):
     """Seal, look at both pages and erase; returns the record that held the file."""
     audit_chain.seal_new_rows(session)
     record = queries.list_holding_records(session, file.id)[0]
-    address = f"/diarium/{record.case_id}/handling/{record.serial}"
-    assert office.get(f"{address}/gallra").status_code == 200
+    address = f"/diarium/{record.case_id}"
+    assert office.get(f"{address}/handling/{record.serial}/gallra").status_code == 200
     assert office.get(f"{address}/fil/{file.id}/gallra").status_code == 200
     services.erase_file(
         session, actor=actor, record_id=record.id, file_version_id=file.id, ground=ground
@@ -59,7 +60,7 @@ def erase(session, office, actor, file, ground=GROUND):
 
 @pytest.mark.both_databases
 def test_an_attachment_leaves_a_submitted_application_and_its_word_document(
-    db_session, office, director
+    db_session, office, world, director
 ):
     user = create_login(db_session, create_person(db_session, email="asa@sokande.example"))
     applicant = actor_for(user, (Role.APPLICANT, None))
@@ -69,6 +70,11 @@ def test_an_attachment_leaves_a_submitted_application_and_its_word_document(
     budget = drafts.add_file(db_session, **own, filename="Budget.txt", content=b"100 kr")
     submission = submissions.submit(db_session, **own)
     receipt, answers = submission.sha256, submission.content["sections"]
+    meeting = meetings.create_meeting(db_session, world)
+    item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Ansökan")
+    papers = [("Ansökan", submission.file_version_id, "")]
+    annexes.add_stored(db_session, actor=director, meeting=meeting, item_id=item.id, papers=papers)
+    summons = meetings.send_summons(db_session, world, meeting)
     db_session.commit()
     assert {"application_submission.content", "word files"} <= traces.find_traces(NAME)
 
@@ -78,6 +84,8 @@ def test_an_attachment_leaves_a_submitted_application_and_its_word_document(
     assert (submission.sha256, submission.content["sections"]) == (receipt, answers)
     listed = [annex["titel"] for annex in submission.file_version.data["bilagor"]]
     assert listed == [ERASED_TITLE, "Budget"]
+    sent = [annex for item in summons.data["arenden"] for annex in item["bilagor"]]
+    assert [annex["sha256"] for annex in sent] == [submission.file_version.sha256]
     assert applications.files_sent(db_session, submission) == [certificate, budget]
     assert office.get(f"/ansokningar/{application.id}").status_code == 200
     erase(db_session, office, director, budget.file_version)  # the same rows a second time
@@ -188,3 +196,23 @@ def test_a_report_loses_its_running_text_and_keeps_its_figures(
     traces.assert_erased(NAME, DIAGNOSIS)
     assert version.file_version.data["deltagare"] == participants
     assert office.get(f"/insatser/{initiative.id}/rapporter/{report.number}").status_code == 200
+
+
+def test_an_annex_that_came_after_the_summons_is_erased_from_the_meetings_case(
+    db_session, office, world, director, letter
+):
+    meeting = cycle.summoned(db_session, world)
+    late = {"filename": "Sent intyg.txt", "content": b"Eftersand uppgift"}
+    annex = annexes.add_annex(db_session, actor=director, meeting=meeting, item_id=None, **late)
+    cycle.begin(db_session, world, meeting)
+    address = f"/diarium/{meeting.case_id}/fil/{annex.file_version_id}/gallra"
+    answers = {"kind": "not_a_record", "reference": "Fel fil"}
+    answers |= strong(db_session, world.director, PASSWORD)
+
+    links = office.get(f"/diarium/{meeting.case_id}/handling/1/gallra").tree.iter("a")
+    assert address in {link.get("href") for link in links}
+    elsewhere = f"/diarium/{letter.case_id}/fil/{annex.file_version_id}/gallra"
+    assert office.post(elsewhere, data=answers).status_code == 404
+    assert office.post(address, data=answers).status_code == 303
+    db_session.commit()
+    traces.assert_erased("Sent intyg", "Eftersand")

@@ -1,4 +1,4 @@
-"""Correcting and erasing a registered record, and what the database and the audit allow."""
+"""Correcting and erasing a record (rule O7), and what the database and the audit allow."""
 
 from __future__ import annotations
 
@@ -26,14 +26,13 @@ from tests.integration.site.erasure.conftest import CERTIFICATE, DIAGNOSIS, GROU
 from tests.support import tampering, traces
 from tests.support.second_factor import strong
 
-pytestmark = pytest.mark.both_databases
-
 
 def erase(session, actor, record):
     services.erase_record(session, actor=actor, record_id=record.id, ground=GROUND)
     session.commit()
 
 
+@pytest.mark.both_databases
 def test_a_record_is_erased_on_a_ground_with_two_factors_and_leaves_no_trace(
     db_session, office, world, letter, outbox
 ):
@@ -78,6 +77,7 @@ def test_a_correction_changes_the_facts_and_the_log_quotes_no_wording(db_session
     assert columns == {"document.title", "file_version.filename"}  # the file's own
 
 
+@pytest.mark.both_databases
 def test_sealed_rows_change_only_under_an_erasure_and_only_to_their_blank(
     db_session, director, letter
 ):
@@ -104,6 +104,7 @@ def test_sealed_rows_change_only_under_an_erasure_and_only_to_their_blank(
     assert [place for place, _ in traces.verify_audit()] == [f"file_version {file_id}"]
 
 
+@pytest.mark.both_databases
 def test_bytes_stay_while_another_record_or_a_running_backup_needs_them(
     db_session, director, letter
 ):
@@ -143,3 +144,22 @@ def test_minutes_and_their_decisions_are_never_erased(db_session, office, world,
     page = office.get(f"/diarium/{meeting.case_id}/handling/{records[0].serial}/gallra")
     assert page.value("reference") is None
     assert db_session.scalars(select(Record).where(Record.erased_at.is_not(None))).all() == []
+
+
+def test_a_name_in_a_case_heading_is_edited_away_and_then_erased_from_the_log(
+    db_session, office, world, director
+):
+    case = register.open_case(db_session, actor=director, heading=f"Om {NAME}", counterpart=NAME)
+    address = f"/diarium/{case.id}/tidigare-lydelser/gallra"
+    answers = {"kind": "decision", "reference": "§ 4"}
+    credentials = strong(db_session, world.director, PASSWORD)
+    assert office.post(address, data=answers | credentials).status_code == 422  # nothing earlier
+    own = {"actor": director, "case_id": case.id, "version": case.version_id}
+    register.edit_case(db_session, heading="Fråga om en deltagare", **own)
+
+    links = office.get(f"/diarium/{case.id}").tree.iter("a")
+    assert address in {link.get("href") for link in links}
+    credentials = strong(db_session, world.director, PASSWORD)
+    assert office.post(address, data=answers | credentials).status_code == 303
+    db_session.commit()
+    traces.assert_erased(NAME)

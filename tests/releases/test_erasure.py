@@ -1,0 +1,57 @@
+"""What earlier releases stored, when the log still quoted names, is erased without a trace."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from sqlalchemy import select
+
+from app.association.accounts.models import User
+from app.association.register.models import Record, RecordFile
+from app.documents.files.models import FileVersion
+from app.kernel.database import db
+from app.site.erasure import services
+from app.site.erasure.domain import Ground, GroundKind
+from tests.support import people, releases, traces
+from tests.support.installations import empty_app, run
+
+pytestmark = pytest.mark.slow
+GROUND = Ground(GroundKind.DECISION, "§ 1")
+ANNEX = "Sammanträdesplan för nästa år"  # also an item's heading, and annex 1 in signed minutes
+RECORD = "Förlängning av insatsen Lugn start"  # also the heading of its case
+# A scanned application, an annex of a summons, and (release 2) the evidence of a payment request.
+FILENAMES = ("ansokan.pdf", "sammanträdesplan-för-nästa-år.pdf", "Kostnader.csv")
+PHRASES = (
+    "i Norsjö, så som den kom in",
+    f"bilagan ”{ANNEX}",
+    f"Bilaga 2, {ANNEX}",
+    f"-1: {RECORD}",
+)
+
+
+@pytest.mark.parametrize("kind", ["sqlite", pytest.param("postgresql", marks=pytest.mark.postgres)])
+@pytest.mark.parametrize("release", releases.ALL, ids=lambda path: path.name)
+def test_records_and_files_of_a_release_are_erased(release: Path, kind: str, tmp_path: Path):
+    copy = releases.unpack(release, tmp_path / "release") / f"backup-{kind}"
+    with empty_app(kind, tmp_path) as app:
+        assert run(app, "restore", copy).exit_code == 0
+        with app.app_context():
+            places = {"audit_entry.sentence", "file_version.data", "word files"}
+            assert places <= traces.find_traces(*FILENAMES, *PHRASES)
+            with db.new_transaction() as session:
+                own = {
+                    "actor": people.actor_of(session, session.get_one(User, 1)),
+                    "ground": GROUND,
+                }
+                links = (
+                    select(RecordFile).join(FileVersion).where(FileVersion.filename.in_(FILENAMES))
+                )
+                while link := session.scalar(links):
+                    file = {"record_id": link.record_id, "file_version_id": link.file_version_id}
+                    services.erase_file(session, **file, **own)
+                for record in session.scalars(select(Record).filter_by(content=RECORD)).all():
+                    services.erase_record(session, record_id=record.id, **own)
+            traces.assert_erased(*FILENAMES, *PHRASES)
+        verified = run(app, "audit", "verify")
+        assert verified.exit_code == 0, verified.output
