@@ -1,6 +1,6 @@
 """add retention terms.
 
-Revision: 066, after 065
+Revision: 067, after 066
 """
 
 from __future__ import annotations
@@ -8,8 +8,8 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = '066'
-down_revision = '065'
+revision = "067"
+down_revision = "066"
 branch_labels = None
 depends_on = None
 

@@ -1,6 +1,6 @@
 """add requests for public records.
 
-Revision: 065, after 064
+Revision: 066, after 065
 """
 
 from __future__ import annotations
@@ -8,8 +8,8 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "065"
-down_revision = "064"
+revision = "066"
+down_revision = "065"
 branch_labels = None
 depends_on = None
 
