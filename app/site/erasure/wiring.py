@@ -2,10 +2,8 @@
 
 from flask import Flask
 
-from app.association.register.domain import READ_REGISTER
 from app.documents.files.services import files_detached
 from app.kernel.core import errors
-from app.kernel.http import menu
 from app.kernel.jobs import worker
 from app.kernel.ops import cleanup
 from app.site.erasure import domain, routes, services
@@ -16,15 +14,6 @@ _SWEEP_INTERVAL = 600  # seconds
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    menu.add_item(
-        app,
-        "Diarium",
-        "Gallrat",
-        "erasure.index",
-        order=69,
-        permission=READ_REGISTER,
-        covers=("erasure.",),
-    )
     files_detached.subscribe(services.erase_unsent_files)
     # For uploads that went with a whole item or draft, and those that earlier releases kept.
     worker.periodic_tasks.subscribe(worker.throttle(services.erase_unsent_files, _SWEEP_INTERVAL))

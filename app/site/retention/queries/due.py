@@ -80,8 +80,7 @@ def _find_summonses(session: Session, before: date) -> Iterator[DueItem]:
     held = _select_summons_files().join(Meeting, Meeting.id == Summons.meeting_id)
     file_ids = dict(session.execute(held.where(Meeting.held_on < before)).all())
     for record in _list_records(session, Record.id.in_(file_ids)):
-        file = session.get_one(FileVersion, file_ids[record.id])
-        if erasure.plan_file_erasure(session, record, file).protection is None:
+        if erasure.plan_file_erasure(session, record.case, file_ids[record.id]).protection is None:
             yield _to_item(record)
 
 
