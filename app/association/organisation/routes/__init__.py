@@ -25,6 +25,7 @@ from app.association.organisation.domain.seats import (
 from app.association.organisation.domain.settings import SETTINGS, group_shown_settings
 from app.association.organisation.domain.terms import ASK_AHEAD, find_earlier_board_end
 from app.association.organisation.forms.features import FeaturesForm
+from app.association.organisation.forms.settings import SettingsForm
 from app.association.organisation.services.features import choose_features
 from app.config import COMMAND
 from app.kernel.core import clock
@@ -155,7 +156,7 @@ def settings() -> ViewResponse:
     hidden = queries.hidden_features(db.session())
     groups = group_shown_settings(hidden)
     left_out = dict.fromkeys(set(SETTINGS).difference(*groups.values()))
-    form = forms.SettingsForm.with_fields(left_out, obj=domain.as_written(charter))
+    form = SettingsForm.with_fields(left_out, obj=domain.as_written(charter))
     may_manage = require_actor().may(domain.MANAGE_ASSOCIATION)
     if (
         may_manage

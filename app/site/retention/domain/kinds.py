@@ -218,7 +218,7 @@ KINDS = (
         "Förtroendevalda, anställda, revisorer och kontaktpersoner",
         "Namn, titel, arbetsplats, kontaktuppgifter och uppdrag",
         _BOARD,
-        ("person", "seat"),
+        ("person", "seat", "approver_confirmation"),
     ),
     RecordKind(
         "Användarkonton",

@@ -72,8 +72,10 @@ def _select_summons_files() -> Select[int, int]:
 
 
 def get_summons_file_id(session: Session, record_id: int) -> int:
-    row = session.execute(_select_summons_files().where(RecordFile.record_id == record_id)).one()
-    return row[1]
+    _, file_id = session.execute(
+        _select_summons_files().where(RecordFile.record_id == record_id)
+    ).one()
+    return file_id
 
 
 def _find_summonses(session: Session, before: date) -> Iterator[DueItem]:

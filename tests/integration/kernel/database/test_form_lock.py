@@ -6,7 +6,7 @@ from threading import Event
 
 from sqlalchemy import text
 
-from app.association.organisation.forms import SettingsForm
+from app.association.organisation.forms.settings import SettingsForm
 from app.association.organisation.queries import charter
 
 SETTINGS = "/forbundet/installningar"
