@@ -10,7 +10,9 @@ from app.association.register.domain import CaseState, RecordDirection
 from app.association.register.models import Case, Record
 from app.association.register.queries import CaseFilter
 from app.kernel.core import clock
+from app.kernel.database.editing import content_version
 from app.kernel.http.forms import (
+    ConfirmForm,
     DateField,
     EditForm,
     Form,
@@ -112,6 +114,15 @@ class RecordFactsForm(Form):
 
     def to_facts(self) -> domain.RecordFacts:
         return self.to_dataclass(domain.RecordFacts, direction=RecordDirection(self.direction.data))
+
+
+class CorrectRecordForm(RecordFactsForm, ConfirmForm):
+    """A record's facts as they stand; refused if somebody else has changed them meanwhile."""
+
+    @classmethod
+    def for_record(cls, record: Record) -> Self:
+        facts = (record.direction, record.dated, record.counterpart, record.content)
+        return cls(obj=record, version=content_version(facts))
 
 
 class RecordForm(RecordFactsForm):

@@ -13,9 +13,9 @@ from app.association.register import domain, queries, services
 from app.association.register.domain import CaseDeadline, CaseState, RecordDirection
 from app.association.register.forms import (
     CaseForm,
+    CorrectRecordForm,
     FilterForm,
     MarkForm,
-    RecordFactsForm,
     RecordForm,
 )
 from app.association.register.models import Case, Record
@@ -253,7 +253,7 @@ def correct_record(case_id: int, serial: int) -> ViewResponse:
     record = queries.record(db.session(), case_id=case_id, serial=serial)
     if record.erased_at is not None:
         raise NotFound
-    form = RecordFactsForm(obj=record)
+    form = CorrectRecordForm.for_record(record)
     if form.validate_on_submit() and form.run_service(
         services.correct_record,
         actor=require_actor(),

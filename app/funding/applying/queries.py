@@ -220,5 +220,6 @@ def list_drafts_begun_by(session: Session, user_id: int) -> list[tuple[Applicati
         .join(AuditEntry, AuditEntry.subject_id == Application.id)
         .where(AuditEntry.subject_type == Application.__tablename__, AuditEntry.user_id == user_id)
         .where(AuditEntry.action == "application.draft_created")
+        .where(AuditEntry.at >= Application.created_at)  # SQLite may reuse a deleted draft's id
     )
     return [(state, created_at) for state, created_at in session.execute(statement)]

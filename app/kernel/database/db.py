@@ -88,11 +88,12 @@ def execute(
 
 R = TypeVar("R")
 
+_BUSY_TIMEOUT_MS = 10_000
 PRAGMAS = (
     "journal_mode=WAL",
     "synchronous=FULL",  # a commit survives a power cut
     "foreign_keys=ON",
-    "busy_timeout=10000",
+    f"busy_timeout={_BUSY_TIMEOUT_MS}",
     "temp_store=MEMORY",
     "secure_delete=ON",  # what is deleted or overwritten is zeroed in the file
 )
@@ -265,17 +266,22 @@ def startup_engine(database_url: str) -> Iterator[Engine]:
         temporary_engine.dispose()
 
 
-def truncate_wal() -> bool:
+def truncate_wal(*, wait_ms: int = _BUSY_TIMEOUT_MS) -> bool:
     """Empty SQLite's write-ahead log, which still holds old versions of rows. Commit first.
 
-    Returns False if a reader kept it from being emptied.
+    Returns False if a reader kept it from being emptied. Writers are held up while this waits.
     """
     if not sqlite_path(engine()):
         return True
     with closing(engine().raw_connection()) as connection:
         cursor = connection.cursor()
-        cursor.execute("PRAGMA wal_checkpoint(TRUNCATE)")
-        return not any(is_busy for is_busy, _, _ in cursor.fetchall())
+        cursor.execute(f"PRAGMA busy_timeout={wait_ms}")
+        try:
+            cursor.execute("PRAGMA wal_checkpoint(TRUNCATE)")
+            return not any(is_busy for is_busy, _, _ in cursor.fetchall())
+        finally:
+            cursor.execute(f"PRAGMA busy_timeout={_BUSY_TIMEOUT_MS}")
+            cursor.close()
 
 
 def compact_sqlite() -> None:

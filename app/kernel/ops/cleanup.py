@@ -8,6 +8,8 @@ from app.kernel.database import db, storage
 from app.kernel.database.erasure_log import PendingCleanup
 from app.kernel.ops.backup import find_referenced_files
 
+_WAIT_FOR_READERS_MS = 200  # writers wait as long, and the nightly check reads for much longer
+
 
 def run_pending_cleanups() -> None:
     """Do all that is queued. What a backup or a long reader holds up waits for the next round."""
@@ -22,7 +24,7 @@ def run_pending_cleanups() -> None:
             _remove_unreferenced(session, set(filter(None, pending.values())))
     if None in pending.values():
         db.compact_sqlite()
-    is_log_empty = db.truncate_wal()
+    is_log_empty = db.truncate_wal(wait_ms=_WAIT_FOR_READERS_MS)
     with db.new_transaction() as session:
         session.execute(delete(PendingCleanup).where(PendingCleanup.id.in_(pending)))
         if not is_log_empty:

@@ -20,7 +20,7 @@ from app.site.erasure.queries.protection import find_file_protection
 @dataclass(frozen=True, slots=True)
 class Preview:
     separately_erasable: Sequence[FileVersion]  # files that can go by themselves
-    other_records: Sequence[Record]  # that lose a file
+    holders: Sequence[Record]  # the records that lose a file which is erased by itself
     rewritten_documents: Sequence[FileVersion]
     packet_count: int
     email_count: int
@@ -39,12 +39,7 @@ def build_preview(session: Session, plan: Plan) -> Preview:
     ]
     return Preview(
         separately_erasable=_list_erasable_files(session, plan.record) if plan.record else (),
-        other_records=[
-            record
-            for file in files
-            for record in list_holding_records(session, file.id)
-            if record is not plan.record
-        ],
+        holders=() if plan.record or not files else list_holding_records(session, files[0].id),
         rewritten_documents=list(dict.fromkeys(documents)),
         packet_count=len({packet.id for trace in all_traces for packet in trace.packets}),
         email_count=len(

@@ -220,7 +220,7 @@ def test_records_are_numbered_within_their_case(db_session, actor, case):
     serials = [register(db_session, actor, c).serial for c in (case, case, other, case)]
 
     assert serials == [1, 2, 1, 3]
-    assert sentences(db_session, case)[0] == f"registrerade handlingen {case.number}-3: Yttrande"
+    assert sentences(db_session, case)[0] == f"registrerade handlingen {case.number}-3"
 
 
 @pytest.mark.both_databases

@@ -55,7 +55,7 @@ def test_who_stored_it_is_noted(db_session, clock):
 
     assert (by_hand.created_by, by_itself.created_by) == ("Åsa Öberg", "Klubba")
     entry = audit_log.list_entries(db_session, by_hand)[0]
-    assert entry.sentence == "sparade filen budget.pdf"
+    assert entry.sentence == f"sparade fil {by_hand.id}"
     assert entry.details == {"kind": "bilaga", "sha256": by_hand.sha256}
 
 

@@ -60,7 +60,7 @@ def with_macros():
 
 def test_a_file_becomes_an_attachment_with_its_name_or_a_title(db_session, fatima, draft):
     add(db_session, fatima, draft)
-    add(db_session, fatima, draft, title="Styrelsens intyg")
+    titled = add(db_session, fatima, draft, title="Styrelsens intyg")
     db_session.flush()
 
     assert [one.title for one in attached_files(db_session, draft.id)] == [
@@ -68,7 +68,7 @@ def test_a_file_becomes_an_attachment_with_its_name_or_a_title(db_session, fatim
         "Styrelsens intyg",
     ]
     assert audit_log.list_entries(db_session, draft)[0].sentence == (
-        "lade till bilagan ”Styrelsens intyg”"
+        f"lade till en bilaga (fil {titled.file_version_id})"
     )
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from datetime import date
 
 import pytest
@@ -15,7 +16,7 @@ from app.documents.files import services as files
 from app.documents.files.domain import ERASED_CONTENT
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import settings
-from app.kernel.database import audit_chain, audit_log, storage
+from app.kernel.database import audit_chain, audit_log, db, storage
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.kernel.ops import cleanup
 from app.site.erasure import queries, services
@@ -67,6 +68,7 @@ def test_a_correction_changes_the_facts_and_the_log_quotes_no_wording(db_session
 
     assert office.post(address, data=facts | {"dated": "2017-02-16"}).status_code == 422
     assert office.post(address, data=facts | {"dated": "2017-02-13"}).status_code == 303
+    assert office.post(address, data=facts | {"content": "Från en äldre sida"}).status_code == 422
 
     (record,) = register_queries.records(db_session, letter.case_id)
     assert (record.counterpart, record.content) == ("En deltagare", "Intyg")
@@ -163,3 +165,17 @@ def test_a_name_in_a_case_heading_is_edited_away_and_then_erased_from_the_log(
     assert office.post(address, data=answers | credentials).status_code == 303
     db_session.commit()
     traces.assert_erased(NAME)
+
+
+@pytest.mark.sqlite_only
+def test_the_cleanup_does_not_wait_for_a_long_reader_and_finishes_after_it(
+    db_session, director, letter
+):
+    with db.new_session(read_only=True) as reader:
+        reader.scalars(select(Record)).all()
+        erase(db_session, director, letter)
+        started = time.monotonic()
+        cleanup.run_pending_cleanups()
+        assert time.monotonic() - started < 8  # a writer gives up after ten seconds
+        assert traces.find_traces(NAME) & {"sqlite", "sqlite-wal"}
+    traces.assert_erased(NAME, DIAGNOSIS)
