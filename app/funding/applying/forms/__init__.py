@@ -21,12 +21,14 @@ from app.funding.applications.domain import (
 from app.funding.applications.domain.changes import TOPIC_WORDS, Topic
 from app.funding.applications.forms import NamedForm, NumbersForm
 from app.funding.applications.models import Call, Collaborator
+from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import editing
 from app.kernel.http import forms
 from app.kernel.http.forms import (
     DateField,
     Form,
     LongTextField,
+    RequiredPasswordField,
     TextField,
     UploadsField,
     ValidationError,
@@ -72,6 +74,13 @@ class ColleagueForm(NamedForm):
             "Om ansökan beviljas kan alla som skriver också skicka in rapporter och rekvisitioner."
         ),
     )
+
+
+class OwnNameForm(Form):
+    """The name of somebody who accepts an invitation and has no login."""
+
+    given_name = TextField("Förnamn", "Fyll i ditt förnamn.", limit=100)
+    family_name = TextField("Efternamn", "Fyll i ditt efternamn.", limit=100)
 
 
 class PartForm(Form):

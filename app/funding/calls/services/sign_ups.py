@@ -33,11 +33,6 @@ class Asker:
     email: str
     address: str
 
-    @property
-    def name(self) -> str:
-        """Return the name as it is printed."""
-        return f"{self.given_name} {self.family_name}".strip()
-
 
 def ask_for_link(
     session: Session,
@@ -84,7 +79,7 @@ def ask_for_link(
     if user is not None and user.closed_at is not None:
         return  # only the office opens a login that it has closed
     link = link_of(token) if token else login_page
-    notifications.send_sign_up(session, made, name=asker.name, link=link, known=known)
+    notifications.send_sign_up(session, made, link=link, known=known)
 
 
 def _refuse_closed(call: Call) -> None:
@@ -138,7 +133,9 @@ def use_sign_up(
         return links[-1]
 
     colleague = Colleague(found.given_name, found.family_name, found.email)
-    person = services.let_in(session, actor=None, colleague=colleague, link_of=remembered)
+    person = services.let_in(
+        session, actor=None, colleague=colleague, link_of=remembered, self_service=True
+    )
     user = db.or_404(accounts.user_by_email(session, found.email))
     applicant = Actor(user.id, person.id, person.name)
     made = drafts.create_draft(session, actor=applicant, call_id=found.call_id)

@@ -1,6 +1,6 @@
 """add erasures.
 
-Revision: 062, after 061
+Revision: 065, after 064
 """
 
 from __future__ import annotations
@@ -8,8 +8,8 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "062"
-down_revision = "061"
+revision = "065"
+down_revision = "064"
 branch_labels = None
 depends_on = None
 

@@ -1,0 +1,65 @@
+"""The page behind the link in an invitation to an application."""
+
+from urllib.parse import urlsplit
+
+from flask import Blueprint, Response, redirect, render_template, request, url_for
+
+from app.association.accounts import queries as accounts
+from app.funding.applications.domain import PART_WORDS
+from app.funding.applications.routes import see_page
+from app.funding.applying.forms import OwnNameForm
+from app.funding.applying.services import invitations
+from app.kernel.core.errors import DomainError, format_error
+from app.kernel.database import db
+from app.kernel.http.authz import PUBLIC, current_actor, requires
+from app.kernel.http.forms import Form
+from app.kernel.http.web import GET_POST, ViewResponse
+
+pages = Blueprint("application_invitation", __name__, url_prefix=invitations.PATH)
+
+
+@pages.after_request
+def _keep_address_private(response: Response) -> Response:
+    # Not "no-referrer": the CSRF check needs the origin.
+    response.headers["Referrer-Policy"] = "strict-origin"
+    response.headers["X-Robots-Tag"] = "noindex, nofollow"
+    return response
+
+
+@pages.route("/<token>", methods=GET_POST)
+@requires(PUBLIC)
+def answer(token: str) -> ViewResponse:
+    """A GET changes nothing, since mail scanners follow links."""
+    try:
+        invitation = invitations.get_open_invitation(db.session(), token)
+    except DomainError as error:
+        return render_template(
+            "funding/applying/invitation_lapsed.html", reason=format_error(error)
+        ), 410
+    application_id = invitation.application_id
+    user, actor = accounts.user_by_email(db.session(), invitation.email), current_actor()
+    has_login = user is not None and user.password_hash is not None
+    is_invitee = user is not None and actor is not None and actor.user_id == user.id
+    declines = request.form.get("do") == "decline"
+    names = {"given_name": invitation.given_name, "family_name": invitation.family_name}
+    form = Form() if has_login or declines else OwnNameForm(**names)
+    if form.validate_on_submit():
+        if declines:
+            form.run_service(invitations.decline, token=token)
+            return render_template("funding/applying/invitation_declined.html")
+        if not has_login:
+            accept = invitations.accept_with_new_login
+            if link := form.run_for_result(accept, token=token, **form.service_kwargs):
+                target = url_for("applications.workspace", application_id=application_id)
+                return redirect(f"{urlsplit(link).path}?next={target}", 303)  # type: ignore[return-value]
+        elif actor is None:
+            form.add_domain_error(DomainError("invitation.other_login"))
+        elif form.run_service(invitations.accept_signed_in, actor=actor, token=token):
+            return see_page("applications.workspace", application_id, "Du medverkar nu i ansökan.")
+    return form.render(
+        "funding/applying/invitation.html",
+        invitation=invitation,
+        part=PART_WORDS[invitation.part],
+        has_login=has_login,
+        is_invitee=is_invitee,
+    )
