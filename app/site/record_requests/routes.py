@@ -255,8 +255,10 @@ def list_deadlines(session: Session) -> dict[int, CaseDeadline]:
 
 
 def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
-    may_handle = actor.may(HANDLE_REQUESTS)
-    request = queries.find_request_of_case(session, case.id) if may_handle else None
+    # The heading spares every other case a query. A renamed case loses only this link.
+    if not (actor.may(HANDLE_REQUESTS) and case.heading.startswith(domain.HEADING)):
+        return CasePanel()
+    request = queries.find_request_of_case(session, case.id)
     if request is None:
         return CasePanel()
     href = url_for("record_requests.show", record_request_id=request.id)
