@@ -177,6 +177,7 @@ FORMS = {
     "consultation.act": [{"do": "oppna"}],
     "followup.step": [{"do": "end"}],
     "meetings.take_up": [{"do": "take:1"}],
+    "record_requests.act": [{"do": "ask"}],
     "reports.handle": [{"do": "accept"}],
     "requisitions.step": [{"do": "withdraw"}, {"do": "return"}],
     "review.comment": [{"place": "0"}],
