@@ -65,10 +65,14 @@ from app.reporting.surveys import wiring as surveys
 from app.reporting.year_end import wiring as year_end
 from app.site.archive import wiring as archive
 from app.site.dashboard import wiring as dashboard
+from app.site.erasure import wiring as erasure
 from app.site.imports import wiring as imports
 from app.site.personal_data import wiring as personal_data
 from app.site.public import wiring as public
+from app.site.record_requests import wiring as record_requests
+from app.site.retention import wiring as retention
 from app.site.search import wiring as search
+from app.site.web_register import wiring as web_register
 
 # The order is visible: subscribers to a hook, such as the panels of a page, are called in it.
 PACKAGES = (
@@ -124,8 +128,12 @@ PACKAGES = (
     archive,
     dashboard,
     personal_data,
+    record_requests,
+    web_register,
+    retention,
     search,
     imports,
+    erasure,
 )
 
 

@@ -1,4 +1,4 @@
-"""What can be done in the register, where nothing is ever deleted (rule O7); the packages' hub.
+"""What can be done in the register, where no row is ever deleted (rule O7); the packages' hub.
 
 The register and the meetings cannot import the areas above them. They ask through the hooks here,
 and those areas answer, in the same transaction, by subscribing in their ``wiring.py``.
@@ -289,10 +289,12 @@ def register_record(
     counterpart: str = "",
     file_version_ids: Sequence[int] = (),
     moved_in: bool = False,
+    is_public: bool = False,
 ) -> Record:
     """Register a record in a case with its statutory facts and files (rule O2); dated today.
 
-    What is ``moved_in`` was registered elsewhere first, and is not late here.
+    What is ``moved_in`` was registered elsewhere first, and is not late here. Set ``is_public``
+    only for a content without typed words: the public register shows it unreviewed.
 
     Raises:
         DomainError: on ``dated``, ``counterpart`` or ``content``.
@@ -301,9 +303,11 @@ def register_record(
     today = clock.today()
     facts = domain.RecordFacts(direction, dated or today, counterpart.strip(), content.strip())
     domain.check_record(facts, today=today)
-    return _register(
+    record = _register(
         session, actor, queries.case(session, case_id), facts, file_version_ids, moved_in=moved_in
     )
+    record.is_public = is_public
+    return record
 
 
 def register_document(
@@ -320,6 +324,7 @@ def register_document(
     direction: domain.RecordDirection = domain.RecordDirection.INTERNAL,
     dated: date | None = None,
     counterpart: str = "",
+    is_public: bool = False,
 ) -> FileVersion:
     """Render and store a document, and register it as ``content`` in a case."""
     made = files.render_and_store(
@@ -334,6 +339,7 @@ def register_document(
         dated=dated,
         counterpart=counterpart,
         file_version_ids=[made.id],
+        is_public=is_public,
     )
     return made
 
@@ -357,12 +363,38 @@ def _register(
         **asdict(facts),
     )
     session.add(made)
-    sentence = f"registrerade handlingen {case.number}-{made.serial}: {facts.content}"
+    sentence = f"registrerade handlingen {case.number}-{made.serial}"
     details = {"serial": made.serial, "direction": made.direction, "dated": made.dated.isoformat()}
-    _note(
-        session, actor, case, "register_record", sentence, **details, counterpart=made.counterpart
-    )
+    _note(session, actor, case, "register_record", sentence, **details)
     return made
+
+
+def correct_record(
+    session: Session, *, actor: Actor | None, case_id: int, serial: int, facts: domain.RecordFacts
+) -> None:
+    """Change a record's statutory facts. The log names the fields and keeps no earlier wording.
+
+    Raises:
+        DomainError: as :func:`register_record`; ``registry.record_erased``.
+    """
+    record = queries.record(session, case_id=case_id, serial=serial)
+    session.refresh(record, with_for_update={"of": Record})
+    if record.erased_at is not None:
+        raise DomainError("registry.record_erased")
+    domain.check_record(facts, today=clock.today())
+    values = asdict(facts)
+    before = {name: str(getattr(record, name)) for name in values}
+    changes = domain.differences(before, {name: str(value) for name, value in values.items()})
+    if not changes:
+        return
+    for name, value in values.items():
+        setattr(record, name, value)
+    if "content" in changes:
+        record.is_public = False
+    fields = ", ".join(domain.RECORD_FIELD_WORDS[name] for name in changes)
+    logged = {name: changes[name] for name in ("direction", "dated") if name in changes}
+    sentence = f"rättade handlingen {record.number}: {fields}"
+    _note(session, actor, record.case, "correct_record", sentence, serial=serial, changes=logged)
 
 
 def register_decision(
@@ -384,6 +416,7 @@ def register_decision(
     facts = domain.RecordFacts(domain.RecordDirection.INTERNAL, meeting_on, body_name, content)
     files = () if file_version_id is None else (file_version_id,)
     record = _register(session, actor, queries.case(session, case_id), facts, files)
+    record.is_public = True
     session.flush()
     return record
 

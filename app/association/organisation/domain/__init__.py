@@ -216,6 +216,7 @@ class Charter:
     interim_report: bool = True  # whether the year has a delårsrapport
     equity_percent: int = 20  # rule EQ: of the year's contributions
     case_pattern: str = "{year}/{serial:04d}"  # rule O9
+    register_on_web: bool = False  # no law demands it
     appeal_text: str = APPEAL_TEXT  # rule F28
     appeal_court: str = ""  # name and address, in lines; which one depends on where the seat is
     decisions_by_mail: bool = True  # whether everybody may ask for the notices by mail
@@ -235,6 +236,9 @@ class Charter:
     per_capsulam: bool = False  # rule PC: the form lacks clear support in statute
     data_protection_contact: str = ""  # rule GDPR: whom to ask; empty: the association's address
     data_protection_officer: str = ""  # rule GDPR: name, address and telephone, in lines
+    data_processor: str = ""  # who runs the server and the e-mail for the association
+    archive_authority: str = ""
+    records_kept_elsewhere: str = ""  # what the association keeps outside Klubba
     paragraph_patterns: tuple[BodyPattern, ...] = ()  # rows of their own, no setting (rule NUM)
 
     def pattern_of(self, body_id: int, year: int) -> str:

@@ -53,6 +53,13 @@ COUNTERPART_WORDS = {
     RecordDirection.INTERNAL: "Av",
 }
 
+RECORD_FIELD_WORDS = {
+    "direction": "typ",
+    "dated": "datum",
+    "counterpart": "avsändare eller mottagare",
+    "content": "innehåll",
+}
+
 CASE_MACHINE: StateMachine[CaseState, CaseEvent, None] = StateMachine(
     "case",
     CaseState.OPEN,
@@ -66,6 +73,7 @@ SENTENCES = {
     "registry.heading_missing": "Fyll i en ärendemening: vad ärendet gäller, i en rad.",
     "registry.counterpart_missing": "Fyll i vem handlingen kom från eller skickades till.",
     "registry.content_missing": "Fyll i kort vad handlingen gäller.",
+    "registry.record_erased": "Handlingen är gallrad och kan inte rättas.",
     "registry.dated_in_future": (
         "Dagen {day} har inte varit ännu. Ange den dag då handlingen kom in, skickades "
         "eller upprättades."
@@ -362,6 +370,12 @@ class Beside:
 def differences(before: Mapping[str, str], after: Mapping[str, str]) -> dict[str, list[str]]:
     """Return {field: [before, after]} of what changed, for the log (rule O4)."""
     return {name: [before[name], after[name]] for name in before if before[name] != after[name]}
+
+
+def changes_wording(action: str, details: Mapping[str, Any]) -> bool:
+    """Tell whether a log entry keeps an earlier heading or counterpart of a case."""
+    changes = details.get("changes", {}) if action == "registry.edit_case" else {}
+    return "heading" in changes or "counterpart" in changes
 
 
 LogRow = tuple[datetime, str, str, str, Mapping[str, Any]]

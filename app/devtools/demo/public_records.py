@@ -1,0 +1,41 @@
+"""The demonstration's public register, a retention term, and a request answered in part."""
+
+from dataclasses import replace
+from datetime import date, timedelta
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.association.organisation.services import change_settings
+from app.devtools.demo import at, workday
+from app.kernel.core.actor import Actor
+from app.site.record_requests import services as requests
+from app.site.record_requests.domain import Answer, Delivery, Outcome
+from app.site.record_requests.services import answering
+from app.site.retention import services as retention
+from app.site.retention.domain import Term
+from app.site.retention.domain.kinds import Disposable
+
+
+def keep_records(session: Session, office: Actor, today: date) -> None:
+    day = workday(today - timedelta(days=20))
+    with at(day):
+        charter = replace(organisation.charter(session), register_on_web=True)
+        change_settings(session, actor=office, charter=charter)
+        term = Term(2, "Arkivmyndighetens gallringsbeslut", day)
+        retention.set_term(session, actor=office, key=Disposable.SUMMONSES, term=term)
+        retention.finish_review(session, actor=office)
+        request = requests.receive_request(
+            session,
+            actor=office,
+            received_on=day,
+            subject="Underlagen till årets rekvisitioner.",
+            reply_note="Läser på plats",
+        )
+        answer = Answer(
+            Outcome.PARTLY_GIVEN,
+            Delivery.BY_HAND,
+            provision="28 kap. 1 § offentlighets- och sekretesslagen",
+            message="Deltagarnas namn är maskade i fakturorna.",
+        )
+        answering.answer_request(session, actor=office, request_id=request.id, answer=answer)
