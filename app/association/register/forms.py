@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from typing import Any, Self
 
-from wtforms import RadioField, SearchField, SelectField
+from wtforms import BooleanField, RadioField, SearchField, SelectField
 
 from app.association.register import domain
 from app.association.register.domain import CaseState, RecordDirection
@@ -138,6 +138,7 @@ class MarkForm(InlineConflictForm):
         description="Den myndighet som gör anteckningen, oftast förbundet självt.",
     )
     marked_on = DateField("Dag", "Fyll i den dag då anteckningen görs.")
+    unpublish = BooleanField("Avpublicera protokollen tills de har prövats och maskats")
 
     @classmethod
     def for_marked(cls, marked: Case | Record, authority: str) -> Self:
@@ -147,4 +148,5 @@ class MarkForm(InlineConflictForm):
         if not form.is_submitted():
             form.authority.data = form.authority.data or authority
             form.marked_on.data = form.marked_on.data or clock.today()
+            form.unpublish.data = not marked.confidentiality_provision
         return form

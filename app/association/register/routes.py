@@ -264,12 +264,17 @@ def _mark_page(case: Case, record: Record | None) -> ViewResponse:
         services.mark_case,
         actor=require_actor(),
         mark=form.to_dataclass(domain.Confidentiality),
+        unpublish=form.unpublish.data,
         **which,
     ):
         return flash_and_redirect(
             "Sekretessmarkeringen är sparad.", "registry.case", case_id=case.id
         )
-    return form.render("association/register/mark_form.html", case=case, record=record)
+    answers = () if record else services.published_minutes(db.session(), case)
+    published = [title for titles in answers for title in titles]
+    return form.render(
+        "association/register/mark_form.html", case=case, record=record, published=published
+    )
 
 
 @pages.get(_FILE)

@@ -89,6 +89,12 @@ signed_copies: Hook[[Session, Sequence[int]], Mapping[int, FileVersion]] = Hook(
 recusal_hints: Hook[[Session, int], tuple[domain.RecusalHint, ...]] = Hook()
 """Answers with who may be recused in a case (its id) and why (rules K12, K13)."""
 
+published_minutes: Hook[[Session, Case], list[str]] = Hook()
+"""Answers with the titles of the minutes on the web that tell of a case."""
+
+unpublish_minutes: Hook[[Session, Actor, Case], None] = Hook()
+"""Takes those minutes off the web, since the case has been marked (rule O3)."""
+
 
 def places_of(
     session: Session, actor: Actor, cited: Collection[domain.DecisionCited]
@@ -437,6 +443,7 @@ def mark_case(
     case_id: int,
     mark: domain.Confidentiality,
     serial: int | None = None,
+    unpublish: bool = False,
 ) -> None:
     """Mark a case, or its record with a serial, as possibly confidential (rule O3).
 
@@ -450,6 +457,8 @@ def mark_case(
     marked.confidentiality_marked_on = mark.marked_on
     sentence, day = f"satte sekretessmarkering på {words}", mark.marked_on.isoformat()
     _note(session, actor, case, "mark_confidential", sentence, **ground, marked_on=day)
+    if unpublish and actor:
+        unpublish_minutes(session, actor, case)
 
 
 def unmark_case(

@@ -15,13 +15,17 @@ from app.association.register import queries as register
 from app.association.register.domain import DecisionCited
 from app.association.register.models import Case, Record, RecordFile
 from app.decisions.public_minutes.domain import (
+    MASK,
     Decision,
     Formality,
+    MarkedName,
     Passage,
     list_substantive_clauses,
 )
+from app.decisions.public_minutes.domain.masking import find_names
 from app.decisions.public_minutes.models import Masking, PublishedParagraph, PublishedVersion
 from app.documents.sealing.models import PdfExport
+from app.kernel.core.hooks import Hook
 from app.kernel.database import db, text_search
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.text import lemmas, search_terms
@@ -30,6 +34,9 @@ from app.meetings.agenda.models import Meeting
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes.domain.terms import ATTESTED, Outcome
 from app.meetings.minutes.models import MinutesVersion, Paragraph
+
+case_names: Hook[[Session, str | None], list[MarkedName]] = Hook()
+"""Answers with the names of a case (its number), or without a number of all marked cases."""
 
 MOST_HITS = 100
 PUBLISHED = "disclosure.published"
@@ -195,6 +202,25 @@ def newest(
     if day is not None:
         statement = statement.where(PublishedVersion.meeting_on == day)
     return db.fetch_all(session, NewestRow, statement)
+
+
+def list_marked_names(session: Session) -> list[MarkedName]:
+    return [name for names in case_names(session, None) for name in names]
+
+
+def list_telling_of(session: Session, case_number: str, today: date) -> list[tuple[NewestRow, str]]:
+    """Return the published minutes and label of each § that is about a case, or names it."""
+    names = [name for names in case_names(session, case_number) for name in names]
+    telling = []
+    for minutes in newest(session, today):
+        places = {finding.passage.place for finding in find_names(minutes.data, names)}
+        telling += [
+            (minutes, paragraph["nummer"])
+            for place, paragraph in enumerate(minutes.data["paragrafer"])
+            if place in places or paragraph["dnr"] == case_number
+            if not MASK.fullmatch(paragraph["rubrik"])  # the whole § is masked already
+        ]
+    return telling
 
 
 def list_decisions(session: Session, minutes: Sequence[NewestRow]) -> list[PublishedDecision]:

@@ -464,16 +464,14 @@ def marked_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
         return CasePanel()
     links = tuple(
         PanelLink(
-            f"{one['nummer']} i protokollet från den {ui.long_date(row.meeting_on)}",
+            f"{label} i protokollet från den {ui.long_date(row.meeting_on)}",
             url_for("disclosure.show", day=row.meeting_on),
             note="Markeringen tar inte bort det som redan är publicerat.",
             state="Pröva om den ska maskas",
             kind="warning",
         )
-        for row in queries.newest(session, clock.today())
-        for one in row.data["paragrafer"]
-        if one["dnr"] == case.number and clock.local_date(row.published_at) <= marked_on
-        if not domain.MASK.fullmatch(one["rubrik"])  # the whole § is masked already
+        for row, label in queries.list_telling_of(session, case.number, clock.today())
+        if clock.local_date(row.published_at) <= marked_on
     )
     return CasePanel("Publicerat på webben", links)
 

@@ -47,6 +47,7 @@ from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import ATTESTED
 
 if TYPE_CHECKING:
+    from app.association.register.models import Case
     from app.documents.files.models import FileVersion
     from app.meetings.minutes.models import MinutesVersion
 
@@ -104,7 +105,9 @@ def gather(session: Session, meeting_id: int) -> Treatment:
     )
     marks = queries.marks(session, [data["dnr"], *(one["dnr"] for one in data["paragrafer"])])
     held = masking.in_force(queries.decisions(session, version.id))
-    return Treatment(version, data, masking.findings(data, marks), held)
+    return Treatment(
+        version, data, masking.findings(data, marks, queries.list_marked_names(session)), held
+    )
 
 
 def _signed(version: MinutesVersion) -> list[tuple[str, str, str, str]]:
@@ -386,6 +389,21 @@ def unpublish(session: Session, *, actor: Actor, meeting_id: int, reason: str) -
     for one in shown:
         _take_away(one, actor, reason.strip())
     _note_unpublished(session, actor, shown[0], f"avpublicerade protokollet: {reason.strip()}")
+
+
+def list_titles_for_case(session: Session, case: Case) -> list[str]:
+    return [
+        f"{row.body_name} den {format_day(row.meeting_on)}, {label}"
+        for row, label in queries.list_telling_of(session, case.number, clock.today())
+    ]
+
+
+def unpublish_for_case(session: Session, actor: Actor, case: Case) -> None:
+    """Take away the minutes that tell of a case; publishing them again asks about its mark."""
+    paragraphs = queries.list_telling_of(session, case.number, clock.today())
+    reason = f"Ärende {case.number} har fått en sekretessmarkering."
+    for meeting_id in sorted({row.meeting_id for row, _ in paragraphs}):
+        unpublish(session, actor=actor, meeting_id=meeting_id, reason=reason)
 
 
 def unpublish_ended(session: Session) -> None:

@@ -2,7 +2,12 @@
 
 from flask import Flask
 
-from app.association.register.services import case_panels, decisions_published
+from app.association.register.services import (
+    case_panels,
+    decisions_published,
+    published_minutes,
+    unpublish_minutes,
+)
 from app.decisions.public_minutes import domain, routes, services
 from app.kernel.core import errors, hooks
 from app.kernel.database import audit_chain
@@ -21,6 +26,8 @@ def init_app(app: Flask) -> None:
     audit_chain.verifications.subscribe(services.verify_published)
     workspace_panels.subscribe(routes.published_panel)
     case_panels.subscribe(routes.marked_panel)
+    published_minutes.subscribe(services.list_titles_for_case)
+    unpublish_minutes.subscribe(services.unpublish_for_case)
     decisions_published.subscribe(routes.published_decisions)
     hooks.tasks.subscribe(routes.publishing_tasks)
     menu.add_item(

@@ -12,6 +12,8 @@ from app.finance.budget.domain.sharing import MemberShare, Request
 from app.finance.budget.models import Budget, BudgetYear, ContributionYear
 from app.finance.ledger import queries as ledger_queries
 from app.funding.figures.domain.exhibits import Chapter, Table, WholeDocument
+from app.funding.figures.domain.secrecy import mask_chapters
+from app.funding.initiatives.queries import list_secret_names
 from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
 from app.kernel.text.swedish import capfirst, format_day
@@ -22,7 +24,7 @@ def _case_number(year: BudgetYear | None) -> str:
 
 
 def budget_paper(session: Session, row: Budget) -> WholeDocument:
-    """Return a version with the members' contributions."""
+    """Return a version with the members' contributions, without secret names (rule O3)."""
     plan = queries.plan_of(session, row)
     equity = None if plan.adopted else ledger_queries.equity(session, plan)
     parts: list[str | Table | None] = [
@@ -39,7 +41,9 @@ def budget_paper(session: Session, row: Budget) -> WholeDocument:
         state=capfirst(plan.words),
         day=row.decided_on or clock.today(),
         case_number=_case_number(queries.budget_year(session, row.year)),
-        chapters=(Chapter("Budget och plan", tuple(filter(None, parts))),),
+        chapters=mask_chapters(
+            [Chapter("Budget och plan", tuple(filter(None, parts)))], list_secret_names(session)
+        ),
     )
 
 

@@ -5,17 +5,19 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from sqlalchemy import ColumnElement, Subquery, case, func, select
-from sqlalchemy.orm import Session, joinedload, selectinload
+from sqlalchemy import ColumnElement, Subquery, case, func, select, union
+from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 
 from app.association.accounts.models import Person
+from app.association.register.domain import READ_REGISTER
 from app.association.register.models import Case
+from app.decisions.public_minutes.domain import MarkedName
 from app.funding.agreements import domain as agreement_domain
 from app.funding.agreements.domain import GrantedLine, PlannedPayment
 from app.funding.agreements.models import Agreement, AgreementReport
 from app.funding.applications import models
 from app.funding.applications import queries as applications
-from app.funding.applications.domain import WriterPart
+from app.funding.applications.domain import GRANTED, WriterPart
 from app.funding.applications.domain.budget import budget_of
 from app.funding.applications.domain.changes import Line, Topic, by_year
 from app.funding.applications.queries import TOPIC
@@ -26,7 +28,7 @@ from app.funding.rulings.queries import open_data
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission
 from app.kernel.core.errors import NotFound
-from app.kernel.database import db
+from app.kernel.database import audit_log, db
 
 
 def initiative(session: Session, initiative_id: int) -> Initiative:
@@ -139,8 +141,35 @@ def former_owners(session: Session, found: Initiative) -> list[tuple[str, Person
 
 
 def is_marked_case() -> ColumnElement[bool]:
-    """Hold for the initiatives whose case may be secret (rule O3)."""
-    return Initiative.case.has(Case.confidentiality_provision != "")
+    """Hold for the initiatives with a mark on the case of any of their applications (rule O3)."""
+    parts = signed_applications()
+    application, its_case = aliased(models.Application), aliased(Case)
+    return Initiative.id.in_(
+        select(parts.c.initiative_id)
+        .join(application, application.id == parts.c.application_id)
+        .join(its_case, its_case.id == application.case_id)
+        .where(its_case.confidentiality_provision != "")
+    )
+
+
+def list_closed_ids(session: Session, actor: Actor) -> frozenset[int]:
+    """Return the marked initiatives whose free text this reader may not read (rule O3).
+
+    It is open to the register's readers, and to those who write for the initiative's owner.
+    """
+    if actor.may(READ_REGISTER):
+        return frozenset()
+    closed = select(Initiative.id).where(is_marked_case(), ~owned_by(actor.person_id, writing=True))
+    key = f"closed initiatives {actor.person_id}"
+    return db.memoize(session, key, lambda: frozenset(session.scalars(closed)))
+
+
+def list_events(
+    session: Session, actor: Actor, initiative: Initiative
+) -> Sequence[audit_log.AuditEntry]:
+    """Return the initiative's log. It quotes reasons, so it is closed with them (rule O3)."""
+    is_closed = initiative.id in list_closed_ids(session, actor)
+    return () if is_closed else audit_log.list_entries(session, initiative)
 
 
 def owners_application(found: Initiative) -> models.Application:
@@ -193,6 +222,54 @@ def open_initiatives(session: Session) -> dict[int, Initiative]:
         for row in rows
         if row.initiative_id not in marked
     }
+
+
+def list_secret_names(session: Session) -> frozenset[str]:
+    """Return the names that nothing public may print (rule O3).
+
+    They are those of the initiatives that are not open, and of the grants that are marked or
+    masked, which are in the accounts before any agreement is signed.
+    """
+
+    def load() -> frozenset[str]:
+        application, parts = models.Application, signed_applications()
+        is_secret = application.case.has(Case.confidentiality_provision != "") | application.id.in_(
+            open_data.unnamed(session)
+        )
+        secret_ids = select(parts.c.initiative_id).where(
+            parts.c.application_id.in_(select(application.id).where(is_secret))
+        )
+        their_applications = select(parts.c.application_id).where(
+            parts.c.initiative_id.in_(secret_ids)
+        )
+        names = union(
+            select(Initiative.name).where(Initiative.id.in_(secret_ids)),
+            select(application.name).where(application.id.in_(their_applications)),
+            select(application.name).where(is_secret, application.outcome.in_(GRANTED)),
+        )
+        return frozenset(name for name in session.scalars(names) if name.strip())
+
+    return db.memoize(session, "secret names", load)
+
+
+def list_case_names(session: Session, case_number: str | None) -> list[MarkedName]:
+    """Return what one case's grant and initiative are called, or those of all marked cases."""
+    application, parts = models.Application, signed_applications()
+    rows = session.execute(
+        select(application.name, Initiative.name.label("initiative_name"))
+        .add_columns(Case.number, Case.confidentiality_provision)
+        .join(Case, Case.id == application.case_id)
+        .outerjoin(parts, parts.c.application_id == application.id)
+        .outerjoin(Initiative, Initiative.id == parts.c.initiative_id)
+        .where(Case.number == case_number if case_number else Case.confidentiality_provision != "")
+        .order_by(application.id)
+    )
+    return [
+        MarkedName(name, row.number, row.confidentiality_provision)
+        for row in rows
+        for name in dict.fromkeys([row.name, row.initiative_name])
+        if name and name.strip()
+    ]
 
 
 def access(session: Session, found: Initiative) -> InitiativeAccess:

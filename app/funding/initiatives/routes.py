@@ -114,7 +114,7 @@ def initiative(initiative_id: int) -> ViewResponse:
         opens=opens,
         reasons=_reasons(found),
         states=InitiativeState,
-        events=[*audit_log.list_entries(session, found), *_moving_in(session, found)],
+        events=[*queries.list_events(session, require_actor(), found), *_moving_in(session, found)],
     )
 
 

@@ -3,8 +3,9 @@
 from flask import Flask
 
 from app.association.register.services import case_panels
+from app.decisions.public_minutes.queries import case_names
 from app.funding.agreements.services import agreement_signed
-from app.funding.initiatives import domain, routes, services
+from app.funding.initiatives import domain, queries, routes, services
 from app.kernel.core import errors
 from app.kernel.http import menu
 
@@ -15,6 +16,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.public)
     agreement_signed.subscribe(services.begin_or_extend)
     case_panels.subscribe(routes.initiative_panel)
+    case_names.subscribe(queries.list_case_names)
     menu.add_item(
         app,
         "Ansökningar",

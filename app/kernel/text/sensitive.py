@@ -13,7 +13,7 @@ the first part as a date, and pasted text contains line breaks and invisible cha
 
 import hmac
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Any
@@ -257,3 +257,14 @@ def mask_personal_numbers(text: str) -> str:
     for start, end in reversed(personal_number_spans(text)):
         text = f"{text[:start]}{MASKED}{text[end:]}"
     return text
+
+
+def compile_names(names: Collection[str]) -> re.Pattern[str]:
+    """Match any of some whole names, also in the genitive, in capitals or across a line break.
+
+    Lower case is not matched: an initiative called "Bron" does not hide the word "bron".
+    """
+    spellings = {spelling for name in names for spelling in (name, name.upper())}
+    longest_first = sorted(spellings, key=len, reverse=True)
+    choices = "|".join(r"\s+".join(map(re.escape, name.split())) for name in longest_first)
+    return re.compile(rf"(?<![^\W_])(?:{choices})(?=s?(?![^\W_]))")

@@ -187,6 +187,7 @@ class SendForm(forms.ConfirmForm):
     """Who gets the document; :func:`send_form` gives it a row for each."""
 
     message = LongTextField("Eget meddelande", limit=4000, description="Står sist i brevet.")
+    release_reason = forms.ApprovalReasonField()
     offered: Mapping[str, Recipient]
 
     def recipients(self) -> list[Recipient]:
@@ -210,6 +211,10 @@ def send_form(offered: Mapping[str, Recipient], ticked: Iterable[str], version: 
         rows[f"to_{key}"] = BooleanField(one.name, [_needed_when_ticked], default=key in ticked)
         rows[f"address_{key}"] = EmailField(f"E-postadress till {one.name}", default=one.address)
     return SendForm.with_fields(rows, version=version)
+
+
+class PublishForm(forms.ConfirmForm):
+    release_reason = forms.ApprovalReasonField()
 
 
 class PublishAuditForm(Form):

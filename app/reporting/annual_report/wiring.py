@@ -31,6 +31,7 @@ def init_app(app: Flask) -> None:
     register.matter_of_case.subscribe(matter.find_document_matter)
     register.matters_waiting.subscribe(adopting.waiting)
     register.case_panels.subscribe(routes.case_panel)
+    register.case_panels.subscribe(routes.withheld_panel)
     plan_papers.subscribe(services.plan_for_members)
     budget_cases.subscribe(queries.select_budget_cases)
     book_users.subscribe(queries.made_of)

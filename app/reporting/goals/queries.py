@@ -17,9 +17,10 @@ from app.finance.books.domain.outcome import whole_kronor
 from app.finance.budget.domain.plan import is_contribution
 from app.finance.ledger import queries as ledger_queries
 from app.funding.figures import queries as figures
-from app.funding.figures.domain import Gender, keeping, prose, showing
+from app.funding.figures.domain import Gender, keeping, prose, secrecy, showing
 from app.funding.figures.domain.exhibits import Chapter, Table, WholeDocument
 from app.funding.figures.domain.goals import GoalVerdict, JudgedGoal
+from app.funding.initiatives.queries import list_secret_names
 from app.funding.ledger.domain import Measure, Stage
 from app.funding.reports import queries as reports
 from app.funding.reports.queries import Schedule, awaited, reported
@@ -329,11 +330,16 @@ def remarks(sources: Sources, found: Sequence[Area]) -> list[tuple[GoalArea | No
     """Return what there is to say of the prose, each with its area; None is the introduction."""
     known, plan = fields_of(sources, found), sources.plan
     texts = [(None, plan.text), *((one, one.text) for one in plan.areas)]
-    return [(area, one) for area, text in texts for one in prose.remarks(text, known)]
+    names = list_secret_names(sources.session)
+    secret = prose.Remark(f"{secrecy.NAMED_IN_PROSE} Namnet skrivs inte ut.", stops=False)
+    return [
+        *((area, one) for area, text in texts for one in prose.remarks(text, known)),
+        *((area, secret) for area, text in texts if secrecy.find_names([text], names)),
+    ]
 
 
 def live_paper(sources: Sources, document: GoalDocument, found: Sequence[Area]) -> WholeDocument:
-    """Return a document as today's figures make it."""
+    """Return a document as today's figures make it, without secret names (rule O3)."""
     session, year, kind = sources.session, sources.year, DOCUMENT_WORDS[document]
     if document is GoalDocument.SCORECARD:
         told = telling.scorecard(found, year)
@@ -353,7 +359,8 @@ def live_paper(sources: Sources, document: GoalDocument, found: Sequence[Area]) 
                 examples=[one.texts for one in sources.examples],
             )
         )
-    return WholeDocument(kind, f"{kind} {year}", clock.today(), tuple(told), state="Utkast")
+    masked = secrecy.mask_chapters(told, list_secret_names(session))
+    return WholeDocument(kind, f"{kind} {year}", clock.today(), masked, state="Utkast")
 
 
 def to_freeze(sources: Sources, found: Sequence[Area]) -> str:
@@ -378,9 +385,15 @@ def paper(session: Session, year: int, document: GoalDocument) -> WholeDocument 
     return live_paper(sources, document, live_areas(sources))
 
 
+def find_public_paper(session: Session, year: int, document: GoalDocument) -> WholeDocument | None:
+    """Return a document without the names that have become secret since it was frozen (rule O3)."""
+    stored = paper(session, year, document)
+    return secrecy.mask_paper(stored, list_secret_names(session)) if stored else None
+
+
 def chapters(session: Session, year: int, document: GoalDocument) -> list[Chapter]:
     """Return a document as an annex wants it; nothing for a year without goals."""
-    found = paper(session, year, document)
+    found = find_public_paper(session, year, document)
     return list(found.chapters) if found else []
 
 

@@ -1,10 +1,13 @@
 """What the office does with results: enters figures, comments, and chooses what is public."""
 
-from collections.abc import Collection, Mapping, Sequence
-from dataclasses import asdict
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import asdict, replace
 
 from sqlalchemy.orm import Session
 
+from app.funding.figures.domain import secrecy
+from app.funding.figures.domain.exhibits import Chapter
+from app.funding.initiatives import queries as initiatives
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
@@ -28,8 +31,20 @@ public_offers: Hook[[Session, int], Sequence[Offer]] = Hook()
 
 
 def offers(session: Session, year: int) -> dict[str, Offer]:
-    """Return all that could be public of a year, by key."""
-    return {one.key: one for some in public_offers(session, year) for one in some}
+    """Return all that could be public of a year, by key, without secret names (rule O3)."""
+
+    def mask(read: Callable[[], Sequence[Chapter]]) -> Callable[[], Sequence[Chapter]]:
+        return lambda: secrecy.mask_chapters(read(), initiatives.list_secret_names(session))
+
+    return {
+        offer.key: replace(
+            offer,
+            chapters=mask(offer.chapters),
+            preview=mask(offer.preview) if offer.preview else None,
+        )
+        for some in public_offers(session, year)
+        for offer in some
+    }
 
 
 def _locked(session: Session, year: int) -> IndicatorYear:

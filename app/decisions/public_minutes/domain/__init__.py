@@ -151,6 +151,14 @@ class Decision:
     reason: str = ""
 
 
+class MarkedName(NamedTuple):
+    """A name by which any § can tell of a marked case, such as that of an initiative."""
+
+    name: str
+    case_number: str
+    provision: str
+
+
 def mask_word(kind: Kind, provision: str = "") -> str:
     """Return "[maskat: personnummer]" or "[maskat: sekretess, 26 kap. 1 § OSL]"."""
     clean = provision.translate({ord("["): None, ord("]"): None}).strip()

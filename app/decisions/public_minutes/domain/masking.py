@@ -14,12 +14,13 @@ from app.decisions.public_minutes.domain import (
     Data,
     Decision,
     Kind,
+    MarkedName,
     Passage,
     SecrecyFinding,
     Verdict,
 )
 from app.kernel.core.errors import DomainError
-from app.kernel.text.sensitive import personal_number_spans
+from app.kernel.text.sensitive import compile_names, personal_number_spans
 
 Span = tuple[int, int]
 Marks = Mapping[str, Sequence[str]]
@@ -42,12 +43,14 @@ _SECRET = re.compile(
 )
 
 
-def findings(data: Mapping[str, Any], marks: Marks | None = None) -> list[SecrecyFinding]:
+def findings(
+    data: Mapping[str, Any], marks: Marks | None = None, names: Iterable[MarkedName] = ()
+) -> list[SecrecyFinding]:
     """Return everything that a person has to decide about, in the order of the minutes.
 
     ``data`` is what :func:`public_data` gave. A confidential § comes first of its own findings.
     """
-    found = [*_numbers(data), *_confidential(data, marks or {})]
+    found = [*_numbers(data), *_confidential(data, marks or {}), *find_names(data, names)]
     order = {path: at for at, (path, _) in enumerate(domain.texts(data))}
     return sorted(
         found,
@@ -79,16 +82,40 @@ def numbers_left(data: Mapping[str, Any], held: Iterable[Decision] = ()) -> list
 
 def _numbers(data: Mapping[str, Any]) -> Iterator[SecrecyFinding]:
     for path, text in domain.texts(data):
-        for kind, (start, end) in spans(text):
-            yield SecrecyFinding(
-                f"{kind}:{path}:{start}-{end}",
-                kind,
-                Passage(path, start, end),
-                domain.where(data, path),
-                ("…" if start > _CONTEXT else "") + text[max(0, start - _CONTEXT) : start],
-                text[start:end],
-                text[end : end + _CONTEXT] + ("…" if end + _CONTEXT < len(text) else ""),
-            )
+        for kind, span in spans(text):
+            yield _point_at(data, path, text, kind, span)
+
+
+def find_names(data: Mapping[str, Any], names: Iterable[MarkedName]) -> list[SecrecyFinding]:
+    """Return each mention of a marked case's name; its own §§ are judged whole (rule O3)."""
+    by_key = {}
+    for marked in names:
+        pattern = compile_names([marked.name])
+        ground = _register(marked.case_number, {marked.case_number: [marked.provision]})
+        for path, text in domain.texts(data):
+            place = Passage(path).place
+            if place is None or data["paragrafer"][place]["dnr"] != marked.case_number:
+                for match in pattern.finditer(text):
+                    finding = _point_at(data, path, text, Kind.CONFIDENTIALITY, match.span())
+                    by_key[finding.key] = replace(
+                        finding, grounds=(ground,), provision=marked.provision
+                    )
+    return list(by_key.values())
+
+
+def _point_at(
+    data: Mapping[str, Any], path: str, text: str, kind: Kind, span: Span
+) -> SecrecyFinding:
+    start, end = span
+    return SecrecyFinding(
+        f"{kind}:{path}:{start}-{end}",
+        kind,
+        Passage(path, start, end),
+        domain.where(data, path),
+        ("…" if start > _CONTEXT else "") + text[max(0, start - _CONTEXT) : start],
+        text[start:end],
+        text[end : end + _CONTEXT] + ("…" if end + _CONTEXT < len(text) else ""),
+    )
 
 
 def spans(text: str) -> list[tuple[Kind, Span]]:

@@ -11,7 +11,9 @@ from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET
 from app.finance.budget.domain.consulting import STANCE_WORDS, summary
 from app.finance.budget.models import Consultation, MemberView
 from app.finance.budget.services import consulting
+from app.funding.figures.domain.secrecy import mask_names
 from app.funding.figures.services import as_word
+from app.funding.initiatives.queries import list_secret_names
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import audit_log, db, editing
@@ -171,8 +173,9 @@ def by_link(token: str) -> ViewResponse:
             "Tack, svaret har kommit fram till förbundet.", ".by_link", token=token
         )
     plan = queries.consulted_plan(db.session(), view.consultation)
+    proposal = mask_names(plan.table, list_secret_names(db.session()))
     return form.render(
-        "finance/budget/answer.html", view=view, plan=plan, token=token, words=STANCE_WORDS
+        "finance/budget/answer.html", view=view, proposal=proposal, token=token, words=STANCE_WORDS
     )
 
 

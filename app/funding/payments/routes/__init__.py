@@ -17,6 +17,7 @@ from app.funding.payments import domain, queries
 from app.funding.payments.domain import APPROVE_REQUEST, HANDLE_MONEY, WRITE_REQUEST, RequestState
 from app.funding.payments.domain.years import list_columns
 from app.funding.payments.models import PaymentRequest
+from app.funding.payments.policies import withhold_notes
 from app.funding.reports import queries as reports
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import PanelLink, Task
@@ -168,7 +169,7 @@ def summary(session: Session, found: Initiative, actor: Actor) -> dict[str, Any]
     return {
         "money": money,
         "waiting": sum(one.ore for one in rows if one.state in domain.WITH_ASSOCIATION),
-        "claims": queries.claims(session, found),
+        "claims": withhold_notes(session, actor, queries.claims(session, found)),
         "may_request": writer and money.left and not any(one.state in domain.OPEN for one in rows),
         "requests": [
             _link(one) for one in rows if one.sent_on or (writer and one.state in domain.OPEN)

@@ -16,11 +16,12 @@ from app.funding.payments import documents, forms, queries, routes
 from app.funding.payments.domain import APPROVE_REQUEST, HANDLE_MONEY, READ_MONEY, TIME_TO_REPAY
 from app.funding.payments.domain import account as rules
 from app.funding.payments.models import Payment
+from app.funding.payments.policies import withhold_notes
 from app.funding.payments.services import adjusting
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.core.money import format_kronor
-from app.kernel.database import audit_log, db
+from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import (
     GET_POST,
@@ -54,9 +55,9 @@ def show(initiative_id: int) -> ViewResponse:
         initiative=found,
         **summary,
         unrecorded=queries.unrecorded(session, found, summary["money"]),
-        payments=queries.payments(session, found),
+        payments=withhold_notes(session, actor, queries.payments(session, found)),
         paid=read_initiative(session, found).total(Measure.PAID_FOR_YEAR),
-        changes=queries.line_changes(session, found),
+        changes=withhold_notes(session, actor, queries.line_changes(session, found)),
         strikable=queries.strikable(session, found),
         plan=initiatives.planned_payments(session, found),
         grants=grants,
@@ -64,7 +65,7 @@ def show(initiative_id: int) -> ViewResponse:
         places=routes.places([*grants, *cutting]),
         events=[
             one
-            for one in audit_log.list_entries(session, found)
+            for one in initiatives.list_events(session, actor, found)
             if one.action.startswith("economy.")
         ],
         handles=actor.may(HANDLE_MONEY),
@@ -76,8 +77,10 @@ def show(initiative_id: int) -> ViewResponse:
 @requires(READ_MONEY)
 def workbook(initiative_id: int) -> ViewResponse:
     """Give the initiative's payments for Excel."""
-    found = initiatives.initiative_for(db.session(), require_actor(), initiative_id, READ_MONEY)
-    content = documents.payments_as_xlsx("Betalningar", queries.payments(db.session(), found))
+    session, actor = db.session(), require_actor()
+    found = initiatives.initiative_for(session, actor, initiative_id, READ_MONEY)
+    payments = withhold_notes(session, actor, queries.payments(session, found))
+    content = documents.payments_as_xlsx("Betalningar", payments)
     return download_xlsx(content, f"Betalningar {clean_filename_part(found.name)}")
 
 

@@ -11,6 +11,7 @@ from app.funding.payments import documents, forms, queries, routes
 from app.funding.payments.domain import HANDLE_MONEY, SEE_PAYMENTS, WITH_ASSOCIATION, RequestState
 from app.funding.payments.domain.years import list_columns
 from app.funding.payments.models import PaymentList, PaymentRequest
+from app.funding.payments.policies import withhold_notes
 from app.funding.payments.services import requesting
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound, format_error
@@ -55,7 +56,7 @@ def index() -> ViewResponse:
     waiting = queries.requests_in(session, WITH_ASSOCIATION | {RequestState.RETURNED})
     approved = queries.requests_in(session, {RequestState.APPROVED})
     listable = [row for row in approved if requesting.can_be_listed(session, row)]
-    paid = queries.paid_in(session, year)
+    paid = withhold_notes(session, require_actor(), queries.paid_in(session, year))
     return render_template(
         "funding/payments/index.html",
         waiting=[_link(one) for one in waiting],
@@ -63,7 +64,7 @@ def index() -> ViewResponse:
         to_list=sum(row.gross_ore for row in listable),
         list_version=_version_of(listable),
         lists=queries.payment_lists(session, year),
-        claims=queries.claims(session),
+        claims=withhold_notes(session, require_actor(), queries.claims(session)),
         payments=paid,
         heading=Measure.PAID_IN_YEAR.heading(year),
         total=read_grants(session, [year]).total(Measure.PAID_IN_YEAR, year),
@@ -79,7 +80,8 @@ def index() -> ViewResponse:
 def workbook() -> ViewResponse:
     """Give a year's payments for Excel."""
     year = _year()
-    content = documents.payments_as_xlsx(f"Betalningar {year}", queries.paid_in(db.session(), year))
+    paid = withhold_notes(db.session(), require_actor(), queries.paid_in(db.session(), year))
+    content = documents.payments_as_xlsx(f"Betalningar {year}", paid)
     return download_xlsx(content, f"Betalningar {year}")
 
 

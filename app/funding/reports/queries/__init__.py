@@ -215,7 +215,8 @@ def is_marked(session: Session, found: Initiative, versions: Sequence[ReportVers
             Record.confidentiality_provision != "",
         )
     )
-    return bool(found.case.confidentiality_provision or session.scalar(marked.limit(1)))
+    is_secret = initiatives.is_marked_case() | marked.exists()
+    return session.scalar(select(Initiative.id).filter_by(id=found.id).where(is_secret)) is not None
 
 
 def marked() -> ColumnElement[bool]:

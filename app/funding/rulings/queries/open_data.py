@@ -11,13 +11,12 @@ from app.association.register.models import Case
 from app.decisions.public_minutes.queries import masked_paragraphs
 from app.funding.applications import domain
 from app.funding.applications.models import Application, Submission
+from app.funding.figures.domain.secrecy import UNNAMED
 from app.funding.rulings.domain.open_data import Granted, amount_stands
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.kernel.text import sensitive
 
 _GRANTED = Application.outcome.in_(domain.GRANTED) & ~Application.moved_in
-
-_UNNAMED = "Insats med sekretess"
 
 
 def years(session: Session) -> list[int]:
@@ -164,7 +163,7 @@ def _row(
         raise ValueError(application.id)  # the database does not let it happen
     return Granted(
         number=number,
-        name=sensitive.mask_personal_numbers(application.name) if is_open else _UNNAMED,
+        name=sensitive.mask_personal_numbers(application.name) if is_open else UNNAMED,
         organisation=sensitive.mask_personal_numbers(application.organisation) if is_open else "",
         organisation_number=application.organisation_number if is_open else "",
         kind=application.kind,

@@ -271,6 +271,9 @@ SENTENCES = {
     "year_document.no_auditor": "Skriv vem som har skrivit under berättelsen.",
     "year_document.audit_twice": "Den här filen är redan lämnad, som berättelse från {auditor}.",
     "year_document.only_audit": "Den enda revisionsberättelsen kan bytas ut, men inte tas bort.",
+    "year_document.names_secret": (
+        "Dokumentet nämner en insats med sekretess. Skriv varför det ändå får lämnas ut."
+    ),
     "year_document.not_published": "Publicera årsredovisningen först.",
     "year_document.audit_sensitive": "Skriv varför filen kan publiceras, eller be om en ny fil.",
     "year_document.answer_came": (

@@ -5,16 +5,15 @@ Participants and goals are taken from the computed tables, which have been throu
 
 import hashlib
 import json
-import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Any
 
-from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Part, Row, Table, tables_in
+from app.funding.figures.domain.exhibits import Cell, Chapter, Part, Table, tables_in
 from app.funding.figures.domain.showing import HIDDEN
 from app.funding.reports.domain.results import COLUMNS
-from app.kernel.text.rich_text import RichText, has_own_blocks, substitute
+from app.kernel.text.rich_text import RichText, has_own_blocks
 from app.kernel.text.swedish import capfirst, format_day, join_words
 
 TEXT_HEADINGS = {
@@ -24,7 +23,6 @@ TEXT_HEADINGS = {
     "outcome": "Resultat och fortsättning",
 }
 _FROM_REPORTS = ("events", "outcome")
-UNNAMED = "Insats med sekretess"
 
 
 @dataclass(frozen=True, slots=True)
@@ -225,32 +223,3 @@ def build_annex(
     if chapters and all(isinstance(part, str) for part in overview):  # too little to fill a page
         chapters[0] = replace(chapters[0], starts_page=False)
     return (Chapter(heading, overview), *chapters) if overview or chapters else ()
-
-
-def compile_names(names: Collection[str]) -> re.Pattern[str]:
-    """Return a pattern that finds any of the names as whole words."""
-    longest_first = sorted(names, key=len, reverse=True)
-    return re.compile(rf"(?<!\w)(?:{'|'.join(map(re.escape, longest_first))})(?!\w)")
-
-
-def mask_names(part: Part, names: Collection[str]) -> Part:
-    """Return a computed part without the names of secret initiatives; the numbers stay."""
-    if not names:
-        return part
-    pattern = compile_names(names)
-
-    def mask(text: str) -> str:
-        return substitute(pattern, lambda _: UNNAMED, text)
-
-    def mask_row(row: Row) -> Row:
-        return replace(row, label=mask(row.label))
-
-    def mask_table(table: Table) -> Table:
-        rows = tuple(map(mask_row, table.rows))
-        return replace(table, caption=mask(table.caption), rows=rows, remark=mask(table.remark))
-
-    if isinstance(part, Chart):
-        return replace(part, table=mask_table(part.table))
-    if isinstance(part, Table):
-        return mask_table(part)
-    return mask(part) if isinstance(part, str) else part

@@ -8,7 +8,7 @@ from itertools import takewhile
 from typing import TypeVar
 
 from app.finance.statements.domain import HEADINGS, FailedCheck, PaperKind, Statements
-from app.funding.figures.domain import prose
+from app.funding.figures.domain import prose, secrecy
 from app.funding.figures.domain.exhibits import (
     Caption,
     Chapter,
@@ -322,7 +322,7 @@ class Draft:
     def _publishable(self, computed: Sequence[Part]) -> tuple[Part, ...]:
         """Leave out the tables that rule SMALL has emptied, and the names that are secret."""
         return tuple(
-            initiatives.mask_names(part, self.secret_names)
+            secrecy.mask_names(part, self.secret_names)
             for part in computed
             if not any(table.is_all_hidden for table in tables_in([Chapter("", (part,))]))
         )
@@ -406,8 +406,8 @@ class Draft:
             prose.Remark(f"{number} ser ut som ett personnummer.", stops=False)
             for number in sensitive.truncated_personal_numbers(text)
         ]
-        if self.secret_names and initiatives.compile_names(self.secret_names).search(text):
-            remarks.append(prose.Remark("Texten nämner en insats med sekretess.", stops=False))
+        if secrecy.find_names([text], self.secret_names):
+            remarks.append(prose.Remark(secrecy.NAMED_IN_PROSE, stops=False))
         if notes.has_references(section.text):
             printed = [
                 part

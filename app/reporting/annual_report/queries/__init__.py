@@ -253,11 +253,6 @@ def _logged(session: Session, found: YearDocument, action: str, detail: str) -> 
     return str(next((one.details.get(detail, "") for one in log), ""))
 
 
-def published(session: Session) -> Sequence[YearDocument]:
-    """Return what everybody may read, the latest year first."""
-    return [one for one in documents(session) if one.published_on]
-
-
 def section(found: YearDocument, section_id: int) -> YearSection:
     """Return a section of this very document; raises NotFound."""
     return db.or_404(next((one for one in found.sections if one.id == section_id), None))

@@ -76,12 +76,6 @@ def _to_term(seat: organisation.SeatRow) -> board.Term:
     )
 
 
-def list_secret_names(session: Session) -> frozenset[str]:
-    """Return the names that no public document may print (rule O3)."""
-    open_ids = {row.id for row in initiative_queries.open_initiatives(session).values()}
-    return frozenset(session.scalars(select(Initiative.name).where(Initiative.id.not_in(open_ids))))
-
-
 def list_initiatives(session: Session, last_day: date) -> list[initiatives.InitiativeFacts]:
     """Return the initiatives that ran between New Year and ``last_day``, by name."""
     running = session.scalars(

@@ -42,6 +42,7 @@ from app.reporting.annual_report.domain import (
 )
 from app.reporting.annual_report.domain.initiatives import InitiativePage
 from app.reporting.annual_report.models import YearDocument
+from app.reporting.annual_report.queries import secrecy
 from app.reporting.annual_report.services.writing import begin
 
 if TYPE_CHECKING:
@@ -263,6 +264,7 @@ def _frozen(session: Session, found: YearDocument) -> dict[str, Any]:
     cited = [DecisionCited(found.record_id, found.paragraph_label)] if found.record_id else []
     return {
         "may_write": actor.may(domain.WRITE_DOCUMENT),
+        "is_public": secrecy.is_public(session, found),
         "may_audit": actor.may(domain.HAND_IN_AUDIT),
         "awaited": awaited,
         "no_login": join_words(one.name for one in awaited if one.person_id not in able),
@@ -356,6 +358,18 @@ def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     said = "Ersatt av en rättad version" if found.replaced_on else domain.STATE_WORDS[found.state]
     link = PanelLink(found.title, address(found), note=said)
     return CasePanel("Årets dokument", (link,))
+
+
+def withheld_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+    """Tell the office, on a marked case, which documents are kept off the web (rule O3)."""
+    if not (case.confidentiality_provision and actor.may(domain.WRITE_DOCUMENT)):
+        return CasePanel()
+    note = "Dokumentet nämner en insats med sekretess."
+    links = tuple(
+        PanelLink(document.title, address(document), note, "Pröva om det kan publiceras", "warning")
+        for document in secrecy.list_withheld(session)
+    )
+    return CasePanel("Visas inte längre på webben", links)
 
 
 def may_read_pdf(session: Session, actor: Actor | None, export: PdfExport) -> bool:

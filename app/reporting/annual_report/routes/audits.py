@@ -12,6 +12,7 @@ from app.kernel.http.web import GET_POST, ViewResponse
 from app.reporting.annual_report import forms, queries, routes
 from app.reporting.annual_report.domain import HAND_IN_AUDIT, WRITE_DOCUMENT, DocumentState
 from app.reporting.annual_report.models import YearDocument
+from app.reporting.annual_report.queries import secrecy
 from app.reporting.annual_report.routes import ONE, done, load, only_in, pages
 from app.reporting.annual_report.services import audits
 
@@ -80,6 +81,6 @@ def publish_audit(year: int, name: str, file_id: int) -> ViewResponse:
 def public_audit(year: int, name: str, file_id: int) -> ViewResponse:
     document = db.or_404(queries.find(db.session(), routes.KINDS[name], year))
     report = db.or_404(queries.find_audit_report(document, file_id))
-    if not (document.published_on and report.published_on):
+    if not (report.published_on and secrecy.is_public(db.session(), document)):
         raise NotFound
     return web.download_stored(report.file)

@@ -10,7 +10,6 @@ from app.kernel.core.errors import NotFound
 from app.kernel.database import db, editing
 from app.kernel.http import ui, web
 from app.kernel.http.authz import PUBLIC, require_actor, requires
-from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse
 from app.kernel.text.swedish import pluralize
 from app.reporting.annual_report import domain, forms, queries, routes, services
@@ -21,6 +20,7 @@ from app.reporting.annual_report.domain import (
     PaperKind,
 )
 from app.reporting.annual_report.models import YearDocument
+from app.reporting.annual_report.queries import secrecy
 from app.reporting.annual_report.routes import ONE, done, flaw_lines, load, only_in, pages
 from app.reporting.annual_report.services import adopting, sending, signing, writing
 from app.reporting.annual_report.services.sending import Recipient
@@ -196,6 +196,7 @@ def send(year: int, name: str) -> ViewResponse:
             document_id=found.id,
             recipients=form.recipients(),
             message=form.message.data or "",
+            release_reason=form.release_reason.data or "",
         )
         if letters:
             return done(f"{pluralize(letters, 'Ett brev', 'brev')} skickas nu.", found)
@@ -203,7 +204,10 @@ def send(year: int, name: str) -> ViewResponse:
             return done("Mottagarna har redan fått samma handlingar i dag.", found)
     file = queries.best_file(db.session(), found)
     changed = services.changed_since(db.session(), found)
-    return form.render("reporting/annual_report/send.html", found=found, file=file, changed=changed)
+    finds = secrecy.list_findings(db.session(), found, secrecy.Outlet.MAIL)
+    return form.render(
+        "reporting/annual_report/send.html", found=found, file=file, changed=changed, finds=finds
+    )
 
 
 @pages.get(f"{ONE}/ansvarsfrihet")
@@ -245,12 +249,18 @@ def discharge(year: int, name: str, member_id: int) -> ViewResponse:
 @pages.post(f"{ONE}/publicera")
 @requires(WRITE_DOCUMENT)
 def publish(year: int, name: str) -> ViewResponse:
-    """Put the document on the web, or take it off."""
+    """Put the document on the web, or take it off; ask first if it names a secret initiative."""
     found, shown = load(year, name, WRITE_DOCUMENT), request.form.get("public") == "yes"
-    form = VersionForm(version=queries.publication_version(db.session(), found))
+    form = forms.PublishForm(version=queries.publication_version(db.session(), found))
     if shown and not found.published_on and form.is_stale():
         return web.redirect_to("annual_report.document", year=year, name=name)
-    routes.act(sending.publish, found, public=shown)
+    if shown and (finds := secrecy.list_findings(db.session(), found, secrecy.Outlet.WEB)):
+        is_answer = form.release_reason.name in request.form
+        at = {"document_id": found.id, "public": True}
+        if not (is_answer and form.run_on_submit(sending.publish, **at)):
+            return form.render("reporting/annual_report/publish.html", found=found, finds=finds)
+    else:
+        routes.act(sending.publish, found, public=shown)
     if shown and not all(report.published_on for report in found.audits):
         sentence = "Dokumentet är publicerat. En revisionsberättelse behöver granskas först."
         return done(sentence, found, _anchor="revision")
@@ -262,7 +272,7 @@ def publish(year: int, name: str) -> ViewResponse:
 def public() -> ViewResponse:
     """List what the association has published."""
     return render_template(
-        "reporting/annual_report/public.html", published=queries.published(db.session())
+        "reporting/annual_report/public.html", published=secrecy.list_public(db.session())
     )
 
 
@@ -271,6 +281,6 @@ def public() -> ViewResponse:
 def public_file(year: int, name: str) -> ViewResponse:
     """Give a published document, as the sealed PDF once there is one."""
     found = queries.find(db.session(), routes.KINDS[name], year)
-    if found is None or found.published_on is None:
+    if found is None or not secrecy.is_public(db.session(), found):
         raise NotFound
     return web.download_stored(queries.best_file(db.session(), found))

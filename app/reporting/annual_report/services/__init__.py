@@ -15,8 +15,9 @@ from app.association.register.domain import RecordDirection
 from app.documents.files.services import store, validate_upload
 from app.finance.statements.domain import MissingInput, checks, thousands
 from app.finance.statements.queries import statements
-from app.funding.figures.domain import keeping
+from app.funding.figures.domain import keeping, secrecy
 from app.funding.figures.domain.exhibits import WholeDocument, tables_in
+from app.funding.initiatives import queries as initiative_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -150,7 +151,7 @@ def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> 
         pictures=dict(pictures),
         board=content_queries.build_board_table(session, found.year) if is_annual else None,
         pages=pages,
-        secret_names=sorted(content_queries.list_secret_names(session)),
+        secret_names=sorted(initiative_queries.list_secret_names(session)),
     )
 
 
@@ -192,7 +193,10 @@ def plan_for_members(session: Session, year: int) -> WholeDocument | None:
         draft = draft_of(session, found)
         if draft.finds(found.path) or any(one.stops for one in draft.flaws):
             return None
-    return paper_of(session, found) if found.state in _BEFORE_THE_BOARD else None
+    if found.state not in _BEFORE_THE_BOARD:
+        return None
+    paper, names = paper_of(session, found), initiative_queries.list_secret_names(session)
+    return None if secrecy.find_names_in_paper(paper, names) else paper
 
 
 class Changes(NamedTuple):

@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.documents.screening import services as screening
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -23,6 +24,7 @@ from app.kernel.text.swedish import format_day, join_words
 from app.reporting.annual_report import notifications, queries
 from app.reporting.annual_report.domain import DocumentEvent, DocumentState
 from app.reporting.annual_report.models import Discharge, YearDocument, YearSending
+from app.reporting.annual_report.queries import secrecy
 from app.reporting.annual_report.services import Upload, advance, audits, check_day, note, take_in
 
 if TYPE_CHECKING:
@@ -45,6 +47,15 @@ def _final(session: Session, document_id: int) -> YearDocument:
     return found
 
 
+def _clear_secret_names(
+    session: Session, actor: Actor, document: YearDocument, outlet: secrecy.Outlet, reason: str
+) -> None:
+    findings = secrecy.list_findings(session, document, outlet)
+    if findings and not reason.strip():
+        raise DomainError("year_document.names_secret", field="release_reason")
+    screening.approve_findings(session, actor=actor, findings=findings, reason=reason)
+
+
 def send(
     session: Session,
     *,
@@ -52,17 +63,19 @@ def send(
     document_id: int,
     recipients: Iterable[Recipient],
     message: str = "",
+    release_reason: str = "",
 ) -> int:
     """Mail the document, with every revisionsberättelse that has come; return to how many.
 
     Nobody gets the same papers at the same address twice in a day.
 
     Raises:
-        DomainError: ``year_document.not_final``, ``.no_recipient``.
+        DomainError: ``year_document.not_final``, ``.no_recipient``, ``.names_secret``.
     """
     found, chosen, today = _final(session, document_id), list(recipients), clock.today()
     if not chosen:
         raise DomainError("year_document.no_recipient")
+    _clear_secret_names(session, actor, found, secrecy.Outlet.MAIL, release_reason)
     same = [one for one in found.sendings if (one.sent_on, one.audit_id) == (today, found.audit_id)]
     had = {Recipient(one.name, one.address, one.member_id) for one in same}
     new = [one for one in dict.fromkeys(chosen) if one not in had]
@@ -128,15 +141,19 @@ def _mail(
     )
 
 
-def publish(session: Session, *, actor: Actor, document_id: int, public: bool) -> None:
+def publish(
+    session: Session, *, actor: Actor, document_id: int, public: bool, release_reason: str = ""
+) -> None:
     """Let everybody read a final document, or take it off the web again.
 
     A revisionsberättelse goes with it, unless the screening finds something in the file.
 
     Raises:
-        DomainError: ``year_document.not_final``.
+        DomainError: ``year_document.not_final``, ``.names_secret``.
     """
     found = _final(session, document_id)
+    if public:
+        _clear_secret_names(session, actor, found, secrecy.Outlet.WEB, release_reason)
     if public != bool(found.published_on):
         found.published_on = clock.today() if public else None
         for report in found.audits:

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.documents.files.domain import DOCX
 from app.funding.figures import services as figures
-from app.funding.figures.domain.exhibits import tables_in
+from app.funding.figures.domain.exhibits import WholeDocument, tables_in
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import PanelLink
 from app.kernel.database import db
@@ -63,7 +63,10 @@ def page(year: int, name: str) -> ViewResponse:
 @requires(SEE_GOALS)
 def word(year: int, name: str) -> ViewResponse:
     """Answer with a document in Word."""
-    paper = db.or_404(queries.paper(db.session(), year, GoalDocument(name)))
+    return _download_word(db.or_404(queries.paper(db.session(), year, GoalDocument(name))))
+
+
+def _download_word(paper: WholeDocument) -> ViewResponse:
     content = figures.as_word(db.session(), paper)
     return download(content, filename=f"{paper.title}.docx", media_type=DOCX)
 
@@ -82,7 +85,8 @@ def public_word(year: int, name: str) -> ViewResponse:
     """Give everybody a final document that the association has chosen to show."""
     if not _is_public(routes.begun(year), GoalDocument(name)):
         raise NotFound
-    return word(year, name)
+    paper = queries.find_public_paper(db.session(), year, GoalDocument(name))
+    return _download_word(db.or_404(paper))
 
 
 def offers(session: Session, year: int) -> list[Offer]:

@@ -11,7 +11,7 @@ from PIL import Image
 from app.documents.letterhead.images import clean_picture
 from app.documents.letterhead.uploads import UnusableFileError
 from app.finance.statements.domain import Statements
-from app.funding.figures.domain import keeping, prose
+from app.funding.figures.domain import keeping, prose, secrecy
 from app.funding.figures.domain.exhibits import (
     Caption,
     Cell,
@@ -133,8 +133,8 @@ def test_rule_o3_a_secret_initiative_has_no_page_and_no_name_but_keeps_its_numbe
     document = draft(section, costs=costs, goals=None, secret_names=["Bron"])
 
     assert initiatives.build_pages([replace(FACTS, is_secret=True)], [], {}, {}) == []
-    assert document.tables == (table("costs", "Kostnad", 70, label=initiatives.UNNAMED),)
-    assert document.parts(section)[2] == f"{initiatives.UNNAMED}, Bronäs."
+    assert document.tables == (table("costs", "Kostnad", 70, label=secrecy.UNNAMED),)
+    assert document.parts(section)[2] == f"{secrecy.UNNAMED}, Bronäs."
     assert [(flaw.section_id, flaw.stops) for flaw in document.flaws] == [(1, False)]
 
 

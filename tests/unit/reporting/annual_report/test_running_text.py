@@ -2,10 +2,10 @@
 
 from datetime import date
 
-from app.funding.figures.domain import keeping, prose
+from app.funding.figures.domain import keeping, prose, secrecy
 from app.funding.figures.domain.exhibits import Chapter, WholeDocument
 from app.kernel.text.rich_text import RichText
-from app.reporting.annual_report.domain import initiatives, notes
+from app.reporting.annual_report.domain import notes
 
 DEFICIT = {"stycke": "- 120 000 kr för 2*12 mån*4"}
 TEXT = RichText.from_blocks(
@@ -19,7 +19,7 @@ TEXT = RichText.from_blocks(
 
 def test_fields_are_filled_and_notes_split_without_reading_any_sign():
     filled = prose.filled(TEXT, {"ar": prose.ProseField("ar", "Året", "2026")})
-    comment, [note] = notes.split_notes(initiatives.mask_names(filled, ["Bron"]))
+    comment, [note] = notes.split_notes(secrecy.mask_names(filled, ["Bron"]))
     assert comment.blocks == [DEFICIT]
     assert note.heading == "Not 9 Hyra"
     assert note.parts[0].blocks == [

@@ -1,0 +1,33 @@
+"""What a reader gets of the notes on money in a marked case (rule O3)."""
+
+from collections.abc import Sequence
+from typing import Any, TypeVar, cast
+
+from sqlalchemy.orm import Session
+
+from app.funding.initiatives import queries as initiatives
+from app.funding.payments.models import LineChange, Payment, RepaymentClaim
+from app.kernel.core.actor import Actor
+
+WITHHELD = "Texten har en sekretessmarkering."
+
+Row = TypeVar("Row", Payment, LineChange, RepaymentClaim)
+
+
+class _WithoutNotes:
+    """Reads as the row does, except for its free text. The row itself is never changed."""
+
+    def __init__(self, row: Payment | LineChange | RepaymentClaim) -> None:
+        self._row = row
+        self.note = WITHHELD if row.note else ""
+        self.doubt = ""
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._row, name)
+
+
+def withhold_notes(session: Session, actor: Actor, rows: Sequence[Row]) -> list[Row]:
+    """Return the rows as this reader may see them; amounts and dates are never secret."""
+    has_notes = any(row.note for row in rows)
+    closed = initiatives.list_closed_ids(session, actor) if has_notes else frozenset()
+    return [cast("Row", _WithoutNotes(row)) if row.initiative_id in closed else row for row in rows]

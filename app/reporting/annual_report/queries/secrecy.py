@@ -1,0 +1,50 @@
+"""Frozen documents that name a secret initiative. They cannot be masked, so a person decides."""
+
+from enum import StrEnum
+
+from sqlalchemy.orm import Session
+
+from app.documents.screening.queries import list_unapproved_findings
+from app.funding.figures.domain.secrecy import find_names_in_paper
+from app.funding.initiatives.queries import list_secret_names
+from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
+from app.reporting.annual_report import queries
+from app.reporting.annual_report.models import YearDocument
+
+
+class Outlet(StrEnum):
+    """Where a document goes. An approval for one of them says nothing of the other."""
+
+    WEB = "web"
+    MAIL = "mail"
+
+
+def list_findings(
+    session: Session, document: YearDocument, outlet: Outlet
+) -> list[SensitiveFinding]:
+    """Return the secret names in a final document that nobody has let out (rule O3)."""
+    names = list_secret_names(session) if document.final_id else ()
+    if not names:
+        return []
+    place = f"year_document:{document.id}:{document.final_id}:{outlet}"
+    findings = (
+        SensitiveFinding(SensitiveKind.SECRECY, place, document.title, name)
+        for name in find_names_in_paper(queries.frozen_paper(document), names)
+    )
+    return list_unapproved_findings(session, findings)
+
+
+def is_public(session: Session, document: YearDocument) -> bool:
+    """Tell whether everybody may fetch it. A later mark withholds it until a person has decided."""
+    return bool(document.published_on) and not list_findings(session, document, Outlet.WEB)
+
+
+def list_public(session: Session) -> list[YearDocument]:
+    """Return what everybody may read, the latest year first."""
+    return [document for document in queries.documents(session) if is_public(session, document)]
+
+
+def list_withheld(session: Session) -> list[YearDocument]:
+    """Return the published documents that a later mark keeps off the web."""
+    documents = queries.documents(session) if list_secret_names(session) else ()
+    return [row for row in documents if row.published_on and not is_public(session, row)]

@@ -1,0 +1,196 @@
+"""A marked case's words reach nobody without the right, on any page or in any file (rule O3)."""
+
+import io
+import re
+import zipfile
+from collections import Counter
+from datetime import date
+from urllib.parse import urljoin, urlsplit
+
+from flask.testing import FlaskClient
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+from werkzeug.exceptions import HTTPException
+
+from app.association.accounts.models import User
+from app.decisions.public_minutes import services as public_minutes
+from app.decisions.public_minutes.domain import mark_of
+from app.funding.figures.domain.secrecy import UNNAMED
+from app.funding.initiatives.models import Initiative
+from app.kernel.database import db
+from app.meetings.agenda.models import Meeting
+from app.reporting.goals import services as goals
+from app.reporting.indicators import services as indicators
+from tests.factories import reports, year_documents
+from tests.support import people
+from tests.support.html_client import Page
+
+NAME = "Stegen vidare"
+NOTE = "Markörord"
+PER_ROUTE = 2
+
+
+def open_browser(app, name=None):
+    browser = FlaskClient(app, Page)
+    if name:
+        with app.app_context(), Session(app.extensions["engine"]) as session:
+            user = session.scalar(select(User).where(User.email.startswith(f"{name}@")))
+            people.sign_in(session, browser, user)
+    return browser
+
+
+def submit(browser, address, action=None, **values):
+    """Send a page's form as it is prefilled, with some values changed."""
+    return browser.post(action or address, data=browser.get(address).form(action) | values)
+
+
+def read_text(response):
+    if response.data[:2] != b"PK":
+        return response.data.decode(errors="replace")
+    with zipfile.ZipFile(io.BytesIO(response.data)) as archive:
+        xml = b" ".join(map(archive.read, archive.namelist())).decode(errors="replace")
+    return re.sub(r"<[^>]+>", "", xml)
+
+
+def crawl(app, browser, starts, words, *, per_route=1000):
+    """Follow every link, and return the addresses that show any of the words."""
+    urls, visits = app.url_map.bind("localhost"), Counter()
+    waiting, seen, leaks = list(starts), set(starts), []
+    for address in waiting:
+        try:
+            endpoint, _ = urls.match(urlsplit(address).path)
+        except HTTPException:
+            continue
+        visits[endpoint] += 1
+        if visits[endpoint] > per_route and address not in starts:
+            continue
+        response = browser.get(address, follow_redirects=True)
+        text = read_text(response)
+        response.close()
+        if any(word in text for word in words):
+            leaks.append(address)
+        for href in re.findall(r'<a [^>]*href="([^"#]+)', text):
+            link = urljoin(address, href.replace("&amp;", "&"))
+            if link.startswith("/") and link not in seen:
+                seen.add(link)
+                waiting.append(link)
+    return leaks
+
+
+def find_initiative(app, name):
+    with app.app_context(), Session(app.extensions["engine"]) as session:
+        row = session.scalar(select(Initiative).filter_by(name=name))
+        return row.id, row.case_id
+
+
+def mark(app, office, name):
+    address = f"/diarium/{find_initiative(app, name)[1]}/sekretess"
+    assert submit(office, address, provision="26 kap. 1 § OSL").status_code == 303
+
+
+def test_no_public_page_or_document_names_a_marked_initiative(demonstrated):
+    office, visitor = open_browser(demonstrated, "helena"), open_browser(demonstrated)
+    assert submit(office, "/aret/2018/arsredovisning").status_code == 303
+    public = ["/protokoll", "/beslut", "/beviljade-insatser", "/beviljade-insatser.json"]
+    to_publish = ["/aret/2018/arsredovisning/dokument.docx"]
+    assert all(NAME in read_text(visitor.get(address)) for address in public)
+    assert all(NAME in read_text(office.get(address)) for address in to_publish)
+
+    mark(demonstrated, office, NAME)
+
+    starts = ["/", "/resultat", "/arsredovisningar", "/sok?q=stegen", *public]
+    assert crawl(demonstrated, visitor, starts, [NAME]) == []
+    # Other minutes only name it in a table, and publishing them again asks about that.
+    with demonstrated.app_context():
+        meeting = db.session().scalar(select(Meeting).filter_by(held_on=date(2018, 7, 13)))
+        findings = public_minutes.gather(db.session(), meeting.id).left
+    assert [finding.text for finding in findings] == [NAME]
+    review, key = "/sammantraden/2018-07-13/publicering", mark_of(findings[0].key)
+    assert submit(office, review, f"{review}/fynd/{key}", verdict="mask").status_code == 303
+    assert submit(office, f"{review}/forhandsgranska").status_code == 303
+    minutes = visitor.get("/protokoll/2018/2018-07-13")
+    assert (minutes.status_code, NAME in minutes.text) == (200, False)
+    for address in [*to_publish, "/budget/2019/1/budget.docx"]:
+        response = office.get(address)
+        assert (response.status_code, NAME in read_text(response)) == (200, False), address
+
+
+def test_frozen_documents_leave_the_web_at_a_mark_and_return_only_with_a_reason(
+    office, new_client, db_session, world, director, outbox
+):
+    initiative = reports.create_initiative(db_session, director, NAME, year=2016)
+    reports.send_report(db_session, director, initiative, accept=True)
+    plan = goals.begin(db_session, actor=director, year=2016, start="bokslut")
+    submit(office, "/mal/2016/nytt", text="Planen är antagen", measure="yes", target="")
+    db_session.expire_all()
+    submit(office, f"/mal/2016/{plan.goals[0].id}/resultat", result="Ja")
+    db_session.expire_all()
+    goals.make_final(db_session, actor=director, plan=plan)
+    indicators.choose_public(db_session, actor=director, year=2016, keys=["socialt-bokslut-1"])
+    year_documents.signed(db_session, world)
+    report, visitor = "/aret/2016/arsredovisning", new_client()
+    public_report, publish = "/arsredovisningar/2016/arsredovisning", f"{report}/publicera"
+    assert submit(office, report, publish).status_code == 303
+    social = "/resultat/2016/socialt-bokslut"
+    social = [f"{social}-1", f"{social}-1/tabeller.xlsx", f"{social}.docx"]
+    assert all(NAME in read_text(visitor.get(address)) for address in [public_report, *social])
+
+    case = f"/diarium/{initiative.case_id}"
+    submit(office, f"{case}/sekretess", provision="26 kap. 1 § OSL")
+
+    assert all(UNNAMED in read_text(visitor.get(address)) for address in social)
+    assert not any(NAME in read_text(visitor.get(address)) for address in social)
+    assert NAME in read_text(office.get("/mal/2016/socialt-bokslut.docx"))  # as it was frozen
+    assert visitor.get(public_report).status_code == 404
+    assert public_report not in visitor.get("/arsredovisningar").text
+    assert f'href="{report}"' in office.get(case).text
+
+    question = submit(office, report, publish)
+    assert question.status_code == 200
+    assert office.post(publish, data=question.form()).status_code == 422
+    assert visitor.get(public_report).status_code == 404
+    reason = {"release_reason": "Inget står om enskilda."}
+    assert office.post(publish, data=question.form() | reason).status_code == 303
+    assert visitor.get(public_report).status_code == 200
+
+    # Mail is asked about by itself.
+    addresses = {
+        name: "k@k.example"
+        for name in office.get(f"{report}/skicka").form()
+        if name.startswith("address_")
+    }
+    sent = len(outbox())
+    assert submit(office, f"{report}/skicka", **addresses).status_code == 422
+    assert len(outbox()) == sent
+    assert submit(office, f"{report}/skicka", **addresses, **reason).status_code == 303
+
+
+def test_notes_on_money_in_a_marked_case_are_closed_to_the_board(demonstrated):
+    office = open_browser(demonstrated, "helena")
+    initiative = f"/insatser/{find_initiative(demonstrated, NAME)[0]}"
+    money = f"{initiative}/pengar"
+    source, target, *_ = re.findall(
+        r'<option value="([^"]+)"', office.get(f"{money}/omfordela").text
+    )
+    entries = {
+        "omfordela": {"source": source, "target": target, "amount": "100"},
+        "tidigare": {source: "100", "day": "2018-10-01"},
+        "aterkrav": {"amount": "100", "giro_kind": "Bankgiro", "giro": "5050-1055"},
+    }
+    for page, values in entries.items():
+        response = submit(office, f"{money}/{page}", note=f"{NOTE} {page}", **values)
+        assert response.status_code == 303, response.words
+    starts = [initiative, money, f"{money}/betalningar.xlsx", "/utbetalningar"]
+    starts += ["/utbetalningar/betalningar.xlsx"]
+    substitute = open_browser(demonstrated, "rolf")
+    assert all(NOTE in read_text(substitute.get(address)) for address in starts)
+
+    mark(demonstrated, office, NAME)
+
+    assert (
+        crawl(demonstrated, substitute, [*starts, "/oversikt"], [NOTE], per_route=PER_ROUTE) == []
+    )
+    assert all(substitute.get(address).status_code == 200 for address in starts)
+    for name in ("helena", "margareta", "fatima"):
+        text = open_browser(demonstrated, name).get(money).text
+        assert all(f"{NOTE} {page}" in text for page in entries), name
