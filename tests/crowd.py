@@ -56,7 +56,7 @@ def crowd(app: Flask, many: int, at_once: int) -> tuple[list[list[int]], float]:
         with db.committing(session):
             people.make_association(session)
             actor = people.sign_in(session, app.test_client(), Role.DIRECTOR)
-            link = surveys.opened(session, actor)
+            link = surveys.opened(session, actor, asked=many)
         with (
             gunicorn.running(app.extensions["settings"], WEB_WORKERS="2") as server,
             ThreadPoolExecutor(at_once) as pool,

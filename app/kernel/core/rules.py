@@ -131,7 +131,8 @@ APPLICATIONS: tuple[Rule, ...] = (
     ),
     Rule(
         "SMALL",
-        "Utanför kansliet döljs grupper under fem personer eller tio svar, och tal som röjer dem.",
+        "Utanför kansliet döljs grupper under fem personer eller tio svar, resultat som gäller var "
+        "och en i en grupp, och tal som röjer dem.",
         "dataskyddsförordningen",
         (E, S),
         "funding.figures.domain",

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.kernel.database.db import Base, enum_check
 from app.reporting.surveys.domain import AskedQuestion, Group, SurveyState
+from app.reporting.surveys.domain.counting import max_web_answers
 
 _OWNED = "all, delete-orphan"
 
@@ -99,6 +100,11 @@ class SurveyInvitation(Base):
     name: Mapped[str]  # of the initiative; empty for the whole group
     code: Mapped[str] = mapped_column(unique=True)  # the end of its address
     asked: Mapped[int | None]
+    # The office's own last number, which sets the ceiling. The initiative's owner cannot change it.
+    asked_by_office: Mapped[int | None]
+    left_out_on: Mapped[date | None]  # its answers no longer count
+    # Its counts with the bundles, kept at the first change after the closing (rule SMALL).
+    counts_at_closing: Mapped[dict[str, Any] | None] = mapped_column(deferred=True)
     counts: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)
     # Marks of the random numbers of the latest forms, by which one that is sent twice is known.
     marks: Mapped[str] = mapped_column(default="", deferred=True)
@@ -107,6 +113,10 @@ class SurveyInvitation(Base):
     bundles: Mapped[list[SurveyBundle]] = relationship(
         order_by="SurveyBundle.number", back_populates="invitation", cascade=_OWNED
     )
+
+    @property
+    def max_web_answers(self) -> int:
+        return max_web_answers(self.asked_by_office)
 
     @property
     def label(self) -> str:

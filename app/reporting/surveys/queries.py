@@ -13,7 +13,7 @@ from app.funding.initiatives.queries import owned_by
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.reporting.surveys.domain import COUNTED, Questionnaire, SurveyState, questions_to
-from app.reporting.surveys.domain.counting import Answered, Counted, together
+from app.reporting.surveys.domain.counting import Answered, Counted, sheets_in, together
 from app.reporting.surveys.models import Survey, SurveyInvitation, SurveyQuestion
 
 
@@ -95,6 +95,13 @@ def open_links(session: Session, initiative_id: int) -> Sequence[SurveyInvitatio
     ).all()
 
 
+def list_full_links(session: Session, survey: Survey) -> list[SurveyInvitation]:
+    """Return the links that have reached their ceiling; of the others nothing is told."""
+    own = select(SurveyInvitation.id, SurveyInvitation.counts).filter_by(survey_id=survey.id)
+    sheets = {row.id: sheets_in(row.counts) for row in session.execute(own)}
+    return [link for link in survey.invitations if sheets[link.id] >= link.max_web_answers]
+
+
 def to_hand_out(session: Session, person_id: int) -> Sequence[SurveyInvitation]:
     """Return the open links of a person's initiatives that lack the number who were asked."""
     return session.scalars(
@@ -133,14 +140,23 @@ def counted(session: Session, *years: int) -> list[Counted]:
         .options(selectinload(Survey.question_rows), links.selectinload(SurveyInvitation.bundles))
         .order_by(Survey.year, Survey.id)
     ).all()
-    asked = select(SurveyInvitation.id, SurveyInvitation.counts).where(
-        SurveyInvitation.survey_id.in_([one.id for one in found])
-    )
-    by_link = {row.id: row.counts for row in session.execute(asked)} if found else {}
+    asked = select(
+        SurveyInvitation.id, SurveyInvitation.counts, SurveyInvitation.counts_at_closing
+    ).where(SurveyInvitation.survey_id.in_([one.id for one in found]))
+    by_link = {row.id: row for row in session.execute(asked)} if found else {}
 
     def answered(link: SurveyInvitation) -> Answered:
-        counts = together(by_link[link.id], *(bundle.counts for bundle in link.bundles))
-        return Answered(link.group, link.initiative_id, link.name, link.asked, counts)
+        row, paper = by_link[link.id], together(*(bundle.counts for bundle in link.bundles))
+        return Answered(
+            link.group,
+            link.initiative_id,
+            link.name,
+            link.asked,
+            together(row.counts, paper),
+            paper_counts=paper,
+            counts_at_closing=row.counts_at_closing,
+            is_left_out=link.left_out_on is not None,
+        )
 
     return [
         Counted(

@@ -8,7 +8,7 @@ from app.finance.books.domain.outcome import is_year_end
 from app.finance.statements.domain import UNKNOWN, Exhibit, MissingInput
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, RowWeight, Table, count_cell
 from app.funding.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, JudgedGoal, summary
-from app.funding.figures.domain.showing import HIDDEN, number, share
+from app.funding.figures.domain.showing import HIDDEN, is_small, number, reveals_persons, share
 from app.funding.reports.domain.results import COLUMNS, NOT_PERSONS, Counted, ParticipantResults
 from app.kernel.text.swedish import format_day
 
@@ -93,8 +93,12 @@ def _result(goal: JudgedGoal, least: int, *, telling: bool) -> str:
     """
     if goal.value is None:
         return "–"
-    groups = (goal.value, (goal.whole or goal.value) - goal.value)
-    if telling or any(0 < one < least for one in groups):
+    reveals = (
+        reveals_persons(goal.value, goal.whole, least)
+        if goal.whole
+        else is_small(goal.value, least)
+    )
+    if telling or reveals:
         return HIDDEN
     if goal.measure:
         return goal.result

@@ -39,6 +39,26 @@ def why_hidden(least: int) -> str:
     )
 
 
+def is_small(count: int, least: int) -> bool:
+    """Tell whether a group is too small to show (rule SMALL). Nought is nobody."""
+    return 0 < count < least
+
+
+def is_unanimous(part: int, whole: int, least: int) -> bool:
+    """Tell whether a share says the same of each one in its group (rule SMALL).
+
+    "None of them" always does. "All of them" is let through from twice ``least``, or the best
+    results could never be told. A ``least`` of one or nought hides nothing.
+    """
+    return least > 1 and whole > 0 and (part == 0 or part == whole < 2 * least)
+
+
+def reveals_persons(part: int, whole: int, least: int) -> bool:
+    """Tell whether a share of counted persons singles out a few, or tells of all (rule SMALL)."""
+    sides = (part, whole - part)
+    return any(is_small(side, least) for side in sides) or is_unanimous(part, whole, least)
+
+
 def without_small(
     cells: Mapping[K, int],
     sums: Sequence[tuple[K, Sequence[K]]],
@@ -51,13 +71,13 @@ def without_small(
     parts that are a small group together. Nought is nobody, and is shown, but for
     those that are ``telling``.
     """
-    hidden = {key for key, value in cells.items() if 0 < value < least}.union(telling)
+    hidden = {key for key, value in cells.items() if is_small(value, least)}.union(telling)
     before = 0
     while len(hidden) > before:
         before = len(hidden)
         for whole, parts in sums:
             gone = [cells[key] for key in parts if key in hidden]
-            revealed = not gone if whole in hidden else len(gone) == 1 or 0 < sum(gone) < least
+            revealed = not gone if whole in hidden else len(gone) == 1 or is_small(sum(gone), least)
             if revealed:
                 shown = [key for key in parts if cells[key] and key not in hidden]
                 hidden.add(min(shown, key=cells.__getitem__, default=whole))

@@ -7,6 +7,8 @@ from app.funding.figures import domain
 from app.funding.figures.domain import BreakdownChoice, FigureCount, Gender, Listing, Measure
 from app.funding.figures.domain.showing import (
     change,
+    is_small,
+    is_unanimous,
     number,
     percent,
     share,
@@ -154,7 +156,11 @@ def results(
     ]
     sums += [(("all", name), [(key, name) for key in counts]) for name in lines["all"]]
     # That none of two went to work tells how it went for both.
-    few = [(key, "to_work") for key, line in lines.items() if 0 < line["ended"] < least]
+    few = [
+        (key, "to_work")
+        for key, line in lines.items()
+        if is_small(line["ended"], least) or is_unanimous(line["to_work"], line["ended"], least)
+    ]
     shown = without_small(cells, sums, least, telling=few)
     return ParticipantResults(
         lines={key: {name: shown[key, name] for name in COLUMNS} for key in counts},

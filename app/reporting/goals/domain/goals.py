@@ -6,7 +6,7 @@ from enum import StrEnum
 
 from app.funding.figures.domain import goals
 from app.funding.figures.domain.goals import GoalResult, GoalVerdict, JudgedGoal
-from app.funding.figures.domain.showing import number
+from app.funding.figures.domain.showing import number, reveals_persons
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import NBSP
 from app.kernel.text import parsing
@@ -139,9 +139,10 @@ def of_persons(found: GoalResult, least: int, *, hidden: bool = False) -> Readin
     if whole < least:
         return TOO_FEW if whole else NOTHING
     of_whom = found.words.partition(" av ")[2].rpartition(" (")[0]
-    if 0 < part < least:
+    reveals = reveals_persons(part, whole, least)
+    if reveals and part < least:
         return Reading(f"Färre än {least} av {of_whom}", part, whole, hidden=True)
-    if 0 < whole - part < least:
+    if reveals:
         return Reading(f"Fler än {number(whole - least)} av {of_whom}", part, whole, hidden=True)
     words = "Dolt, för att inte röja en liten grupp" if hidden else found.words
     return Reading(words, part, whole, hidden)

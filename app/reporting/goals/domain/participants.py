@@ -7,7 +7,14 @@ from app.funding.figures import domain
 from app.funding.figures.domain import BreakdownChoice, Common, FigureCount, Gender, Measure
 from app.funding.figures.domain.exhibits import Row, RowWeight, Table, count_cell
 from app.funding.figures.domain.goals import GoalResult
-from app.funding.figures.domain.showing import number, share, why_hidden, without_small
+from app.funding.figures.domain.showing import (
+    is_small,
+    is_unanimous,
+    number,
+    share,
+    why_hidden,
+    without_small,
+)
 from app.funding.reports.domain.results import ParticipantResults, results
 from app.reporting.goals.domain import goals
 from app.reporting.goals.domain.gender import Pair
@@ -180,6 +187,12 @@ def participants(
         if one.name not in told and domain.total(during, Measure.ENDED, among={one.key})
     ]
     # That none of two women went to work tells how it went for both.
-    few = [one for one in columns if 0 < cells["ended", one] < least]
+    few = [one for one in columns if is_small(cells["ended", one], least)]
     telling += [(row.value, one) for one in few for row in Common]
+    telling += [
+        (row, one)
+        for one in columns
+        if is_unanimous(cells["to_work", one], cells["ended", one], least)
+        for row in ("to_work", *(reason.value for reason in domain.WORK_OR_STUDIES))
+    ]
     return Participants(cells, without_small(cells, sums, least, telling), found)

@@ -3,13 +3,13 @@
 The answers lie in a grid of initiatives and genders. Only its margins are ever printed.
 """
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping
 from typing import NamedTuple
 
 from app.funding.figures.domain import Gender
-from app.funding.figures.domain.showing import without_small
-from app.reporting.indicators.domain import FEWEST
+from app.funding.figures.domain.showing import is_small, is_unanimous, without_small
+from app.reporting.indicators.domain import FEWEST, Share
 
 
 class Origin(NamedTuple):
@@ -27,6 +27,52 @@ def hidden(grid: Grid, least: int, already: Collection[Margin] = ()) -> set[Marg
     """Return the margins to hide: those that are ``already``, or hidden from the office, too."""
     grid = {cell: answers for cell, answers in grid.items() if answers}
     return _hidden(grid, least, _hidden(grid, FEWEST, already))
+
+
+def sum_margins(cells: Mapping[tuple[Origin, Gender], Share]) -> dict[Margin, Share]:
+    sums: defaultdict[Margin, Share] = defaultdict(Share)
+    for (place, gender), share in cells.items():
+        for margin in (Gender.ALL, gender, place):
+            sums[margin] += share
+    return dict(sums)
+
+
+def hide_unanimous(
+    cells: Mapping[tuple[Origin, Gender], Share], least: int, already: Collection[Margin] = ()
+) -> set[Margin]:
+    """Return what :func:`hidden` does, and the margins that would tell each person's answer.
+
+    The whole less the margins that are shown is a result too, so it must not be unanimous either.
+    """
+    grid, sums = {cell: share.whole for cell, share in cells.items()}, sum_margins(cells)
+
+    def tells(share: Share) -> bool:
+        return is_unanimous(share.part, share.whole, least)
+
+    everybody = sums.get(Gender.ALL, Share())
+    if everybody.part == everybody.whole and not tells(everybody):  # its parts add nothing to it
+        return hidden(grid, least, already)
+    sides = [
+        [
+            margin
+            for margin, share in sums.items()
+            if share.whole and margin is not Gender.ALL and isinstance(margin, kind)
+        ]
+        for kind in (Origin, Gender)
+    ]
+    gone = {*already, *(margin for margin, share in sums.items() if tells(share))}
+    while Gender.ALL not in (gone := hidden(grid, least, gone)):
+        rests = (
+            side
+            for side in sides
+            if tells(sum((sums[margin] for margin in side if margin in gone), Share()))
+        )
+        side = next(rests, None)
+        if side is None:
+            break
+        shown = [margin for margin in side if margin not in gone]
+        gone.add(min(shown, key=lambda margin: sums[margin].whole, default=Gender.ALL))
+    return gone
 
 
 def _hidden(grid: Grid, least: int, already: Collection[Margin]) -> set[Margin]:
@@ -58,6 +104,6 @@ def _cross(grid: Grid, gone: Collection[Margin], least: int) -> bool:
     columns = {column for row in rows.values() for column in row}
     # There are at most three columns, so any part of them is one column or all but one.
     return any(
-        0 < sum(min(row[one], row.total() - row[one]) for row in rows.values()) < least
+        is_small(sum(min(row[one], row.total() - row[one]) for row in rows.values()), least)
         for one in columns
     )

@@ -22,7 +22,7 @@ _QUESTION = "indikator-"  # how the key of a question's table begins
 _NONE = Cell("–")
 _ARROWS = {Trend.UP: f"↑{NBSP}Högre", Trend.DOWN: f"↓{NBSP}Lägre"}
 _FEW_LEFT_OUT = "En insats får en egen rad bara när den inte röjer en liten grupp."
-_LEFT_OUT = "Några få svar från en annan enkät räknas inte in, eftersom de skulle gå att läsa ut."
+_LEFT_OUT = "Några få svar som kom in för sig räknas inte in, eftersom de skulle gå att läsa ut."
 _COUNTED = (
     "Andelen är de som har valt något av frågans högsta svar, av alla som har besvarat frågan. En "
     "pil visas när skillnaden är större än två procentenheter och större än ett enda svar väger: "
@@ -174,8 +174,8 @@ class Report:
         """Return how the figures are to be read."""
         hidden = (
             f"Där det står ”{HIDDEN}” har färre än {self.now.least} svarat, eller så skulle talet "
-            "röja en sådan grupp. Ett streck betyder att uppgiften saknas. De som inte har angett "
-            "kön eller insats ingår i Alla."
+            "röja en sådan grupp eller vad var och en har svarat. Ett streck betyder att uppgiften "
+            "saknas. De som inte har angett kön eller insats ingår i Alla."
         )
         return Chapter("Så läses resultaten", (_COUNTED, hidden, _QUOTED))
 
@@ -222,7 +222,8 @@ class Report:
         if any(one.some_left_out for one in figures):
             yield _LEFT_OUT
         if few := len(figures) - len(shown):
-            yield f"{pluralize(few, 'En fråga', 'frågor')} har för få svar för att visas."
+            questions = pluralize(few, "En fråga", "frågor")
+            yield f"{questions} har för få svar för att visas, eller svar som röjer var och en."
 
     def _responses(self) -> Table:
         rows: list[Row] = []
@@ -303,7 +304,7 @@ class Report:
     def _spread(self, key: str, figure: KeyFigure) -> Chart | str:
         ask, whole = figure.ask, sum(figure.spread)
         if not whole:
-            return f"{_caption(ask)} För få svar för att resultatet ska visas."
+            return f"{_caption(ask)} För få svar, eller svar som röjer var och en."
         rows = [
             Row(str(at), word, (_share(percent(n, whole)), Cell(f"{number(n)} av {number(whole)}")))
             for at, (word, n) in enumerate(zip(ask.answers, figure.spread, strict=True))

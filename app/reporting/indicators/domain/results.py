@@ -7,6 +7,7 @@ from enum import StrEnum
 from fractions import Fraction
 
 from app.funding.figures.domain import Gender
+from app.funding.figures.domain.showing import is_small, is_unanimous, reveals_persons
 from app.reporting.indicators.domain import Ask, KeyFigure, Share, entries
 from app.reporting.indicators.domain.entries import (
     ASKS,
@@ -15,8 +16,15 @@ from app.reporting.indicators.domain.entries import (
     RESPONSES,
     FigureEntry,
 )
-from app.reporting.indicators.domain.hiding import Margin, Origin, hidden
-from app.reporting.surveys.domain.counting import Counted
+from app.reporting.indicators.domain.hiding import (
+    Margin,
+    Origin,
+    hidden,
+    hide_unanimous,
+    sum_margins,
+)
+from app.reporting.surveys.domain import AskedQuestion
+from app.reporting.surveys.domain.counting import Answered, Counted
 
 _POINTS = 2
 
@@ -82,6 +90,39 @@ class _Given:
     cells: defaultdict[_Cell, Share] = field(default_factory=lambda: defaultdict(Share))
     spread: Counter[int] = field(default_factory=Counter)
     sheets: Counter[_Cell] = field(default_factory=Counter)  # of the question's whole group
+    at_closing: Counter[_Cell] = field(default_factory=Counter)  # answers, before later bundles
+    left_out: Counter[_Cell] = field(default_factory=Counter)  # answers that no longer count
+    on_paper: "_Given | None" = None  # the same from the bundles alone
+
+    def add(self, cell: _Cell, link: Answered, question: AskedQuestion, gender: Gender) -> None:
+        row = link.answers(question, gender)
+        self.cells[cell] += Share(sum(row[len(row) - question.positive :]), sum(row))
+        self.spread.update(dict(enumerate(row)))
+        self.sheets[cell] += link.sheets(gender)
+
+    def add_link(
+        self, cell: _Cell, link: Answered, question: AskedQuestion, gender: Gender
+    ) -> None:
+        self.at_closing[cell] += sum(link.as_closed.answers(question, gender))
+        if link.is_left_out:
+            self.left_out[cell] += sum(link.answers(question, gender))
+            return
+        self.add(cell, link, question, gender)
+        self.on_paper = self.on_paper or _Given()
+        self.on_paper.add(cell, link.paper_only, question, gender)
+
+    def without_few_on_the_web(self, least: int) -> "_Given":
+        """Return only the bundles, where they would otherwise lift a small group into view."""
+        was_small = is_small(self.at_closing.total(), least)
+        if was_small and self.on_paper and self.on_paper.grid.total() >= least:
+            return self.on_paper
+        return self
+
+    def list_hidden_for_good(self, least: int) -> set[Margin]:
+        """Return what a change after the closing would show as a difference."""
+        has_changed = self.at_closing.total() and +self.at_closing != +self.grid
+        earlier = [grid for grid in (self.at_closing, self.left_out) if grid.total()]
+        return {margin for grid in earlier if has_changed for margin in hidden(grid, least)}
 
     @property
     def grid(self) -> Counter[_Cell]:
@@ -107,17 +148,14 @@ class _Heap:
         for link in survey.links:
             group = groups[link.group]
             place = Origin("" if link.initiative_id in secret else link.name)
-            if link.asked is not None or link.sheets():
+            if not link.is_left_out and (link.asked is not None or link.sheets()):
                 self.asked[group.key].append((place, link.asked))
             for gender in group.genders:
                 cell = place, gender if group.asks_gender else Gender.NOT_STATED
-                self.sheets[group.key][cell] += link.sheets(gender)
+                self.sheets[group.key][cell] += 0 if link.is_left_out else link.sheets(gender)
                 for question in (one for one in survey.questions if one.group == group.key):
                     given = self.given[entries.ask_of(question, group.name)][survey.id]
-                    row = link.answers(question, gender)
-                    given.cells[cell] += Share(sum(row[len(row) - question.positive :]), sum(row))
-                    given.spread.update(dict(enumerate(row)))
-                    given.sheets[cell] += link.sheets(gender)
+                    given.add_link(cell, link, question, gender)
 
     def add_entry(self, entry: FigureEntry) -> None:
         group = entry.key.removeprefix(RESPONSES)
@@ -142,7 +180,8 @@ def results(
 ) -> Results:
     """Add up a year's closed surveys and typed counts; ``secret`` initiatives get no rows.
 
-    The register study counts persons: neither side of it may be under ``fewest_persons``.
+    ``fewest_persons`` is nought on the office's own screen. Elsewhere it is the smallest side of
+    the register study, which counts persons, and no result may be unanimous.
     """
     heap = _Heap()
     for entry in own:
@@ -151,11 +190,17 @@ def results(
         heap.add_survey(survey, secret)
     riket = {one.key: {key: part for key, (part, _) in one.pairs.items()} for one in national}
     figures = {
-        ask: _figure(ask, heap, riket.get(ask.key, {}) if ask in ASKS.values() else {}, least)
+        ask: _figure(
+            ask,
+            heap,
+            riket.get(ask.key, {}) if ask in ASKS.values() else {},
+            least,
+            is_exact=not fewest_persons or ask == REGISTER,
+        )
         for ask in _in_order([*heap.given, *(ASKS[key] for key in riket if key in ASKS)], heap)
     }
     study = figures[REGISTER].share if REGISTER in figures else None
-    if study and any(0 < n < fewest_persons for n in (study.part, study.whole - study.part)):
+    if study and reveals_persons(study.part, study.whole, fewest_persons):
         figures[REGISTER] = replace(figures[REGISTER], genders={Gender.ALL: None})
     turnouts = {
         group: _turnout(group, heap, riket.get(RESPONSES + group, {}).get(Gender.ALL), least)
@@ -178,50 +223,62 @@ def _in_order(asks: Sequence[Ask], heap: _Heap) -> list[Ask]:
     )
 
 
-def _margins(
-    cells: Iterable[tuple[_Cell, Share]], least: int, already: Collection[Margin] = ()
-) -> dict[Margin, Share | None]:
-    sums: defaultdict[Margin, Share] = defaultdict(Share)
-    grid: Counter[_Cell] = Counter()
-    for (place, gender), share in cells:
-        grid[place, gender] += share.whole
-        for margin in (Gender.ALL, gender, place):
-            sums[margin] += share
-    gone = hidden(grid, least, already) if grid.total() else set()
-    return {
-        key: None if key in gone else one for key, one in sums.items() if one.whole or key in gone
-    }
+def _margins(cells: Mapping[_Cell, Share], gone: Collection[Margin]) -> dict[Margin, Share | None]:
+    sums = sum_margins(cells).items()
+    return {key: None if key in gone else one for key, one in sums if one.whole or key in gone}
 
 
-def _figure(ask: Ask, heap: _Heap, national: Mapping[Gender, int], least: int) -> KeyFigure:
+def _figure(
+    ask: Ask, heap: _Heap, national: Mapping[Gender, int], least: int, *, is_exact: bool
+) -> KeyFigure:
     """Add a question's sources up so that none of them shows as a difference (rule SMALL).
 
     One may have been printed before the next one came. So a small source is left out beside a
-    large one, and what a source hides by itself stays hidden in the sum.
+    large one, and what a source hides by itself stays hidden in the sum. Small sources are never
+    added up: whoever types one of them could read the other.
     """
-    every = [one for one in heap.given[ask].values() if one.grid.total()]
-    large = [one for one in every if one.grid.total() >= least]
+
+    def hide(cells: Mapping[_Cell, Share], already: Collection[Margin] = ()) -> set[Margin]:
+        grid = Counter({cell: share.whole for cell, share in cells.items()})
+        if not grid.total():
+            return set()
+        if is_exact or not ask.positive:
+            return hidden(grid, least, already)
+        return hide_unanimous(cells, least, already)
+
+    given = [source for source in heap.given[ask].values() if source.grid.total()]
+    every = [source.without_few_on_the_web(least) for source in given]
+    large = [source for source in every if source.grid.total() >= least]
     # By the group's forms, so that the same rows are hidden under all of its questions.
-    already = {margin for one in large for margin in hidden(one.sheets, least)}
-    if len(large) > 1:
-        already.update(*(hidden(one.grid, least) for one in large))
+    already = {margin for source in large for margin in hidden(source.sheets, least)}
+    already.update(*(source.list_hidden_for_good(least) for source in large))
+    if len(large) != 1:
+        already.update(*(hide(source.cells) for source in large or every))
     sources = large or every
-    shown = _margins((cell for one in sources for cell in one.cells.items()), least, already)
+    cells: defaultdict[_Cell, Share] = defaultdict(Share)
+    for source in sources:
+        for cell, share in source.cells.items():
+            cells[cell] += share
+    shown = _margins(cells, hide(cells, already))
     everybody, spread = shown.get(Gender.ALL), sum((one.spread for one in sources), Counter[int]())
     known = everybody is not None and everybody.whole == spread.total()
+    if known and not is_exact and is_unanimous(max(spread.values()), spread.total(), least):
+        known = False
+    answers = sum(source.grid.total() for source in given)
     return KeyFigure(
         ask,
         {one: shown[one] for one in (Gender.ALL, Gender.WOMEN, Gender.MEN) if one in shown},
         {key.name: one for key, one in shown.items() if isinstance(key, Origin) and key.name},
         national,
         tuple(spread[at] for at in range(len(ask.answers))) if known else (),
-        some_left_out=len(sources) < len(every),
+        some_left_out=sum(share.whole for share in cells.values()) < answers,
     )
 
 
 def _turnout(group: str, heap: _Heap, national: int | None, least: int) -> Turnout:
     sheets, links = heap.sheets[group], heap.asked[group]
-    shown = _margins(((cell, Share(n, n)) for cell, n in sheets.items()), least)
+    gone = hidden(sheets, least) if sheets.total() else set()
+    shown = _margins({cell: Share(n, n) for cell, n in sheets.items()}, gone)
     asked = {}
     margins: list[Margin] = [Gender.ALL, *(place for place, _ in links)]
     for margin in margins:

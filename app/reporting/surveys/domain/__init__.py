@@ -23,7 +23,14 @@ SENTENCES = {
     "survey.overdue": "Sista svarsdagen har passerat. Ändra den eller ta bort den.",
     "survey.not_draft": "Enkäten har öppnats, så det här går inte längre att ändra.",
     "survey.not_open": "Enkäten tar inte emot svar.",
-    "survey.closed": "Enkäten är stängd, så länken går inte längre att ta bort.",
+    "survey.closed": "Enkäten är stängd, så länken går inte att ta bort. Uteslut svaren i stället.",
+    "survey.not_closed": "Svar kan uteslutas först när enkäten är stängd.",
+    "survey.link_full": "Länken tar inte emot fler svar.",
+    "survey.over_ceiling": "Du kan ange högst {most}. Be kansliet ändra om fler är tillfrågade.",
+    "survey.few_in_link": (
+        "Länken har färre än {least} svar. De kan inte uteslutas, eftersom skillnaden i resultatet "
+        "skulle visa vad de har svarat."
+    ),
     "survey.not_opened": "Öppna enkäten först. Till dess kan frågorna ändras.",
     "survey.published": "Enkäten är publicerad. Ta tillbaka publiceringen om något ska ändras.",
     "survey.group_twice": "Det finns redan en grupp som heter så.",

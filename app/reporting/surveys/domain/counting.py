@@ -1,16 +1,19 @@
 """Counts of answers: all that is kept of them, and what a closed survey gives. Pure."""
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from hashlib import sha256
 from itertools import zip_longest
 
 from app.funding.figures.domain import Gender
+from app.funding.figures.domain.showing import is_small
 from app.reporting.surveys.domain import AskedQuestion, Group, SurveyState
 
 SHEETS = "sheets"  # in the place of a question's key: how many forms there are, as one number
 REMEMBERED = 300  # forms of one link: some seconds' worth at the fastest, and mostly all
 _MARK = 12  # hexadecimal digits
+_MAX_WITHOUT_NUMBER = 500  # answers by a link for which the office has given no number
+_SPARE_ANSWERS = 10
 
 Counts = dict[str, dict[str, list[int]]]
 """By gender and question's key: how many gave each answer, from the lowest to the highest."""
@@ -65,6 +68,11 @@ def sheets_in(counts: Counts) -> int:
     return sum(sum(rows.get(SHEETS, ())) for rows in counts.values())
 
 
+def max_web_answers(asked_by_office: int | None) -> int:
+    """Return a link's ceiling: well above the number asked, since links are passed on."""
+    return _MAX_WITHOUT_NUMBER if asked_by_office is None else 2 * asked_by_office + _SPARE_ANSWERS
+
+
 def gives_away(before: Counts, after: Counts, least: int) -> bool:
     """Say whether a change is the answers of fewer than ``least`` of a gender (rule SMALL)."""
 
@@ -72,7 +80,7 @@ def gives_away(before: Counts, after: Counts, least: int) -> bool:
         return {key: row for key, row in rows.items() if key != SHEETS and any(row)}
 
     return any(
-        0 < abs(sum(new.get(SHEETS, ())) - sum(old.get(SHEETS, ()))) < least
+        is_small(abs(sum(new.get(SHEETS, ())) - sum(old.get(SHEETS, ()))), least)
         and ticks(new) != ticks(old)
         for old, new in ((before.get(one, {}), after.get(one, {})) for one in {*before, *after})
     )
@@ -98,6 +106,19 @@ class Answered:
     name: str  # of the initiative; empty for a link to the whole group
     asked: int | None
     counts: Counts
+    paper_counts: Counts = field(default_factory=dict)  # the part that is from bundles
+    counts_at_closing: Counts | None = None  # None: nothing has changed since
+    is_left_out: bool = False
+
+    @property
+    def paper_only(self) -> "Answered":
+        return replace(self, counts=self.paper_counts)
+
+    @property
+    def as_closed(self) -> "Answered":
+        """The link as it was when its survey closed."""
+        before = self.counts_at_closing
+        return self if before is None else replace(self, counts=before)
 
     def _row(self, key: str, gender: Gender | None) -> list[int]:
         parts = (rows for one, rows in self.counts.items() if gender in {None, one})

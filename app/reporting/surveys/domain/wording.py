@@ -77,6 +77,8 @@ WORDS = {
     "early": "Enkäten har inte öppnat än. Försök igen senare.",
     "over": "Enkäten är stängd. Tack för att du ville svara.",
     "lost": "Dina svar kom inte med. Enkäten är stängd.",
+    "full": "Dina svar kom inte med. Länken är full. Säg till den som gav dig den.",
+    "stale": "Dina svar kom inte med. Svara en gång till.",
     "scan": "Rikta mobilens kamera mot koden för att svara.",
     "paper": "Sätt ett kryss för varje fråga. Skriv inte ditt namn.",
 }

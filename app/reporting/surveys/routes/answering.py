@@ -1,5 +1,6 @@
 """The pages of those who answer: no login, no cookie, and nothing kept but counts (rule ANON)."""
 
+import hmac
 import secrets
 from functools import lru_cache
 from http import HTTPStatus
@@ -10,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.core.settings import settings
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import PUBLIC, anonymous_view, requires
@@ -20,6 +22,7 @@ from app.reporting.surveys.models import Survey
 from app.reporting.surveys.services import answering
 
 pages = Blueprint("answering", __name__, url_prefix="/svara")
+_TICKET_HALF = 32  # hexadecimal digits: the random number, then its signature
 
 
 def shown(survey: Survey | queries.Link, asked: Questionnaire) -> dict[str, Any]:
@@ -53,6 +56,20 @@ def _standing(code: str) -> tuple[str, Questionnaire]:
         return link.code, queries.questionnaire(reading, link.survey_id, link.group)
 
 
+def _sign_ticket(code: str, number: str) -> str:
+    """Return a form's random number with a signature, which holds for this link alone."""
+    key, text = settings().secret_key.encode(), f"survey ticket:{code}:{number}".encode()
+    return number + hmac.digest(key, text, "sha256").hex()[:_TICKET_HALF]
+
+
+def _new_ticket(code: str) -> str:
+    return _sign_ticket(code, secrets.token_hex(_TICKET_HALF // 2))
+
+
+def _is_signed(code: str, ticket: str) -> bool:
+    return hmac.compare_digest(_sign_ticket(code, ticket[:_TICKET_HALF]).encode(), ticket.encode())
+
+
 def _page(name: str, link: queries.Link, **values: Any) -> str:
     if link.state is SurveyState.DRAFT:
         asked = queries.questionnaire(db.session(), link.survey_id, link.group)
@@ -82,7 +99,7 @@ def form(code: str) -> ViewResponse:
     link = _link(db.session(), code)
     if link.state is not SurveyState.OPEN or domain.is_overdue(link.last_day, clock.today()):
         return _page("closed", link)
-    return _page("answer", link, ticket=secrets.token_hex(16))
+    return _page("answer", link, ticket=_new_ticket(link.code))
 
 
 @pages.post("/<code>")
@@ -91,9 +108,12 @@ def form(code: str) -> ViewResponse:
 def send(code: str) -> ViewResponse:
     """Count what was answered; what is no answer to one of the questions is passed over."""
     sent = request.form
-    ticket = sent.get("ticket") or secrets.token_hex(16)
+    ticket = sent.get("ticket", "")
     try:
         code, asked = _standing(code)
+        if not _is_signed(code, ticket):
+            page = _page("answer", _link(db.session(), code), ticket=_new_ticket(code), stale=True)
+            return page, HTTPStatus.UNPROCESSABLE_ENTITY
         if not (chosen := counting.chosen_in(sent, asked.questions)):
             page = _page("answer", _link(db.session(), code), ticket=ticket, empty=True)
             return page, HTTPStatus.UNPROCESSABLE_ENTITY
@@ -101,8 +121,10 @@ def send(code: str) -> ViewResponse:
         gender = next((one for one in genders if one == sent.get("kon")), genders[-1])
         with db.transaction() as session:
             new = answering.answer(session, code=code, gender=gender, chosen=chosen, ticket=ticket)
-    except DomainError:
-        return _page("closed", _link(db.session(), code), lost=True), HTTPStatus.CONFLICT
+    except DomainError as error:
+        is_full = error.code == "survey.link_full"
+        page = _page("closed", _link(db.session(), code), lost=True, is_full=is_full)
+        return page, HTTPStatus.TOO_MANY_REQUESTS if is_full else HTTPStatus.CONFLICT
     language = request.args.get("sprak")
     return redirect_to("answering.thanks", code=code, sprak=language, igen=None if new else 1)
 

@@ -102,6 +102,17 @@ def remove_link(year: int, survey_id: int, link_id: int) -> ViewResponse:
     return routes.back("Länken är borttagen.", routes.found(year, survey_id))
 
 
+@routes.pages.post(f"{_LINK}/uteslut")
+@requires(HANDLE_SURVEYS)
+def leave_out_link(year: int, survey_id: int, link_id: int) -> ViewResponse:
+    """Keep a link's answers out of the results, or count them again."""
+    link, is_left_out = _link(year, survey_id, link_id), request.form.get("left_out") == "yes"
+    with db.transaction() as session:
+        answering.leave_out_link(session, actor=require_actor(), link=link, is_left_out=is_left_out)
+    message = "Svaren är uteslutna ur resultatet." if is_left_out else "Svaren räknas igen."
+    return routes.back(message, link.survey, "link", link_id=link_id)
+
+
 @routes.pages.get(f"{_LINK}/blankett.docx")
 @requires(HAND_OUT)
 def paper(year: int, survey_id: int, link_id: int) -> ViewResponse:

@@ -133,7 +133,7 @@ def invite(
     if any((one.group, one.name) == (group, name) for one in survey.invitations):
         raise DomainError("survey.link_twice")
     link = add_link(survey, group, initiative_id, name)
-    link.asked = asked
+    link.asked = link.asked_by_office = asked
     if survey.state is not SurveyState.DRAFT:
         _lay_out(link)
     note(session, actor, survey, "invited", f"lade till länken {link.label}")
@@ -167,8 +167,16 @@ def remove_link(session: Session, *, actor: Actor, link: SurveyInvitation) -> No
 
 
 def set_asked(session: Session, *, actor: Actor, link: SurveyInvitation, asked: int | None) -> None:
-    """Say how many were asked by a link; raises ``survey.published``."""
+    """Say how many were asked by a link. Only the office's number moves the link's ceiling.
+
+    Raises:
+        DomainError: ``survey.published``; ``survey.over_ceiling`` on ``asked``.
+    """
     lock(session, link.survey)
+    if actor.may(domain.HANDLE_SURVEYS):
+        link.asked_by_office = asked
+    elif asked and asked > link.max_web_answers:
+        raise DomainError("survey.over_ceiling", field="asked", most=link.max_web_answers)
     if asked != link.asked:
         before, link.asked = link.asked, asked
         told = f"angav {'inget antal' if asked is None else asked} tillfrågade: {link.label}"

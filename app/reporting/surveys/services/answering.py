@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.funding.figures.domain import GENDERS, Gender
+from app.funding.figures.domain.showing import is_small
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
@@ -21,7 +22,11 @@ from app.reporting.surveys.services import lock, note
 
 # Put together once, and run without the session's work on entities: thousands may answer at once.
 _THIS = SurveyInvitation.code == bindparam("link")  # an id may be used again after a removal
-_KEPT = select(SurveyInvitation.counts, SurveyInvitation.marks).where(_THIS).with_for_update()
+_KEPT = (
+    select(SurveyInvitation.counts, SurveyInvitation.marks, SurveyInvitation.asked_by_office)
+    .where(_THIS)
+    .with_for_update()
+)
 _ADDED = update(SurveyInvitation).where(_THIS)
 # Asked when the link is ours: a closing has then either happened, or waits for us.
 _ADDED_IF_OPEN = _ADDED.where(
@@ -41,9 +46,9 @@ def answer(
     Unlike every other act it writes no log row, and asks nobody's name (rule ANON).
 
     Raises:
-        DomainError: ``survey.not_open``.
+        DomainError: ``survey.not_open``, ``.link_full``.
     """
-    added = _added(session, code, counting.one_sheet(gender, chosen), ticket)
+    added = _added(session, code, counting.one_sheet(gender, chosen), ticket, is_on_web=True)
     if added is None:
         return False
     if not session.connection().execute(_ADDED_IF_OPEN, added | {"today": clock.today()}).rowcount:
@@ -51,11 +56,15 @@ def answer(
     return True
 
 
-def _added(session: Session, code: str, counts: Counts, ticket: str) -> dict[str, Any] | None:
+def _added(
+    session: Session, code: str, counts: Counts, ticket: str, *, is_on_web: bool = False
+) -> dict[str, Any] | None:
     """Take a link's lock, and return its row with these counts too; None when it has them."""
     this = {"link": code}
-    so_far, earlier = db.or_404(session.connection().execute(_KEPT, this).first())
+    so_far, earlier, asked = db.or_404(session.connection().execute(_KEPT, this).first())
     marks = counting.marked(earlier, ticket)
+    if marks and is_on_web and counting.sheets_in(so_far) >= counting.max_web_answers(asked):
+        raise DomainError("survey.link_full")
     return this | {"counts": counting.together(so_far, counts), "marks": marks} if marks else None
 
 
@@ -79,6 +88,37 @@ def _refuse_few(session: Session, survey: Survey, before: Counts, after: Counts)
         raise DomainError("survey.few_late", least=least)
 
 
+def _sum_counts(link: SurveyInvitation) -> Counts:
+    return counting.together(link.counts, *(bundle.counts for bundle in link.bundles))
+
+
+def _keep_closing_counts(link: SurveyInvitation) -> None:
+    """Call before a change: a group that was too small at the closing stays hidden (rule SMALL)."""
+    if link.survey.state is SurveyState.CLOSED and link.counts_at_closing is None:
+        link.counts_at_closing = _sum_counts(link)
+
+
+def leave_out_link(
+    session: Session, *, actor: Actor, link: SurveyInvitation, is_left_out: bool
+) -> None:
+    """Keep a misused link's answers out of a closed survey's results, or count them again.
+
+    Raises:
+        DomainError: ``survey.not_closed``, ``.published``, ``.few_in_link``.
+    """
+    lock(session, link.survey)
+    if link.survey.state is not SurveyState.CLOSED:
+        raise DomainError("survey.not_closed")
+    if is_left_out == (link.left_out_on is not None):
+        return
+    least = organisation.charter(session).smallest_answers
+    if is_left_out and is_small(counting.sheets_in(_sum_counts(link)), least):
+        raise DomainError("survey.few_in_link", least=least)
+    link.left_out_on = clock.today() if is_left_out else None
+    action, verb = ("left_out", "uteslöt") if is_left_out else ("counted_again", "tog åter med")
+    note(session, actor, link.survey, action, f"{verb} svaren från länken {link.label}")
+
+
 def add_bundle(
     session: Session, *, actor: Actor, link: SurveyInvitation, counts: Counts, ticket: str = ""
 ) -> SurveyBundle | None:
@@ -94,6 +134,7 @@ def add_bundle(
     lock(session, link.survey)
     sheets = _check(link, counts)
     _refuse_few(session, link.survey, {}, counts)
+    _keep_closing_counts(link)
     ticket = ticket or secrets.token_hex()
     if (added := _added(session, link.code, counts if sheets == 1 else {}, ticket)) is None:
         return None
@@ -114,6 +155,7 @@ def _locked(session: Session, bundle: SurveyBundle) -> SurveyInvitation:
     lock(session, link.survey)
     if bundle not in link.bundles:
         raise NotFound
+    _keep_closing_counts(link)
     return link
 
 

@@ -1,0 +1,85 @@
+"""Answering many times over, and reading one person's answers through a bundle."""
+
+import pytest
+
+from app.funding.figures.domain import Gender
+from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError
+from app.reporting.indicators import queries as indicators
+from app.reporting.indicators.domain import Share
+from app.reporting.surveys import queries, services
+from app.reporting.surveys.services import answering
+from tests.factories import surveys
+from tests.factories.surveys import FIRST
+
+ANSWER = {FIRST.key: "5", "kon": "women"}
+
+
+def answer_by_service(session, link, times, place=5):
+    for number in range(times):
+        chosen, ticket = {FIRST.key: place}, f"{place}-{number}"
+        answering.answer(session, code=link.code, gender=Gender.WOMEN, chosen=chosen, ticket=ticket)
+
+
+def read_result(session):
+    session.flush()
+    figures = indicators.report(session, 2017, exact=True).now.figures.values()
+    return next(figure.share for figure in figures if figure.ask.key == FIRST.key)
+
+
+def test_only_a_ticket_from_this_links_own_page_counts(db_session, director, link, new_client):
+    other, phone = surveys.opened(db_session, director, 2018), new_client()
+    foreign = phone.get(f"/svara/{other.code}").value("ticket")
+
+    for ticket in ("", "a" * 64, "å", foreign):
+        data = ANSWER | {"ticket": ticket}
+        refusal = phone.post(f"/svara/{link.code}", data=data, without_token=True)
+        assert refusal.status_code == 422
+    phone.post(f"/svara/{link.code}", data=refusal.form() | ANSWER, without_token=True)
+
+    assert surveys.closed(db_session, director, link).sheets() == 1
+
+
+def test_a_link_stops_at_the_offices_ceiling_and_can_be_left_out_after_the_closing(
+    db_session, client, director, link, new_client, sign_in
+):
+    phone, page, address = new_client(), surveys.page_of(link), f"/svara/{link.code}"
+    owner = sign_in(new_client(), Role.APPLICANT)
+    honest = services.invite(
+        db_session, actor=director, survey=link.survey, group="ongoing", name="Bron"
+    )
+    services.set_asked(db_session, actor=director, link=link, asked=4)
+    services.set_asked(db_session, actor=owner, link=link, asked=18)
+    with pytest.raises(DomainError, match="over_ceiling"):
+        services.set_asked(db_session, actor=owner, link=link, asked=1200)
+    answer_by_service(db_session, honest, 4, place=0)
+    answer_by_service(db_session, link, 17)
+
+    statuses = [
+        phone.post(address, data=phone.get(address).form() | ANSWER, without_token=True).status_code
+        for _ in range(2)
+    ]
+
+    assert statuses == [303, 429]
+    assert queries.list_full_links(db_session, link.survey) == [link]
+    assert client.post(f"{page}/uteslut", data={"left_out": "yes"}).status_code == 422
+    assert surveys.closed(db_session, director, link).sheets() == 18
+    assert read_result(db_session) == Share(18, 22)
+    few = client.post(f"{surveys.page_of(honest)}/uteslut", data={"left_out": "yes"})
+    assert few.status_code == 422
+    for expected in (Share(0, 4), Share(18, 22)):
+        client.post(f"{page}/uteslut", data=client.get(page).form(f"{page}/uteslut"))
+        db_session.expire_all()
+        assert read_result(db_session) == expected
+
+
+def test_a_bundle_after_the_closing_does_not_uncover_a_single_answer(db_session, director, link):
+    answer_by_service(db_session, link, 1, place=0)
+    surveys.closed(db_session, director, link)
+    counts = {"women": {"sheets": [10], FIRST.key: [0, 0, 0, 0, 0, 10]}}
+
+    bundle = answering.add_bundle(db_session, actor=director, link=link, counts=counts)
+    assert read_result(db_session) == Share(10, 10)
+
+    answering.remove_bundle(db_session, actor=director, bundle=bundle)
+    assert read_result(db_session) is None
