@@ -216,6 +216,7 @@ def app(shared_app: Flask, shared_database: TestDatabase) -> Iterator[Flask]:
     settings.storage_dir.mkdir(parents=True)
     yield shared_app
     shared_app.extensions.pop("left_uncommitted", None)
+    shared_app.extensions.pop("recent_uses", None)
 
 
 @pytest.fixture

@@ -70,4 +70,5 @@ def demonstrated(demonstration_app: tuple[Flask, Path], clock: Clock) -> Iterato
     files.mkdir()
     demonstration.put_into(app, file, files)
     yield app
+    app.extensions.pop("recent_uses", None)
     app.extensions["engine"].dispose()

@@ -10,6 +10,7 @@ from enum import StrEnum
 from urllib.parse import quote, urlencode, urlsplit
 
 from app.kernel.core.actor import is_auditor, is_office, is_signed_in, permission
+from app.kernel.core.limits import DAY, HOUR, Limit
 
 ABSOLUTE_LIFE = timedelta(days=14)
 IDLE_LIFE = timedelta(hours=8)
@@ -17,6 +18,8 @@ SEEN_EVERY = timedelta(minutes=10)  # a session's last use is written at most th
 INVITATION_LIFE = timedelta(days=14)
 NEW_PASSWORD_LIFE = timedelta(hours=24)  # a link that anybody may ask for
 BETWEEN_LINKS = timedelta(minutes=10)  # nobody's mailbox is filled by somebody else
+RESETS_PER_NETWORK = Limit("reset", 20, HOUR, "Många nya lösenord har begärts härifrån.")
+RESETS_PER_LOGIN = Limit("reset-login", 10, DAY, "")  # never told, since the login may be unknown
 FAILURE_WINDOW = timedelta(minutes=15)
 FAILURES_PER_ACCOUNT = 5
 FAILURES_PER_ADDRESS = 20

@@ -34,7 +34,7 @@ from app.kernel.core.actor import Actor, is_office, permission
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import Task
 from app.kernel.database import audit_log, db
-from app.kernel.http import ui
+from app.kernel.http import rate_limits, ui
 from app.kernel.http.authz import PUBLIC, authorize, require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import (
@@ -92,6 +92,7 @@ def index() -> ViewResponse:
     """Show the newest year, or the §§ that hold what somebody searches for."""
     wanted = " ".join(cleaning.clean_query(request.args.get("sok")).split())
     if wanted:
+        rate_limits.count_request(rate_limits.SEARCHES)
         return _found(wanted)
     years = queries.years(db.session(), clock.today())
     return _year(years[0] if years else clock.today().year, years)

@@ -19,6 +19,7 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.hooks import Task
 from app.kernel.core.settings import settings
 from app.kernel.database import db
+from app.kernel.http import rate_limits
 from app.kernel.http.authz import PUBLIC, authorize, require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import (
@@ -112,6 +113,7 @@ def check() -> ViewResponse:
 
 
 def _check_upload(content: bytes) -> SealCheck:
+    rate_limits.count_request(rate_limits.SEAL_CHECKS)
     try:
         return services.check_seal(content)
     except DomainError:  # the office is told through its task list

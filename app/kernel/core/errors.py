@@ -17,6 +17,10 @@ class DomainError(Exception):
         self.details = details
 
 
+class LimitReached(DomainError):  # noqa: N818 -- an expected outcome, like NotFound
+    """Something has been done too often. Becomes a 429; docs/limits.md lists the limits."""
+
+
 class NotFound(Exception):  # noqa: N818 -- an expected outcome, not a failure
     """The resource does not exist, or this user may not see it. Becomes a 404.
 
@@ -53,6 +57,7 @@ class EditConflict(DomainError):  # noqa: N818 -- an expected outcome, like NotF
 
 _sentences: dict[str, str] = {
     "edit.conflict": "Någon annan hann spara före dig. Jämför texterna och välj vad som ska gälla.",
+    "limit.reached": "{what} Försök igen {when}, eller kontakta förbundets kansli.",
     "transition.not_allowed": "Det går inte i det här läget. Ladda om sidan och se vad som gäller.",
     "transition.blocked": "Det går inte ännu: {reasons}",
 }

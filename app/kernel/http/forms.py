@@ -21,7 +21,13 @@ from wtforms.validators import Length, Optional
 from wtforms.validators import ValidationError as ValidationError  # noqa: PLC0414 -- re-exported
 from wtforms.widgets import HiddenInput
 
-from app.kernel.core.errors import WHOLE_VALUE_LABEL, DomainError, EditConflict, format_reasons
+from app.kernel.core.errors import (
+    WHOLE_VALUE_LABEL,
+    DomainError,
+    EditConflict,
+    LimitReached,
+    format_reasons,
+)
 from app.kernel.database import db, editing
 from app.kernel.http import merging
 from app.kernel.http.authz import require_actor
@@ -105,6 +111,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.general_errors: list[str] = []
+        self.error_status = 422
         self.skipped_fields: list[InvalidField] = []  # invalid fields that autosave did not store
         self.reset_names: set[str] = set()  # fields that autosave left as stored, lists included
         obj, data = kwargs.get("obj"), kwargs.get("data") or {}
@@ -272,7 +279,9 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
     def render(self, template: str, **context: Any) -> ViewResponse:
         """Render the template with this form as ``form``; a POST with errors gets status 422."""
         has_errors = request.method == "POST" and self.summary_errors
-        return render_template(template, form=self, **context), 422 if has_errors else 200
+        return render_template(
+            template, form=self, **context
+        ), self.error_status if has_errors else 200
 
     def next_version(self, stored: int) -> int | str:
         """Return the version field's next value after autosave has stored this version."""
@@ -285,6 +294,8 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
 
     def add_domain_error(self, error: DomainError) -> None:
         """Attach the error's messages to its field, or to the summary if there is no such field."""
+        if isinstance(error, LimitReached):
+            self.error_status = 429
         field = self[error.field] if error.field and error.field in self else None
         if field is None:
             self.general_errors += format_reasons(error)

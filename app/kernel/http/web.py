@@ -21,7 +21,7 @@ from werkzeug.wsgi import wrap_file
 
 from app.kernel.core import clock
 from app.kernel.core.actor import is_office
-from app.kernel.core.errors import DomainError, EditConflict, NotFound, format_reasons
+from app.kernel.core.errors import DomainError, EditConflict, LimitReached, NotFound, format_reasons
 from app.kernel.core.settings import settings
 from app.kernel.database import outages
 from app.kernel.database.storage import get_storage
@@ -102,6 +102,7 @@ def init_app(app: Flask) -> None:
     app.register_error_handler(NotFound, lambda e: _render_error(404, why=str(e)))
     app.register_error_handler(EditConflict, _handle_conflict)
     app.register_error_handler(StaleDataError, lambda _e: _render_error(409))
+    app.register_error_handler(LimitReached, lambda e: _render_error(429, why=format_reasons(e)[0]))
     app.register_error_handler(DomainError, _handle_domain_error)
     app.register_error_handler(Exception, _handle_exception)
     app.add_url_rule("/halsa", "health", health)

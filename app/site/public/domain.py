@@ -9,6 +9,7 @@ from app.decisions.public_minutes.domain import MASK, anchor, plain
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationOutcome
 from app.funding.rulings.domain import open_data
+from app.kernel.core.limits import DAY, Limit
 from app.kernel.core.money import format_kronor
 from app.kernel.text.swedish import capfirst
 
@@ -16,6 +17,9 @@ ASKING_LASTS = timedelta(days=3)
 """How long the link in the first letter can be used; then the address is forgotten."""
 ASKING_WINDOW = timedelta(hours=1)
 ASKED_PER_PLACE = 10
+FOLLOWS_PER_NETWORK = Limit("follow", 40, DAY, "Många adresser har anmälts härifrån i dag.")
+FOLLOWS_IN_ALL = Limit("follows", 300, DAY, "Ovanligt många adresser har anmälts i dag.")
+FOLLOWS_PER_EMAIL = Limit("follow-email", 5, DAY, "")  # never told
 
 SENTENCES: Mapping[str, str] = {
     "decisions.by_mail_off": "Förbundet skickar inte beslut med e-post.",

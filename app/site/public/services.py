@@ -10,11 +10,12 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import fold_email
+from app.association.accounts.services import quotas
 from app.association.organisation import queries as organisation
 from app.decisions.notice_board import queries as notice_board
 from app.decisions.notice_board.services.proving import board_address
 from app.kernel.core import clock, settings
-from app.kernel.core.errors import DomainError
+from app.kernel.core.errors import DomainError, LimitReached
 from app.kernel.database import db
 from app.kernel.mail import outbox
 from app.site.public import domain, notifications, queries
@@ -37,13 +38,17 @@ def ask(session: Session, *, email: str, place: str) -> None:
     now = clock.now()
     since = now - domain.ASKING_WINDOW
     if queries.asked_since(session, since, place=place) >= domain.ASKED_PER_PLACE:
-        raise DomainError("decisions.asked_too_often")
+        raise LimitReached("decisions.asked_too_often")
     folded = fold_email(email)
     found = queries.subscription_of(session, folded)
+    quotas.spend(session, domain.FOLLOWS_PER_NETWORK, place)
+    quotas.spend(session, domain.FOLLOWS_IN_ALL, quotas.EVERYBODY)
     if found is None:
         found = Subscription(email=folded, key=secrets.token_urlsafe(32), told_until=None)
         session.add(found)
-    elif found.asked_at >= since:
+    elif found.asked_at >= since or not quotas.try_spend(
+        session, domain.FOLLOWS_PER_EMAIL, found.key
+    ):
         return  # nobody fills another's mailbox from here
     found.asked_at = now
     found.place = place if found.told_until is None else ""

@@ -8,6 +8,7 @@ from flask import Blueprint, render_template, request, url_for
 from app.decisions.notice_board.domain import DecisionLine
 from app.funding.applications.policies import MANAGE_CALLS
 from app.kernel.database import db
+from app.kernel.http import rate_limits
 from app.kernel.http.authz import PUBLIC, current_actor, requires
 from app.kernel.http.web import ViewResponse
 from app.kernel.text import cleaning
@@ -40,6 +41,8 @@ def index() -> ViewResponse:
     text = cleaning.clean_query(request.args.get("q"))
     page = min(max(1, request.args.get("sida", 1, type=int)), _MOST_PAGES)
     group = next((one for one in GROUPS if one.key == request.args.get("visa")), None)
+    if text:
+        rate_limits.count_request(rate_limits.SEARCHES)
     words = queries.wanted(session, text)
     found = queries.find(session, actor, words, group.kinds if group else (), page=page)
     numbers = {one: sum(found.numbers[kind] for kind in one.kinds) for one in GROUPS}

@@ -28,6 +28,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, SessionUser, current_actor, requires
+from app.kernel.http.rate_limits import client_network
 from app.kernel.http.web import ViewResponse, redirect_to
 
 _COOKIE = "klubba-webblasare"
@@ -258,7 +259,7 @@ def _try_login(form: LoginForm) -> int:
         with db.transaction() as session:
             signed = sessions.login(
                 session,
-                address=request.remote_addr or "",
+                address=client_network(),
                 user_agent=request.user_agent.string,
                 browser=known_browser(),
                 **form.service_kwargs,

@@ -16,6 +16,7 @@ from app.kernel.core.settings import settings
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.forms import Form
+from app.kernel.http.rate_limits import client_network
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 
 _PEOPLE = "/forbundet/personer"
@@ -142,7 +143,9 @@ def invite_all() -> ViewResponse:
 def forgotten() -> ViewResponse:
     """Ask for the address, and send a link to a new password if somebody logs in with it."""
     form = ForgottenForm()
-    sent = form.validate_on_submit() and form.run_service(services.forgotten, **form.service_kwargs)
+    sent = form.validate_on_submit() and form.run_service(
+        services.forgotten, network=client_network(), **form.service_kwargs
+    )
     return form.render("association/accounts/forgotten.html", sent=form.email.data if sent else "")
 
 

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import domain, notifications, queries
 from app.association.accounts.models import EntryLink, Invitation, Person, User
-from app.association.accounts.services import strong
+from app.association.accounts.services import quotas, strong
 from app.association.accounts.services.sessions import (
     SecondStep,
     SignedInAs,
@@ -184,16 +184,22 @@ def _login_for(session: Session, person: Person, email: str, actor: Actor | None
     return user
 
 
-def forgotten(session: Session, *, email: str) -> None:
+def forgotten(session: Session, *, email: str, network: str = "") -> None:
     """Send a link to a new password, when the address is that of an open login.
 
     Nothing tells whoever asks whether it is. The second factors stay as they are.
+
+    Raises:
+        LimitReached: after many requests from the same network, whatever addresses they named.
     """
+    quotas.spend(session, domain.RESETS_PER_NETWORK, network)
     user = queries.user_by_email(session, email)
     if user is None or user.closed_at is not None:
         return
     waiting = queries.waiting_invitations(session, user.id)
     if any(clock.now() - one.created_at < domain.BETWEEN_LINKS for one in waiting):
+        return
+    if not quotas.try_spend(session, domain.RESETS_PER_LOGIN, user.id):
         return
     token, invitation = _new_invitation(session, user, domain.NEW_PASSWORD_LIFE)
     notifications.send_forgotten(session, invitation, token)

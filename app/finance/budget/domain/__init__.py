@@ -65,6 +65,11 @@ SENTENCES = {
     "consultation.day": "Sista dag att svara ska vara i dag eller senare.",
     "consultation.closed": "Samrådet är redan avslutat.",
     "consultation.over": "Samrådet är avslutat. Vänd dig till förbundets kansli.",
+    "consultation.link_expired": "Svarstiden är slut. Skicka svaret till förbundets kansli.",
+    "consultation.too_late_for_link": (
+        "Sista svarsdag passerade för länge sedan, så länkarna tar inte emot svar. Be medlemmen "
+        "att skicka svaret till kansliet, och registrera det här."
+    ),
     "consultation.no_text": "Skriv medlemmens synpunkter, eller välj ett annat svar.",
     "consultation.changed": (
         "Svaret har ändrats sedan sidan visades. Se vad som gäller nu, och skicka igen om du vill "

@@ -2,11 +2,12 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, timedelta
 from enum import StrEnum
 
 from app.finance.budget.domain.plan import BudgetPlan
 from app.funding.figures.domain.exhibits import Cell, Chapter, Row, Table
+from app.kernel.core.limits import Limit
 from app.kernel.core.money import format_kronor
 from app.kernel.text.swedish import format_day, join_words
 
@@ -26,6 +27,9 @@ STANCE_WORDS = {
     Stance.OBJECTS: "Avstyrker",
     Stance.ABSTAINS: "Avstår från att yttra sig",
 }
+# Each answer is a record in the register, and an e-mail. The office can always enter one.
+LINK_OUTLASTS = timedelta(days=60)  # after the last day to answer
+ANSWERS_BY_LINK = Limit("consultation", 10, timedelta(days=90), "Svaret har ändrats många gånger.")
 NEEDS_TEXT = frozenset({Stance.REMARKS, Stance.OBJECTS})
 
 

@@ -175,7 +175,12 @@ def by_link(token: str) -> ViewResponse:
     plan = queries.consulted_plan(db.session(), view.consultation)
     proposal = mask_names(plan.table, list_secret_names(db.session()))
     return form.render(
-        "finance/budget/answer.html", view=view, proposal=proposal, token=token, words=STANCE_WORDS
+        "finance/budget/answer.html",
+        view=view,
+        has_expired=consulting.has_link_expired(view.consultation),
+        proposal=proposal,
+        token=token,
+        words=STANCE_WORDS,
     )
 
 

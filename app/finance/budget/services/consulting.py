@@ -7,6 +7,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import hash_token
+from app.association.accounts.services import quotas
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.finance.budget import documents, notifications, queries
@@ -108,6 +109,10 @@ def _open(session: Session, found: Consultation, *, by_link: bool = False) -> Bu
     return year
 
 
+def has_link_expired(consultation: Consultation) -> bool:
+    return clock.today() > consultation.due_on + consulting.LINK_OUTLASTS
+
+
 def _take_turn(view: MemberView, version: int) -> None:
     if version != view.version_id:
         raise DomainError("consultation.changed")
@@ -119,6 +124,8 @@ def send_again(
 ) -> None:
     """Mail one member a new link, as a reminder or to another address; the old one stops."""
     _open(session, view.consultation)
+    if has_link_expired(view.consultation):
+        raise DomainError("consultation.too_late_for_link")
     _take_turn(view, version)
     _invite(session, view, email)
     _note(session, actor, view.consultation, "sent", f"skickade en ny länk till {view.member.name}")
@@ -133,6 +140,8 @@ def answer(
         DomainError: on ``text`` or ``answered_on``; when the samråd is closed.
     """
     year, found = _open(session, view.consultation, by_link=actor is None), view.consultation
+    if actor is None and has_link_expired(found):
+        raise DomainError("consultation.link_expired")
     if said == view.answer:  # sent twice
         return
     _take_turn(view, version)
@@ -143,6 +152,8 @@ def answer(
     if said.answered_on < found.sent_on:
         raise DomainError("consultation.early", field="answered_on", day=found.sent_on)
     refuse_personal_numbers(text=said.text, answered_by=said.answered_by)
+    if actor is None:
+        quotas.spend(session, consulting.ANSWERS_BY_LINK, view.token_hash)
     replaced = [(view.member.name, view.answer.words)] if view.answer else []
     view.stance, view.text, view.answered_on = said.stance, said.text, said.answered_on
     view.answered_by, view.typed_by = said.answered_by, actor.name if actor else ""

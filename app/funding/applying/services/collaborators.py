@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.accounts.services import quotas
 from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import PART_WORDS, WriterPart
@@ -20,7 +21,7 @@ from app.funding.applications.services import (
     refuse_personal_numbers,
 )
 from app.funding.applying import queries
-from app.funding.applying.domain import completions
+from app.funding.applying.domain import completions, limits
 from app.funding.applying.models import SectionComment
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -199,6 +200,7 @@ def add_comment(
     if not text.strip():
         raise DomainError("application.comment_missing", field="text")
     refuse_personal_numbers(session, remarks_place(application.id), IN_ANSWERS, text=text)
+    quotas.spend_unless_office(session, limits.COMMENTS, actor)
     made = SectionComment(
         application_id=application_id,
         key=key,

@@ -4,6 +4,7 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
+from app.association.accounts.services import quotas
 from app.association.register.domain import RecordDirection
 from app.funding.applications import domain, notifications, queries, services
 from app.funding.applications.models import Application
@@ -16,6 +17,7 @@ from app.funding.applications.services import (
     refuse_personal_numbers,
 )
 from app.funding.applying import queries as rows
+from app.funding.applying.domain import limits
 from app.funding.applying.domain.completions import check_given, check_wanted
 from app.funding.applying.models import Question
 from app.kernel.core import clock
@@ -53,6 +55,7 @@ def ask(
     _check(session, application, text)
     if wanted_until is not None:
         check_wanted(wanted_until, last_day(session, application), clock.today())
+    quotas.spend_unless_office(session, limits.QUESTIONS, actor)
     made = Question(
         application=application,
         text=text.strip(),

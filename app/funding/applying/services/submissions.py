@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.accounts.services import quotas
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.documents import kinds
@@ -23,7 +24,7 @@ from app.funding.applications.models import Application, Submission
 from app.funding.applications.services import advance, keep_scan, news, note, put_in_case
 from app.funding.applying import documents as papers
 from app.funding.applying import domain, queries
-from app.funding.applying.domain import Promise, checks, completions
+from app.funding.applying.domain import Promise, checks, completions, limits
 from app.funding.applying.queries import obstacle_to_sending
 from app.funding.applying.services import questions
 from app.funding.preparation import queries as preparation_queries
@@ -243,6 +244,7 @@ def submit(
     application_domain.APPLICATION_MACHINE.next_state(
         application.state, application_domain.ApplicationEvent.SUBMIT, facts
     )
+    quotas.spend_unless_office(session, limits.SUBMISSIONS, actor)
     heading = f"{application.about}, {application.name}"
     case = application.case = register.open_case(
         session,

@@ -3,11 +3,15 @@
 from datetime import timedelta
 
 from app.funding.applications.domain.calls import CallState
+from app.kernel.core.limits import DAY, Limit
 
 SIGN_UP_LIFE = timedelta(days=7)
 SIGN_UP_WINDOW = timedelta(hours=1)
 SIGN_UPS_PER_EMAIL = 3
 SIGN_UPS_PER_ADDRESS = 10
+SIGN_UPS_PER_NETWORK_A_DAY = Limit("sign-up", 40, DAY, "Många länkar har begärts härifrån i dag.")
+SIGN_UPS_IN_ALL = Limit("sign-ups", 300, DAY, "Ovanligt många länkar har begärts i dag.")
+SIGN_UPS_PER_EMAIL_A_DAY = Limit("sign-up-email", 10, DAY, "")  # never told
 SIGN_UP_KEPT = timedelta(days=30)
 """Questions that nobody went on with are removed after this."""
 

@@ -2,7 +2,7 @@
 
 from urllib.parse import urlsplit
 
-from flask import Blueprint, redirect, render_template, request, url_for
+from flask import Blueprint, redirect, render_template, url_for
 
 from app.funding.applications.domain import ApplicationState, tailoring
 from app.funding.applications.domain.calls import CallState
@@ -24,6 +24,7 @@ from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import current_actor, require_actor, requires
 from app.kernel.http.forms import Form, VersionForm
+from app.kernel.http.rate_limits import client_network
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 
 _ALL = "/utlysningar"
@@ -194,18 +195,14 @@ def apply(call_id: int) -> ViewResponse:
     """Take a name and an e-mail address; the answer is the same whoever has a login."""
     found = queries.public_call(db.session(), call_id)
     form = NamedForm()
-    refused = 422
     if form.validate_on_submit():
         try:
             _ask(call_id, form)
         except DomainError as error:
             form.add_domain_error(error)
-            if error.code == "application.too_many_sign_ups":
-                refused = 429
         else:
             return redirect_to("funding.asked", call_id=call_id)
-    page = render_template("funding/calls/apply.html", form=form, **_row(found))
-    return page, refused if form.summary_errors else 200
+    return form.render("funding/calls/apply.html", **_row(found))
 
 
 def _ask(call_id: int, form: NamedForm) -> None:
@@ -214,7 +211,7 @@ def _ask(call_id: int, form: NamedForm) -> None:
         sign_ups.ask_for_link(
             session,
             call_id=call_id,
-            asker=Asker(*form.who, address=request.remote_addr or ""),
+            asker=Asker(*form.who, address=client_network()),
             link_of=lambda token: page_address("funding.begin", token=token),
             login_page=page_address("applications.start", utlysning=call_id),
         )

@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import domain
 from app.association.accounts import queries as accounts
+from app.association.accounts.services import quotas
 from app.funding.applications import services
 from app.funding.applications.domain.calls import CallState
 from app.funding.applications.models import Application, Call
@@ -20,7 +21,7 @@ from app.funding.calls.models import SignUp
 from app.funding.calls.queries import public_call, sign_up, sign_ups_since
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.errors import DomainError
+from app.kernel.core.errors import DomainError, LimitReached
 from app.kernel.database import db
 
 
@@ -62,9 +63,13 @@ def ask_for_link(
     now = clock.now()
     since = now - call_domain.SIGN_UP_WINDOW
     if sign_ups_since(session, since, address=asker.address) >= call_domain.SIGN_UPS_PER_ADDRESS:
-        raise DomainError("application.too_many_sign_ups")
+        raise LimitReached("application.too_many_sign_ups")
     email = domain.fold_email(asker.email)
     if sign_ups_since(session, since, email=email) >= call_domain.SIGN_UPS_PER_EMAIL:
+        return
+    quotas.spend(session, call_domain.SIGN_UPS_PER_NETWORK_A_DAY, asker.address)
+    quotas.spend(session, call_domain.SIGN_UPS_IN_ALL, quotas.EVERYBODY)
+    if not quotas.try_spend(session, call_domain.SIGN_UPS_PER_EMAIL_A_DAY, email):
         return
     user = accounts.user_by_email(session, email)
     known = user is not None and (user.password_hash is not None or user.closed_at is not None)

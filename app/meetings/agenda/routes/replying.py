@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from datetime import date
 from typing import Any
 
-from flask import make_response, render_template, request, url_for
+from flask import make_response, render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
@@ -16,6 +16,7 @@ from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.core.hooks import PanelLink
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, require_actor, requires
+from app.kernel.http.rate_limits import client_network
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 from app.meetings.agenda import queries, routes
 from app.meetings.agenda.domain import ANSWER_WORDS, MeetingState, PanelLack, ReplyAnswer
@@ -191,7 +192,7 @@ def _answer(
 
 
 def _behind(session: Session, token: str) -> Reply:
-    return replying.reply_behind(session, token=token, address=request.remote_addr or "")
+    return replying.reply_behind(session, token=token, address=client_network())
 
 
 def _by_link(token: str, form: ReplyForm) -> ViewResponse:
@@ -210,7 +211,7 @@ def _no_link(error: DomainError) -> ViewResponse:
     too_many = error.code == "reply.too_many"
     if not too_many:
         with db.new_transaction() as own:
-            replying.count_unknown(own, request.remote_addr or "")
+            replying.count_unknown(own, client_network())
     page = render_template("meetings/agenda/reply_lapsed.html", reason=format_error(error))
     return _unlisted(page, _TOO_MANY if too_many else _GONE)
 

@@ -3,13 +3,14 @@
 from collections.abc import Callable
 from http import HTTPStatus
 
-from flask import render_template, request
+from flask import render_template
 
 from app.association.organisation import queries as organisation
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, requires
 from app.kernel.http.forms import EmailField, Form
+from app.kernel.http.rate_limits import client_network
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.site.public import queries, routes, services
 
@@ -26,19 +27,16 @@ def ask() -> ViewResponse:
     """Take an address; the answer is the same whoever has asked before."""
     if not organisation.charter(db.session()).decisions_by_mail:
         raise NotFound
-    form, refused = AskForm(), HTTPStatus.UNPROCESSABLE_ENTITY
+    form = AskForm()
     if form.validate_on_submit():
         try:
             with db.transaction() as session:
-                services.ask(session, email=form.email.data or "", place=request.remote_addr or "")
+                services.ask(session, email=form.email.data or "", place=client_network())
         except DomainError as error:
             form.add_domain_error(error)
-            if error.code == "decisions.asked_too_often":
-                refused = HTTPStatus.TOO_MANY_REQUESTS
         else:
             return redirect_to("decisions.asked")
-    page = render_template("site/public/ask.html", form=form)
-    return page, refused if form.summary_errors else HTTPStatus.OK
+    return form.render("site/public/ask.html")
 
 
 @routes.pages.get("/med-e-post/brevet")

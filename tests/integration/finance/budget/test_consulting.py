@@ -122,3 +122,20 @@ def test_a_budget_changed_after_the_page_was_opened_is_not_sent(desk):
     assert queries.consultation(desk.session, 2018) is None
     desk.send(HOME, refused.form())
     assert queries.consultation(desk.session, 2018) is not None
+
+
+def test_a_link_takes_ten_answers_and_none_long_after_the_last_day(desk, new_client, outbox, clock):
+    member, email = new_client(), "kansli@norrsele.example"
+    desk.draft()
+    desk.fill(HOME, {f"email-{desk.ids[-1]}": email})
+    link = link_in(outbox()[0])
+
+    statuses = [answer(member, link, text=f"Synpunkt {n}").status_code for n in range(11)]
+
+    assert statuses == [200] * 10 + [429]
+    assert len(outbox()) == 11
+    form = member.get(link).form() | {"text": "Långt senare"}
+    clock.move(days=100)
+    assert member.post(link, data=form).status_code == 422
+    assert 'name="stance"' not in member.get(link).text
+    assert len(outbox()) == 11

@@ -1,0 +1,34 @@
+"""Limits on acts that send e-mail or leave records, counted in the table of login attempts."""
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries
+from app.association.accounts.domain import hash_token
+from app.association.accounts.models import LoginAttempt
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, is_office
+from app.kernel.core.errors import LimitReached
+from app.kernel.core.limits import Limit
+
+EVERYBODY = ""  # for a limit on the whole installation
+
+
+def spend(session: Session, limit: Limit, who: object) -> None:
+    """Count one use, which is undone with the transaction; raises LimitReached."""
+    key, now = f"{limit.name}:{hash_token(str(who))}", clock.now()
+    limit.check(queries.failures(session, key, since=now - limit.window))
+    session.add(LoginAttempt(key=key, at=now))
+
+
+def try_spend(session: Session, limit: Limit, who: object) -> bool:
+    """Do the same without raising, where a refusal would tell who has a login."""
+    try:
+        spend(session, limit, who)
+    except LimitReached:
+        return False
+    return True
+
+
+def spend_unless_office(session: Session, limit: Limit, actor: Actor) -> None:
+    if not is_office(actor, None):
+        spend(session, limit, actor.person_id)
