@@ -43,6 +43,20 @@ def to_sign(session: Session, found: YearDocument, board: Iterable[Signatory]) -
     )
 
 
+def signed_on_paper(
+    session: Session, document: YearDocument, signers: Iterable[Signatory], day: date, by: str
+) -> ReminderLetter:
+    """Return the notice to those whose signatures the office has registered."""
+    people = [accounts.person(session, signer.person_id) for signer in signers]
+    return ReminderLetter(
+        [(person.name, person.email) for person in people],
+        f"Din underskrift är registrerad: {document.title}",
+        f"{by} har registrerat att du undertecknade årsredovisningen för {document.year} på papper "
+        f"den {format_day(day)}. Om det inte stämmer, kontakta styrelsens ordförande och kansliet.",
+        "du är ordinarie ledamot i styrelsen",
+    )
+
+
 def exchanged(session: Session, found: YearDocument, body_id: int, held_on: date) -> ReminderLetter:
     """Return the letter to a board that has been summoned with an earlier version."""
     seats = seats_at(session, body_id=body_id, day=held_on)

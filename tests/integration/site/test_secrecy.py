@@ -4,9 +4,12 @@ import io
 import re
 import zipfile
 from collections import Counter
+from dataclasses import replace
 from datetime import date
+from functools import partial
 from urllib.parse import urljoin, urlsplit
 
+import pytest
 from flask.testing import FlaskClient
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -15,13 +18,18 @@ from werkzeug.exceptions import HTTPException
 from app.association.accounts.models import User
 from app.decisions.public_minutes import services as public_minutes
 from app.decisions.public_minutes.domain import mark_of
+from app.funding.calls import services as calls
 from app.funding.figures.domain.secrecy import UNNAMED
 from app.funding.initiatives.models import Initiative
+from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.meetings.agenda.models import Meeting
 from app.reporting.goals import services as goals
 from app.reporting.indicators import services as indicators
+from app.reporting.surveys import services as surveys
+from app.reporting.surveys.services import designing
 from tests.factories import reports, year_documents
+from tests.factories.surveys import drafted
 from tests.support import people
 from tests.support.html_client import Page
 
@@ -194,3 +202,22 @@ def test_notes_on_money_in_a_marked_case_are_closed_to_the_board(demonstrated):
     for name in ("helena", "margareta", "fatima"):
         text = open_browser(demonstrated, name).get(money).text
         assert all(f"{NOTE} {page}" in text for page in entries), name
+
+
+def test_a_personnummer_is_refused_in_the_public_texts_of_calls_and_surveys(db_session, director):
+    text = "Fråga 19121212-1212"
+    facts = calls.CallFacts("Medel", "Text", "", date(2017, 1, 1), None, open_to_all=True)
+    survey = drafted(db_session, director).survey
+    details = {"version": survey.version_id, "year": 2017, "title": "Enkät", "last_day": None}
+    question = replace(survey.questions[0], help=text)
+    acts = {
+        "text": partial(calls.create_call, facts=replace(facts, text=text)),
+        "criteria": partial(calls.create_call, facts=replace(facts, criteria=text)),
+        "intro": partial(surveys.describe, survey=survey, intro=text, **details),
+        "help": partial(designing.save_question, survey=survey, question=question, version=0),
+    }
+
+    for field, act in acts.items():
+        with pytest.raises(DomainError, match="personal_number") as refusal:
+            act(db_session, actor=director)
+        assert refusal.value.field == field

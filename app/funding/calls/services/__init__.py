@@ -12,6 +12,7 @@ from app.funding.applications.models import Application, Call
 from app.funding.applications.queries.calls import call as call_by_id
 from app.funding.applications.services import Colleague, note
 from app.funding.applying.services import collaborators, drafts
+from app.funding.payments.domain import refuse_personal_numbers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -78,6 +79,7 @@ def _check(facts: CallFacts) -> None:
         raise DomainError("application.call_text_missing", field="text")
     if facts.closes_on is not None and facts.closes_on < facts.opens_on:
         raise DomainError("application.call_closes_before_opening", field="closes_on")
+    refuse_personal_numbers(title=facts.title, text=facts.text, criteria=facts.criteria)
 
 
 def _values(facts: CallFacts) -> dict[str, object]:
@@ -88,6 +90,7 @@ def publish_call(session: Session, *, actor: Actor, call_id: int) -> Call:
     """Let those who may apply see the call; nothing happens when they do already."""
     found = call_by_id(session, call_id)
     if found.published_at is None:
+        refuse_personal_numbers(title=found.title, text=found.text, criteria=found.criteria)
         found.published_at = clock.now()
         note(session, actor, found, "publish_call", f"publicerade utlysningen {found.title}")
     return found

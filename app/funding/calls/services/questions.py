@@ -12,7 +12,9 @@ from app.funding.applications.queries.calls import call as call_by_id
 from app.funding.applications.services import note
 from app.funding.calls.domain import questions
 from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
 from app.kernel.database import editing
+from app.kernel.text.sensitive import scan_data
 
 
 def begin_from(session: Session, *, actor: Actor, call_id: int, start: tailoring.Start) -> Call:
@@ -58,6 +60,8 @@ def change_form(
             editing.ensure_current(session, found, version=version, fields=fields)
         kept = merged.answers
     changed = questions.with_part(form, part, kept) if part else questions.with_parts(form, kept)
+    if finding := next(scan_data(kept, place="", where=""), None):
+        raise DomainError("payment.personal_number", number=finding.text)
     where = f"delen {part.title}" if part else "delar och villkor"
     _keep(session, actor, found, changed, f"ändrade {where} i utlysningen {found.title}")
     return found

@@ -7,6 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.services.strong import confirm_strongly
 from app.association.register import services as register
+from app.association.reminders.services import queue_letter
 from app.association.reminders.services.arriving import arrived
 from app.documents.files.services import describe_file_damage, validate_upload
 from app.documents.sealing import services as sealing
@@ -19,7 +20,7 @@ from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.text.swedish import join_words
 from app.meetings.calendar.domain import DutyKind
 from app.meetings.calendar.services import mark_duty
-from app.reporting.annual_report import documents, domain, queries
+from app.reporting.annual_report import documents, domain, notifications, queries
 from app.reporting.annual_report.domain import (
     DocumentEvent,
     DocumentState,
@@ -92,7 +93,7 @@ def sign_on_paper(
     day: date,
     file: Upload,
 ) -> None:
-    """Note who has signed on paper, and register the scanned page.
+    """Note who has signed on paper, register the scanned page, and tell each signer.
 
     Raises:
         DomainError: ``year_document.not_awaited``; on ``day``; on ``file``.
@@ -107,6 +108,8 @@ def sign_on_paper(
     for who in chosen:
         _add(found, who, SignatureAnswer.PAPER, actor.name, day, stored.id)
     note(session, actor, found, "signed_on_paper", f"förde in underskrift på papper av {names}")
+    notice = notifications.signed_on_paper(session, found, chosen, day, actor.name)
+    queue_letter(session, notice, found)
     _finish(session, actor, found)
 
 

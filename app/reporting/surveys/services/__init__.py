@@ -9,6 +9,7 @@ from sqlalchemy import update
 from sqlalchemy.orm import Session
 
 from app.funding.initiatives import queries as initiatives
+from app.funding.payments.domain import refuse_personal_numbers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
@@ -47,6 +48,7 @@ def create(
     questions: Iterable[AskedQuestion],
 ) -> Survey:
     """Make a draft that has no links yet; raises ``survey.twice``."""
+    refuse_personal_numbers(title=title)
     if queries.named(session, year, title):
         raise DomainError("survey.twice", field="title")
     made = Survey(year=year, title=title, group_list=[asdict(one) for one in groups])
@@ -94,6 +96,7 @@ def describe(
 ) -> None:
     """Change what is said about a survey; raises ``survey.twice``, ``.published``, a conflict."""
     lock(session, survey)
+    refuse_personal_numbers(title=title, intro=intro)
     if queries.named(session, year, title) not in {None, survey}:
         raise DomainError("survey.twice", field="title")
     values = {"year": year, "title": title, "intro": intro, "last_day": last_day}
@@ -128,6 +131,7 @@ def invite(
     lock(session, survey)
     if not domain.questions_to(group, survey.questions):
         raise DomainError("survey.group_unasked", field="group")
+    refuse_personal_numbers(name=name)
     if initiative_id:
         name = initiatives.initiative(session, initiative_id).name
     if any((one.group, one.name) == (group, name) for one in survey.invitations):

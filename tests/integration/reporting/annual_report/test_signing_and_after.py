@@ -8,6 +8,7 @@ from io import BytesIO
 import pytest
 from sqlalchemy import select
 
+from app.association.accounts import queries as accounts
 from app.association.organisation.models import Seat
 from app.association.register import queries as register
 from app.documents.sealing import services as sealing
@@ -368,3 +369,13 @@ def test_a_withdrawn_document_is_published_only_from_a_later_page(office, db_ses
     assert found.published_on is None
     office.post(address, data=office.get(REPORT).form(address))
     assert found.published_on is not None
+
+
+def test_only_the_signer_is_told_of_a_signature_on_paper(db_session, world, outbox):
+    document = make.adopted(db_session, world)
+    signer = accounts.person(db_session, queries.awaited(db_session, document)[0].person_id)
+    before = len(outbox())
+
+    make.on_paper(db_session, world, document, slice(1))
+
+    assert [mail.recipient for mail in outbox()[before:]] == [signer.email]
