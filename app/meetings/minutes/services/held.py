@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
+from app.association.organisation.services import move_seat_start
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -27,6 +28,19 @@ def find_obstacle(session: Session, meeting: Meeting) -> DomainError | None:
     if not organisation_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on):
         return DomainError("meeting.no_members_that_day", day=meeting.held_on.isoformat())
     return None
+
+
+def find_first_seats(session: Session, meeting: Meeting) -> list[organisation_queries.SeatRow]:
+    """Return the seats that begin first, when all the body's seats begin after the meeting."""
+    seats = organisation_queries.seats_in(session, body_id=meeting.body_id)
+    first_day = min((seat.valid_from for seat in seats), default=meeting.held_on)
+    return [seat for seat in seats if seat.valid_from == first_day > meeting.held_on]
+
+
+def backdate_seats(session: Session, *, actor: Actor, meeting: Meeting) -> None:
+    """Let the body's first seats begin on the day of the meeting."""
+    for seat in find_first_seats(session, meeting):
+        move_seat_start(session, actor=actor, seat_id=seat.id, day=meeting.held_on)
 
 
 def record_held_meeting(
