@@ -1,6 +1,6 @@
 """add ceilings and closing counts to survey links.
 
-Revision: 062, after 061
+Revision: 063, after 062
 """
 
 from __future__ import annotations
@@ -8,8 +8,8 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "062"
-down_revision = "061"
+revision = "063"
+down_revision = "062"
 branch_labels = None
 depends_on = None
 
