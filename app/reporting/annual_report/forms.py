@@ -214,7 +214,12 @@ def send_form(offered: Mapping[str, Recipient], ticked: Iterable[str], version: 
 
 
 class PublishForm(forms.ConfirmForm):
-    release_reason = forms.ApprovalReasonField()
+    release_reason = LongTextField(
+        "Varför dokumentet kan publiceras ändå",
+        "Skriv vad prövningen ledde till.",
+        limit=500,
+        description="Skälet sparas i loggen.",
+    )
 
 
 class PublishAuditForm(Form):

@@ -1,4 +1,4 @@
-"""Questions about surveys. Only :func:`counted` reads what has been answered (rule ANON)."""
+"""Questions about surveys. Only :func:`counted` returns what has been answered (rule ANON)."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -95,11 +95,16 @@ def open_links(session: Session, initiative_id: int) -> Sequence[SurveyInvitatio
     ).all()
 
 
-def list_full_links(session: Session, survey: Survey) -> list[SurveyInvitation]:
-    """Return the links that have reached their ceiling; of the others nothing is told."""
+def list_overused_links(session: Session, survey: Survey) -> list[SurveyInvitation]:
+    """Return the links that are full, or have more web answers than the office says were asked."""
     own = select(SurveyInvitation.id, SurveyInvitation.counts).filter_by(survey_id=survey.id)
     sheets = {row.id: sheets_in(row.counts) for row in session.execute(own)}
-    return [link for link in survey.invitations if sheets[link.id] >= link.max_web_answers]
+    return [
+        link
+        for link in survey.invitations
+        if sheets[link.id] >= link.max_web_answers
+        or (link.asked_by_office is not None and sheets[link.id] > link.asked_by_office)
+    ]
 
 
 def to_hand_out(session: Session, person_id: int) -> Sequence[SurveyInvitation]:

@@ -128,7 +128,9 @@ def survey(year: int, survey_id: int) -> ViewResponse:
         overdue=facts.overdue,
         unreached=[group for key, group in one.groups.items() if key in facts.asked - facts.linked],
         unlinked=[initiative for initiative in running if initiative.id not in linked],
-        full=queries.list_full_links(session, one) if one.state is not SurveyState.DRAFT else [],
+        overused=queries.list_overused_links(session, one)
+        if one.state is not SurveyState.DRAFT
+        else [],
         sheets_in=counting.sheets_in,
         languages=LANGUAGES,
         texts={*page_texts(one.intro), *question_texts(one.questions)},

@@ -54,6 +54,7 @@ def test_a_link_stops_at_the_offices_ceiling_and_can_be_left_out_after_the_closi
         services.set_asked(db_session, actor=owner, link=link, asked=1200)
     answer_by_service(db_session, honest, 4, place=0)
     answer_by_service(db_session, link, 17)
+    assert queries.list_overused_links(db_session, link.survey) == [link]
 
     statuses = [
         phone.post(address, data=phone.get(address).form() | ANSWER, without_token=True).status_code
@@ -61,7 +62,6 @@ def test_a_link_stops_at_the_offices_ceiling_and_can_be_left_out_after_the_closi
     ]
 
     assert statuses == [303, 429]
-    assert queries.list_full_links(db_session, link.survey) == [link]
     assert client.post(f"{page}/uteslut", data={"left_out": "yes"}).status_code == 422
     assert surveys.closed(db_session, director, link).sheets() == 18
     assert read_result(db_session) == Share(18, 22)
