@@ -82,6 +82,7 @@ ROLES_IN: Mapping[BodyKind, tuple[Role, ...]] = {
 
 # Those that meet with a summons and minutes; preparatory groups have pages of their own.
 MEETS = frozenset({BodyKind.BOARD, BodyKind.PRESIDIUM, BodyKind.COMMITTEE})
+COMMITTEES = MEETS - {BodyKind.BOARD}
 
 
 ROLES_OUTSIDE = (Role.DIRECTOR, Role.ADMINISTRATOR, Role.AUDITOR, Role.APPLICANT)
@@ -402,6 +403,9 @@ SENTENCES = {
     "association.outside_region_kind": "Bara en kommun kan stå utanför en region.",
     "association.seat_ends_before_start": (
         "Uppdraget slutar innan det börjar. Välj ett slutdatum som är {valid_from} eller senare."
+    ),
+    "association.term_too_early": (
+        "{name} har sitt uppdrag från {day}. Den nya mandatperioden måste börja efter det."
     ),
     "association.seat_needs_member": "Välj vilken medlem platsen hör till.",
     "association.seat_overlaps": (

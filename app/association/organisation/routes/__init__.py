@@ -6,7 +6,7 @@ from datetime import date
 from typing import Any, TypeVar
 
 import flask
-from flask import Blueprint, g, render_template, request, url_for
+from flask import Blueprint, abort, g, render_template, request, url_for
 from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Session
 
@@ -23,6 +23,7 @@ from app.association.organisation.domain.seats import (
     shortcomings,
 )
 from app.association.organisation.domain.settings import SETTINGS, group_shown_settings
+from app.association.organisation.domain.terms import ASK_AHEAD, find_earlier_board_end
 from app.association.organisation.forms.features import FeaturesForm
 from app.association.organisation.services.features import choose_features
 from app.config import COMMAND
@@ -156,12 +157,10 @@ def settings() -> ViewResponse:
     left_out = dict.fromkeys(set(SETTINGS).difference(*groups.values()))
     form = forms.SettingsForm.with_fields(left_out, obj=domain.as_written(charter))
     may_manage = require_actor().may(domain.MANAGE_ASSOCIATION)
-    if (
-        may_manage
-        and form.validate_on_submit()
-        and form.run_service(
-            services.change_settings, actor=require_actor(), charter=form.to_charter(charter)
-        )
+    if form.is_submitted() and not may_manage:
+        abort(403)
+    if form.validate_on_submit() and form.run_service(
+        services.change_settings, actor=require_actor(), charter=form.to_charter(charter)
     ):
         return flash_and_redirect("Inställningarna är sparade.", "association.settings")
     return form.render(
@@ -406,17 +405,32 @@ def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]
     if not actor.may(domain.MANAGE_ASSOCIATION):
         return []
     board = queries.board(session)
-    seats = queries.seats_in(session, body_id=board.id)
+    meeting_seats = queries.list_meeting_seats(session, today)
+    seats = [seat for seat in meeting_seats if seat.body_id == board.id]
+    sitting = [seat for seat in seats if seat.valid_from <= today <= (seat.valid_to or date.max)]
     ending = [
         Task(
             text=_ending_words(names),
-            href=url_for("association.body", body_id=board.id),
+            href=url_for("association.new_term")
+            if 2 * len(names) > len(sitting)
+            else url_for("association.body", body_id=board.id),
             due=day,
             rule="mandatperiodens slut",
         )
         for day, names in ending_soon(seats, today).items()
     ]
-    sitting = [seat for seat in seats if seat.valid_from <= today <= (seat.valid_to or date.max)]
+    ending += [
+        Task(
+            text=f"Ange sista dag i {domain.in_text(seat.body_name or '')} för {seat.name}",
+            href=url_for("association.edit_seat", seat_id=seat.id),
+            due=last_day,
+            rule="sista dagen i styrelsen",
+        )
+        for seat in meeting_seats
+        if seat.valid_to is None  # a last day of its own is the office's answer
+        and (last_day := find_earlier_board_end(seat, seats))
+        and last_day <= today + ASK_AHEAD
+    ]
     members = queries.list_member_boards(session, today)
     if lacking := _shortcomings(session, members, sitting, today):
         words = pluralize(len(lacking), "En sak saknas", "saker saknas")
