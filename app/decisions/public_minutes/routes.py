@@ -34,7 +34,7 @@ from app.kernel.core.actor import Actor, is_office, permission
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import Task
 from app.kernel.database import audit_log, db
-from app.kernel.http import ui
+from app.kernel.http import rate_limits, ui
 from app.kernel.http.authz import PUBLIC, authorize, require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import (
@@ -92,6 +92,7 @@ def index() -> ViewResponse:
     """Show the newest year, or the §§ that hold what somebody searches for."""
     wanted = " ".join(cleaning.clean_query(request.args.get("sok")).split())
     if wanted:
+        rate_limits.count_request(rate_limits.SEARCHES)
         return _found(wanted)
     years = queries.years(db.session(), clock.today())
     return _year(years[0] if years else clock.today().year, years)
@@ -464,16 +465,14 @@ def marked_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
         return CasePanel()
     links = tuple(
         PanelLink(
-            f"{one['nummer']} i protokollet från den {ui.long_date(row.meeting_on)}",
+            f"{label} i protokollet från den {ui.long_date(row.meeting_on)}",
             url_for("disclosure.show", day=row.meeting_on),
             note="Markeringen tar inte bort det som redan är publicerat.",
             state="Pröva om den ska maskas",
             kind="warning",
         )
-        for row in queries.newest(session, clock.today())
-        for one in row.data["paragrafer"]
-        if one["dnr"] == case.number and clock.local_date(row.published_at) <= marked_on
-        if not domain.MASK.fullmatch(one["rubrik"])  # the whole § is masked already
+        for row, label in queries.list_telling_of(session, case.number, clock.today())
+        if clock.local_date(row.published_at) <= marked_on
     )
     return CasePanel("Publicerat på webben", links)
 

@@ -9,6 +9,7 @@ from sqlalchemy import update
 from sqlalchemy.orm import Session
 
 from app.funding.initiatives import queries as initiatives
+from app.funding.payments.domain import refuse_personal_numbers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
@@ -47,6 +48,7 @@ def create(
     questions: Iterable[AskedQuestion],
 ) -> Survey:
     """Make a draft that has no links yet; raises ``survey.twice``."""
+    refuse_personal_numbers(title=title)
     if queries.named(session, year, title):
         raise DomainError("survey.twice", field="title")
     made = Survey(year=year, title=title, group_list=[asdict(one) for one in groups])
@@ -94,6 +96,7 @@ def describe(
 ) -> None:
     """Change what is said about a survey; raises ``survey.twice``, ``.published``, a conflict."""
     lock(session, survey)
+    refuse_personal_numbers(title=title, intro=intro)
     if queries.named(session, year, title) not in {None, survey}:
         raise DomainError("survey.twice", field="title")
     values = {"year": year, "title": title, "intro": intro, "last_day": last_day}
@@ -128,12 +131,13 @@ def invite(
     lock(session, survey)
     if not domain.questions_to(group, survey.questions):
         raise DomainError("survey.group_unasked", field="group")
+    refuse_personal_numbers(name=name)
     if initiative_id:
         name = initiatives.initiative(session, initiative_id).name
     if any((one.group, one.name) == (group, name) for one in survey.invitations):
         raise DomainError("survey.link_twice")
     link = add_link(survey, group, initiative_id, name)
-    link.asked = asked
+    link.asked = link.asked_by_office = asked
     if survey.state is not SurveyState.DRAFT:
         _lay_out(link)
     note(session, actor, survey, "invited", f"lade till länken {link.label}")
@@ -167,8 +171,16 @@ def remove_link(session: Session, *, actor: Actor, link: SurveyInvitation) -> No
 
 
 def set_asked(session: Session, *, actor: Actor, link: SurveyInvitation, asked: int | None) -> None:
-    """Say how many were asked by a link; raises ``survey.published``."""
+    """Say how many were asked by a link. Only the office's number moves the link's ceiling.
+
+    Raises:
+        DomainError: ``survey.published``; ``survey.over_ceiling`` on ``asked``.
+    """
     lock(session, link.survey)
+    if actor.may(domain.HANDLE_SURVEYS):
+        link.asked_by_office = asked
+    elif asked and asked > link.max_web_answers:
+        raise DomainError("survey.over_ceiling", field="asked", most=link.max_web_answers)
     if asked != link.asked:
         before, link.asked = link.asked, asked
         told = f"angav {'inget antal' if asked is None else asked} tillfrågade: {link.label}"
