@@ -17,6 +17,8 @@ from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Role
 from app.kernel.database.audit_log import AuditEntry
 
+_Row = Row[*tuple[Any, ...]]
+
 SEAT_ACTIONS = ("association.add_seat", "association.edit_seat")
 # Whoever types the address of a person without a login decides where its first link goes.
 _ADDRESS_ACTIONS = ("accounts.create_person", "accounts.edit_person")
@@ -61,7 +63,7 @@ def get_person_id(subject: object) -> int | None:
     return subject.id if isinstance(subject, Person) else None
 
 
-def _list_logins(session: Session) -> list[Row[Any]]:
+def _list_logins(session: Session) -> list[_Row]:
     confirmer, earlier = aliased(Person), aliased(ApproverConfirmation)
     latest = select(func.max(earlier.id)).where(earlier.person_id == Person.id).scalar_subquery()
     rows = session.execute(
@@ -87,7 +89,7 @@ def _list_logins(session: Session) -> list[Row[Any]]:
     return list({row.person_id: row for row in rows}.values())  # each one's earliest seat
 
 
-def _list_handling(session: Session, person_ids: Sequence[int]) -> Sequence[Row[Any]]:
+def _list_handling(session: Session, person_ids: Sequence[int]) -> Sequence[_Row]:
     """Return the log's entries in which somebody handled one of these people or their seats."""
     entries = select(
         AuditEntry.id,
@@ -110,8 +112,8 @@ def _list_handling(session: Session, person_ids: Sequence[int]) -> Sequence[Row[
     return session.execute(about_people.union_all(about_seats)).all()
 
 
-def _build_approver(login: Row[Any], entries: Sequence[Row[Any]]) -> Approver:
-    def counts(entry: Row[Any]) -> bool:
+def _build_approver(login: _Row, entries: Sequence[_Row]) -> Approver:
+    def counts(entry: _Row) -> bool:
         if login.confirmed_at is not None:  # a new term of office does not change who it is
             return entry.action in HELP_OR_INVITATION and entry.id > login.last_entry_id
         return entry.action not in _ADDRESS_ACTIONS or bool(entry.at <= login.created_at)

@@ -36,14 +36,6 @@ def writes(session: Session, actor: Actor, found: Initiative) -> bool:
     return actor.may(WRITE_REQUEST, reports.writers(session, found))
 
 
-def approves(session: Session, actor: Actor) -> bool:
-    """Say whether somebody is of the office, or presides over the board itself."""
-    return actor.may(HANDLE_MONEY) or (
-        actor.may(APPROVE_REQUEST)
-        and any(one.person_id == actor.person_id for one in queries.presidium(session))
-    )
-
-
 def places(grants: Iterable[Application]) -> dict[int, str]:
     """Return where this reader reads the § about each application, by its id."""
     cited = {one.id: one.decision_cited for one in grants}

@@ -249,7 +249,7 @@ def strike(initiative_id: int, kind: str, entry_id: int) -> ViewResponse:
     row = queries.strikable(session, found).get((kind, entry_id))
     if row is None:
         raise NotFound("Posten finns inte, eller är redan struken.")
-    if isinstance(row, Payment) and row.doubted_by_id and routes.approves(session, actor):
+    if isinstance(row, Payment) and row.doubted_by_id and actor.may(APPROVE_REQUEST):
         return _confirm(found, row)
     if not actor.may(HANDLE_MONEY):
         abort(403)

@@ -108,7 +108,7 @@ def _was_mine(row: PaymentRequest) -> bool:
 def _is_closed(row: PaymentRequest) -> bool:
     """Say whether its texts are secret to one who has no part in it, nor the register (rule O3)."""
     session, actor = db.session(), require_actor()
-    judges = row.state in domain.NEXT_STEP and routes.approves(session, actor)
+    judges = row.state in domain.NEXT_STEP and actor.may(domain.APPROVE_REQUEST)
     own = routes.writes(session, actor, row.initiative) or _was_mine(row)
     return not (judges or own or actor.may(READ_REGISTER)) and queries.is_marked(session, row)
 
@@ -223,7 +223,7 @@ def _permitted(row: PaymentRequest) -> set[RequestEvent]:
     found: set[RequestEvent] = set()
     if routes.writes(session, actor, row.initiative):
         found |= {_E.SEND, _E.WITHDRAW}
-    if routes.approves(session, actor):
+    if actor.may(domain.APPROVE_REQUEST):
         found |= {_E.CHECK, _E.APPROVE, _E.RETURN, _E.REFUSE, _E.STOP}
     if actor.may(domain.HANDLE_MONEY):
         found |= {_E.PAY, _E.UNPAY}
