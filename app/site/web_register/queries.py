@@ -8,6 +8,8 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.register.models import Case, Record
 from app.funding.applications.models import Application
+from app.funding.figures.domain.secrecy import mask_names
+from app.funding.initiatives.queries import list_secret_names
 from app.kernel.database import db
 from app.site.web_register.domain import PublicRow, RegisterRow, to_public_row
 
@@ -51,4 +53,6 @@ def list_member_names(session: Session) -> frozenset[str]:
 def list_public_rows(session: Session, year: int) -> list[PublicRow]:
     """Return all that the public page and the exported list get to know."""
     members = list_member_names(session)
-    return [to_public_row(row, members) for row in list_rows(session, year)]
+    rows = [to_public_row(row, members) for row in list_rows(session, year)]
+    names = list_secret_names(session)  # a record in another case may name one (rule O3)
+    return [row._replace(content=mask_names(row.content, names)) for row in rows]

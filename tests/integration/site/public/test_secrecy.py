@@ -16,6 +16,8 @@ from sqlalchemy.orm import Session
 from werkzeug.exceptions import HTTPException
 
 from app.association.accounts.models import User
+from app.association.register import services as register
+from app.association.register.domain import Confidentiality
 from app.decisions.public_minutes import services as public_minutes
 from app.decisions.public_minutes.domain import mark_of
 from app.funding.calls import services as calls
@@ -28,6 +30,7 @@ from app.reporting.goals import services as goals
 from app.reporting.indicators import services as indicators
 from app.reporting.surveys import services as surveys
 from app.reporting.surveys.services import designing
+from app.site.web_register import queries as web_register
 from tests.factories import reports, year_documents
 from tests.factories.surveys import drafted
 from tests.support import people
@@ -221,3 +224,18 @@ def test_a_personnummer_is_refused_in_the_public_texts_of_calls_and_surveys(db_s
         with pytest.raises(DomainError, match="personal_number") as refusal:
             act(db_session, actor=director)
         assert refusal.value.field == field
+
+
+def test_the_web_register_masks_a_secret_name_in_another_cases_record(db_session, director):
+    initiative = reports.create_initiative(db_session, director, NAME)
+    other = register.open_case(db_session, actor=director, heading="Konferens")
+    record = register.register_record(
+        db_session, actor=director, case_id=other.id, content=f"Inbjudan till {NAME}"
+    )
+    record.is_public = True
+    secret = Confidentiality("26 kap. 1 § OSL", "Förbundet", date(2017, 2, 15))
+
+    register.mark_case(db_session, actor=director, case_id=initiative.case_id, mark=secret)
+
+    contents = {row.content for row in web_register.list_public_rows(db_session, 2017)}
+    assert contents - {""} == {f"Inbjudan till {UNNAMED}"}
