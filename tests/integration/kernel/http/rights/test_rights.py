@@ -17,9 +17,14 @@ from app.kernel.core.actor import is_signed_in, permission
 from app.kernel.database import db
 from app.kernel.http.authz import current_actor
 from tests.conftest import prepare, settings_for
-from tests.integration.rights import objects
-from tests.integration.rights.people import INVOLVED, STRANGERS, add_strangers, find_user
-from tests.integration.rights.test_missing_objects import invent_address
+from tests.integration.kernel.http.rights import objects
+from tests.integration.kernel.http.rights.people import (
+    INVOLVED,
+    STRANGERS,
+    add_strangers,
+    find_user,
+)
+from tests.integration.kernel.http.rights.test_missing_objects import invent_address
 from tests.support import demonstration
 from tests.support.people import sign_in
 
@@ -28,6 +33,7 @@ LOGIN, FORBIDDEN, MISSING = 401, 403, 404
 TABLE = tomllib.loads((Path(__file__).parent / "table.toml").read_text())
 # No object here reaches these routes, so a refusal must come before the object is looked for.
 WITHOUT_OBJECT = set(TABLE.pop("without_object")["routes"].split())
+CLOSED_BY_MARK = TABLE.pop("closed_by_mark")
 
 
 def read_table():
@@ -88,6 +94,20 @@ class Trial:
             self.snapshot.backup(self.connection)
             self.version = self._read_version()
         return LOGIN if is_login else response.status_code
+
+    def mark_every_case(self):
+        self.connection.execute(
+            "UPDATE case_file SET confidentiality_provision = '28 kap. 12 § OSL', "
+            "confidentiality_authority = 'Förbundet', confidentiality_marked_on = '2026-12-26'"
+        )
+        self.connection.commit()
+        self.connection.backup(self.snapshot)
+
+    def list_readers(self, endpoint, people):
+        def reads(who):
+            return any(self.ask(who, "GET", path, None) == 200 for path in self.addresses[endpoint])
+
+        return set(filter(reads, people))
 
     def find_faults(self, endpoint, method, rule):
         words = self.words.get((endpoint, method)) or self.words[endpoint, ""]
@@ -150,6 +170,13 @@ def test_every_route_lets_in_those_of_the_table_and_nobody_else(trial, monkeypat
     routes = list_routes(trial.app)
     faults = [fault for key, rule in routes.items() for fault in trial.find_faults(*key, rule)]
     assert faults == [], "\n".join(faults)
+
+    trial.mark_every_case()
+    people = {"administrator", "auditor", "owner", "substitute", "another applicant"}
+    for endpoint in CLOSED_BY_MARK["routes"].split():
+        assert trial.list_readers(endpoint, people) == {"administrator", "auditor", "owner"}, (
+            endpoint
+        )
 
     # The same test finds a route that is opened too far, and an object that is not checked.
     key = "registry.close_case", "POST"

@@ -21,7 +21,7 @@ from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.services import writing
 from app.site.imports.services import drafting as moving
 from tests.browser import samples
-from tests.integration.rights.people import find_user
+from tests.integration.kernel.http.rights.people import find_user
 from tests.support.people import actor_of
 
 MOST = 10  # addresses of one route
