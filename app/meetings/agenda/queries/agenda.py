@@ -34,7 +34,11 @@ EVENTS_OF_ITEM = 50
 
 def annexes(session: Session, meeting_id: int) -> tuple[AnnexRow, ...]:
     """Return the meeting's annexes by number."""
-    return tuple(db.fetch_all(session, AnnexRow, _annexes(meeting_id=meeting_id)))
+    return db.memoize(
+        session,
+        f"annexes {meeting_id}",
+        lambda: tuple(db.fetch_all(session, AnnexRow, _annexes(meeting_id=meeting_id))),
+    )
 
 
 @prepared
