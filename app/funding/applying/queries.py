@@ -262,6 +262,15 @@ def find_open_invitation(session: Session, token_hash: str) -> ColleagueInvitati
     return session.scalar(statement.where(_is_open_invitation()).with_for_update())
 
 
+def find_joined_application_id(session: Session, token_hash: str) -> int | None:
+    """Return where an accepted invitation leads, for somebody who opens its e-mail again."""
+    return session.scalar(
+        select(ColleagueInvitation.application_id).filter_by(
+            token_hash=token_hash, state=InvitationState.ACCEPTED
+        )
+    )
+
+
 def list_recent_inviters(session: Session) -> Sequence[int]:
     """Return the sender's person id of every invitation that counts towards the daily limits."""
     is_recent = ColleagueInvitation.created_at > clock.now() - invitations.WINDOW

@@ -5,15 +5,17 @@ from urllib.parse import urlsplit
 from flask import Blueprint, Response, redirect, render_template, request, url_for
 
 from app.association.accounts import queries as accounts
+from app.association.accounts.domain import hash_token
 from app.funding.applications.domain import PART_WORDS
 from app.funding.applications.routes import see_page
+from app.funding.applying import queries
 from app.funding.applying.forms import OwnNameForm
 from app.funding.applying.services import invitations
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, current_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.http.web import GET_POST, ViewResponse
+from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
 
 pages = Blueprint("application_invitation", __name__, url_prefix=invitations.PATH)
 
@@ -33,6 +35,9 @@ def answer(token: str) -> ViewResponse:
     try:
         invitation = invitations.get_open_invitation(db.session(), token)
     except DomainError as error:
+        joined_id = queries.find_joined_application_id(db.session(), hash_token(token))
+        if joined_id is not None and request.method == "GET":
+            return redirect_to("applications.workspace", application_id=joined_id)
         return render_template(
             "funding/applying/invitation_lapsed.html", reason=format_error(error)
         ), 410

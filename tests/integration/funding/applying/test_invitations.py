@@ -73,6 +73,7 @@ def test_a_newcomer_exists_only_after_accepting(db_session, application, invite,
     joined = queries.collaborators(db_session, application.id)[-1]
     assert (joined.person.name, joined.part) == ("Arvid Tornberg", WriterPart.COMMENT)
     assert joined.person.self_registered
+    assert arvid.get(link).location == f"/ansokningar/{application.id}"
     assert new_client().post(link, data=NEW_LOGIN).status_code == 410
 
 

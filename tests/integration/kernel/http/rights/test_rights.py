@@ -172,11 +172,9 @@ def test_every_route_lets_in_those_of_the_table_and_nobody_else(trial, monkeypat
     assert faults == [], "\n".join(faults)
 
     trial.mark_every_case()
-    people = {"administrator", "auditor", "owner", "substitute", "another applicant"}
+    readers, others = {"administrator", "auditor", "owner"}, {"substitute", "another applicant"}
     for endpoint in CLOSED_BY_MARK["routes"].split():
-        assert trial.list_readers(endpoint, people) == {"administrator", "auditor", "owner"}, (
-            endpoint
-        )
+        assert trial.list_readers(endpoint, readers | others) == readers, endpoint
 
     # The same test finds a route that is opened too far, and an object that is not checked.
     key = "registry.close_case", "POST"
