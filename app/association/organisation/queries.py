@@ -238,6 +238,12 @@ def office_at(session: Session, day: date) -> list[SeatRow]:
     return _rows(session, Seat.role.in_(sorted(OFFICE_ROLES)), _valid(day))
 
 
+def list_coming_starts(session: Session, day: date) -> Sequence[date]:
+    """Return the later days on which a seat begins, the latest first."""
+    starts = select(Seat.valid_from).where(Seat.valid_from > day).distinct()
+    return session.scalars(starts.order_by(Seat.valid_from.desc())).all()
+
+
 def all_seats_at(session: Session, day: date) -> list[SeatRow]:
     """Return every seat that is valid on a day, in bodies and outside them."""
     return _rows(session, _valid(day))

@@ -11,8 +11,8 @@ from app.kernel.core.actor import Role
 class Approver:
     """Somebody with a login and a seat at the office or in the board's presidium.
 
-    ``handled_by`` holds the names, by person id, of the others who have given out or changed the
-    login since it was last confirmed. Any of them could be the one who uses it.
+    ``handled_by`` holds the names, by person id, of those who have given out or changed the login
+    since it was last confirmed. ``possible_users`` are the person ids of all who could be using it.
     """
 
     person_id: int
@@ -24,16 +24,26 @@ class Approver:
     last_entry_id: int  # of the log, about the handling
     confirmed_on: date | None = None
     confirmed_by: str = ""
+    possible_users: frozenset[int] = frozenset()
 
     @property
     def is_established(self) -> bool:
         return not self.handled_by
 
 
+def is_traceable(candidate: Approver, approvers: Collection[Approver]) -> bool:
+    """Say whether only established approvers have handled the login.
+
+    Otherwise a handler's login may itself be somebody's second one, and then anybody who gives out
+    seats and logins could be behind it.
+    """
+    return candidate.handled_by.keys() <= {row.person_id for row in approvers if row.is_established}
+
+
 def list_confirmers(
     candidate: Approver, approvers: Collection[Approver], ever_confirmed: Collection[int], day: date
 ) -> list[Approver]:
-    """Return the established approvers who have not handled the candidate's login.
+    """Return the established approvers who cannot be using the candidate's login.
 
     A new association has only its first approver, who may then confirm one whom she invited.
     """
@@ -42,7 +52,7 @@ def list_confirmers(
     established = [row for row in approvers if row.is_established and row.seated_from <= day]
     if len(established) == 1 and set(ever_confirmed) <= {established[0].person_id}:
         return established
-    return [row for row in established if row.person_id not in candidate.handled_by]
+    return [row for row in established if row.person_id not in candidate.possible_users]
 
 
 MESSAGES = {

@@ -32,7 +32,7 @@ def queue_waiting(
     approvers: Sequence[Approver],
     confirmers: Sequence[Approver],
 ) -> None:
-    who = " eller ".join(row.name for row in confirmers) or "den som sköter driften"
+    who = join_words((row.name for row in confirmers), "eller") or "den som sköter driften"
     text = (
         f"{join_words(candidate.handled_by.values())} har lämnat ut eller ändrat inloggningen för "
         f"{candidate.name} ({candidate.email}). Den kan inte användas för att granska eller "

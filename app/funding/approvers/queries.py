@@ -2,16 +2,17 @@
 
 from collections import defaultdict
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 from typing import Any
 
 from sqlalchemy import Row, and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
-from app.association.accounts.domain import HELP_OR_INVITATION
+from app.association.accounts.domain import HELP_ACTIONS, HELP_OR_INVITATION
 from app.association.accounts.models import Person, User
 from app.association.organisation.domain import BodyKind
-from app.association.organisation.models import Body, Seat
-from app.funding.approvers.domain import Approver, list_confirmers
+from app.association.organisation.models import Association, Body, Seat
+from app.funding.approvers.domain import Approver, is_traceable, list_confirmers
 from app.funding.approvers.models import ApproverConfirmation
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Role
@@ -20,6 +21,7 @@ from app.kernel.database.audit_log import AuditEntry
 _Row = Row[*tuple[Any, ...]]
 
 SEAT_ACTIONS = ("association.add_seat", "association.edit_seat")
+_SET_UP = "association.set_up"  # counts as the confirmation of whoever did it
 # Whoever types the address of a person without a login decides where its first link goes.
 _ADDRESS_ACTIONS = ("accounts.create_person", "accounts.edit_person")
 
@@ -38,13 +40,26 @@ def list_approvers(session: Session) -> list[Approver]:
     entries = defaultdict(list)
     for entry in _list_handling(session, [row.person_id for row in rows]) if rows else ():
         entries[entry.person_id].append(entry)
-    return [_build_approver(row, entries[row.person_id]) for row in rows]
+    approvers = [_build_approver(row, entries[row.person_id]) for row in rows]
+    return [
+        row
+        if is_traceable(row, approvers)
+        else replace(row, possible_users=row.possible_users | _find_managers(session))
+        for row in approvers
+    ]
 
 
-def find_unconfirmed(session: Session) -> dict[int, set[int]]:
-    """Return who has handled each unconfirmed approver's login, both by person id."""
+def _find_managers(session: Session) -> frozenset[int]:
+    """Return the person ids of all who have ever given a seat or reset a login."""
+    statement = select(User.person_id).join(AuditEntry, AuditEntry.user_id == User.id).distinct()
+    actions = (*SEAT_ACTIONS, *HELP_ACTIONS)
+    return frozenset(session.scalars(statement.where(AuditEntry.action.in_(actions))))
+
+
+def find_unconfirmed(session: Session) -> dict[int, frozenset[int]]:
+    """Return who could be using each unconfirmed approver's login, both by person id."""
     waiting = (row for row in list_approvers(session) if not row.is_established)
-    return {row.person_id: set(row.handled_by) for row in waiting}
+    return {row.person_id: row.possible_users for row in waiting}
 
 
 def find_confirmers(session: Session, approvers: Collection[Approver]) -> dict[int, list[Approver]]:
@@ -107,18 +122,29 @@ def _list_handling(session: Session, person_ids: Sequence[int]) -> Sequence[_Row
         entries.add_columns(Seat.person_id)
         .join(Seat, Seat.id == AuditEntry.subject_id)
         .where(AuditEntry.subject_type == Seat.__tablename__, AuditEntry.action.in_(SEAT_ACTIONS))
-        .where(Seat.person_id.in_(person_ids), _APPROVING_SEAT)
+        .where(Seat.person_id.in_(person_ids))
     )
-    return session.execute(about_people.union_all(about_seats)).all()
+    set_up = entries.add_columns(User.person_id).where(
+        AuditEntry.subject_type == Association.__tablename__, AuditEntry.action == _SET_UP
+    )
+    return session.execute(about_people.union_all(about_seats, set_up)).all()
 
 
 def _build_approver(login: _Row, entries: Sequence[_Row]) -> Approver:
-    def counts(entry: _Row) -> bool:
-        if login.confirmed_at is not None:  # a new term of office does not change who it is
-            return entry.action in HELP_OR_INVITATION and entry.id > login.last_entry_id
-        return entry.action not in _ADDRESS_ACTIONS or bool(entry.at <= login.created_at)
+    confirmed_through = login.last_entry_id
+    if confirmed_through is None:
+        confirmed_through = next((row.id for row in entries if row.action == _SET_UP), None)
 
-    handling = [row for row in entries if row.handler_id != login.person_id and counts(row)]
+    def counts(entry: _Row) -> bool:
+        if entry.action in SEAT_ACTIONS:  # a new term of office does not change who it is
+            return confirmed_through is None
+        if entry.handler_id == login.person_id:
+            return False
+        if confirmed_through is not None:
+            return entry.action in HELP_OR_INVITATION and entry.id > confirmed_through
+        return entry.action in HELP_OR_INVITATION or bool(entry.at <= login.created_at)
+
+    handling = list(filter(counts, entries))
     return Approver(
         person_id=login.person_id,
         name=login.name,
@@ -129,4 +155,5 @@ def _build_approver(login: _Row, entries: Sequence[_Row]) -> Approver:
         last_entry_id=max((row.id for row in entries), default=0),
         confirmed_on=login.confirmed_at and clock.local_date(login.confirmed_at),
         confirmed_by=login.confirmed_by or "",
+        possible_users=frozenset(row.handler_id for row in handling),
     )

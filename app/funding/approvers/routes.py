@@ -8,10 +8,12 @@ from app.association.accounts.services.strong import confirm_strongly
 from app.association.organisation.domain import ROLE_WORDS
 from app.funding.approvers import notifications, queries, services
 from app.funding.approvers.forms import ConfirmationForm
+from app.kernel.core import clock
 from app.kernel.core.actor import Role, has_role, is_auditor, is_board, is_office, permission
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
+from app.kernel.text.swedish import join_words
 
 pages = Blueprint("approvers", __name__, url_prefix=notifications.PATH)
 
@@ -31,6 +33,8 @@ def index() -> ViewResponse:
         approvers=approvers,
         confirmers=queries.find_confirmers(db.session(), approvers),
         role_words=ROLE_WORDS,
+        join_words=join_words,
+        today=clock.today(),
         own_id=require_actor().person_id,
     )
 

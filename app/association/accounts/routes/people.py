@@ -1,6 +1,5 @@
 """The register of people, kept by the office."""
 
-from datetime import timedelta
 from typing import Any
 
 from flask import flash, render_template, request, url_for
@@ -20,7 +19,6 @@ from app.kernel.http.rate_limits import client_network
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 
 _PEOPLE = "/forbundet/personer"
-_SOON = timedelta(days=90)  # in which a new board may take over
 _PERSON = f"{_PEOPLE}/<int:person_id>"
 
 
@@ -115,7 +113,9 @@ def invite(person_id: int) -> ViewResponse:
 def invite_all() -> ViewResponse:
     """Invite everybody who has an assignment, or soon will, and cannot log in."""
     session, day = db.session(), clock.today()
-    words = organisation.assignments(session, day + _SOON) | organisation.assignments(session, day)
+    words: dict[int, list[str]] = {}
+    for first_day in (*organisation.list_coming_starts(session, day), day):
+        words |= organisation.assignments(session, first_day)
     without = {LoginState.NONE: "", LoginState.INVITED: ", har redan fått en inbjudan"}
     found = [one for one in queries.people(session) if one.id in words and one.login in without]
     reached = [one for one in found if one.email]

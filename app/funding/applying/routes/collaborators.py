@@ -109,9 +109,10 @@ def collaborator_remove(application: Application, _: Access, person_id: int) -> 
     if form.run_on_submit(
         services.remove_collaborator, application_id=application.id, person_id=person_id
     ):
-        flash(f"{person.name} arbetar inte längre med ansökan.", "success")
         if leaves:
+            flash("Du har lämnat ansökan.", "success")
             return redirect_to("applications.index")
+        flash(f"{person.name} arbetar inte längre med ansökan.", "success")
         return application_routes.see_page("applications.collaborators", application.id)
     page = "funding/applying/collaborator_remove.html"
     return form.render(page, application=application, person=person, leaves=leaves)

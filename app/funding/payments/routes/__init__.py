@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import CasePanel
 from app.association.register.services import places_of
+from app.funding.approvers.queries import find_confirmers, list_approvers
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativePanel, owner
 from app.funding.payments import domain, queries
@@ -117,12 +118,24 @@ def _squared(session: Session, found: Initiative) -> bool:
     return not (unpaid or queries.claims(session, found) or queries.account(session, found).left)
 
 
+def _find_approver_task(session: Session, actor: Actor, request_name: str) -> Task | None:
+    """Say what this reader can do about a request that nobody can check or approve."""
+    approvers = list_approvers(session)
+    confirmers = find_confirmers(session, approvers)
+    for candidate in approvers:
+        if any(row.person_id == actor.person_id for row in confirmers.get(candidate.person_id, ())):
+            href = url_for("approvers.confirm", person_id=candidate.person_id)
+            return Task(f"Bekräfta {candidate.name} som attestant för {request_name}", href)
+    task = Task(f"Ordna en attestant till för {request_name}", url_for("approvers.index"))
+    return task if actor.may(HANDLE_MONEY) else None
+
+
 def _of_request(session: Session, actor: Actor, row: PaymentRequest) -> Task | None:
     name = f"rekvisition {row.number} för {row.initiative.name}"
     if row.payment is None:
         in_turn = queries.in_turn(session, row)
         if not in_turn:
-            return Task(f"Ordna en attestant till för {name}", url_for("approvers.index"))
+            return _find_approver_task(session, actor, name)
         asked = any(one.person_id == actor.person_id for one in in_turn)
         if not asked or queries.awaited_reports(session, row.initiative):
             return None

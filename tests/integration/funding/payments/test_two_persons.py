@@ -12,6 +12,8 @@ from app.association.accounts import services as accounts
 from app.association.accounts.models import Totp
 from app.association.accounts.services import PersonFacts, factors
 from app.association.organisation import services as organisation
+from app.association.organisation.models import Seat
+from app.association.organisation.queries import every_seat_of
 from app.funding.approvers import queries
 from app.funding.payments.domain import Asked, RequestState
 from app.funding.payments.services import requesting
@@ -79,6 +81,22 @@ def test_a_new_login_approves_only_after_a_third_person_has_confirmed_it(desk, g
     assert desk.row.approved_by_id == desk.users[double].person_id
 
 
+def test_a_chain_of_new_logins_is_confirmed_by_the_presidium_only(desk, give_login):
+    second = give_login(give_login(desk.clerk), "tva@annat.example")
+    assert [confirm(desk, browser, second) for browser in (desk.clerk, desk.chair)] == [403, 303]
+
+
+def test_a_login_cannot_shed_its_giver_by_changing_seats(desk, give_login):
+    double = give_login(desk.clerk)
+    actor = desk.actors[double]
+    (given,) = every_seat_of(desk.session, actor.person_id)
+    own = organisation.SeatValues(actor.person_id, Role.DIRECTOR, date(2017, 1, 1))
+    organisation.add_seat(desk.session, actor=actor, values=own)
+    desk.session.delete(desk.session.get_one(Seat, given.id))
+    possible_users = queries.find_unconfirmed(desk.session)[actor.person_id]
+    assert possible_users == {actor.person_id, desk.world.administrator.person_id}
+
+
 def test_a_new_login_does_not_check_for_its_giver_to_approve(desk, give_login):
     type_new_account(desk, desk.owner)
     assert desk.step(give_login(desk.clerk), "check", confirmed="y").status_code == 422
@@ -138,3 +156,15 @@ def test_approval_takes_a_second_factor_and_leads_to_adding_one(desk):
     for wrong in ({"code": ""}, {"code": "000000"}, {"password": "fel lösenord"}):
         assert desk.step(desk.director, "approve", **wrong).status_code == 422
     assert desk.row.state is RequestState.CHECKED
+
+
+def test_whoever_set_up_the_association_is_its_first_approver(db_session):
+    organisation.set_up(
+        db_session,
+        facts=organisation.AssociationFacts("Förbundet", "222000-1933", "Älvby"),
+        members=[],
+        board_name="Styrelsen",
+        director=PersonFacts("Ebba", "Ek", "ebba@example.org"),
+        password=PASSWORD,
+    )
+    assert [row.is_established for row in queries.list_approvers(db_session)] == [True]
