@@ -13,7 +13,6 @@ from app.association.register.domain import RecordDirection
 from app.documents.files import services as files
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
-from app.documents.screening.services.scanning import scan_file, scan_stored_file
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
@@ -36,6 +35,9 @@ def list_files(record: Record) -> list[FileVersion]:
 
 def list_findings(record: Record) -> list[SensitiveFinding]:
     """Return a record's secrecy marks, and what its files hold that may have to stay inside."""
+    # Imported late: it loads the PDF libraries, which a web process seldom needs.
+    from app.documents.screening.services.scanning import scan_stored_file  # noqa: PLC0415
+
     where = f"Handling {record.number}"
     provision = record.confidentiality_provision or record.case.confidentiality_provision
     findings = list(sensitive.secrecy_findings(provision, place=f"record:{record.id}", where=where))
@@ -113,6 +115,8 @@ def _scan_email(
     request: RecordRequest, answer: Answer, given: Sequence[Record], uploads: Sequence[Upload]
 ) -> Iterator[SensitiveFinding]:
     """Yield findings whose approval holds for this request and this address only."""
+    from app.documents.screening.services.scanning import scan_file  # noqa: PLC0415 -- as above
+
     findings = [finding for record in given for finding in list_findings(record)]
     findings += sensitive.scan_text(answer.message, place="message", where="Meddelandet")
     for number, upload in enumerate(uploads, start=1):

@@ -263,7 +263,7 @@ def test_the_auditor_reads_everything_and_changes_nothing(
     assert answer.status_code == 200
     assert "Lägg till" not in answer.words
     assert "Spara" not in answer.words
-    assert client.post("/forbundet/installningar", data={"summons_days": "1"}).status_code == 200
+    assert client.post("/forbundet/installningar", data={"summons_days": "1"}).status_code == 403
 
 
 @pytest.mark.parametrize("who", ["chair", "group"])

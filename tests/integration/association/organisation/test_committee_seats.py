@@ -8,12 +8,13 @@ import pytest
 
 from app.association.organisation import queries
 from app.association.organisation.domain import BodyKind
+from app.association.organisation.queries import seats_of_person
 from app.funding.payments.domain import APPROVE_REQUEST, READ_EVIDENCE
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Actor, Role
 from app.reporting.annual_report.domain import SIGN_DOCUMENT
 from tests.factories import meetings
-from tests.factories.people import create_body, create_seat
+from tests.factories.people import create_body, create_person, create_seat
 
 
 @pytest.fixture
@@ -72,3 +73,12 @@ def test_a_committee_seat_ends_with_the_board_seat_or_the_office_is_asked(
     (stored,) = queries.seats_in(db_session, body_id=committee.id)
     assert stored.valid_to == (date(2017, 2, 28) if ends_too else None)
     assert (task in office.get("/oversikt").text) is not ends_too
+
+
+@pytest.mark.parametrize("role", [Role.CHAIR, Role.VICE_CHAIR, Role.SUBSTITUTE])
+def test_every_seat_in_a_preparatory_group_is_that_of_a_member(db_session, world, role):
+    person = create_person(db_session)
+    create_seat(db_session, person, role, world.group)
+    assert seats_of_person(db_session, person.id, date(2017, 2, 15)) == {
+        (Role.MEMBER, world.group.id)
+    }

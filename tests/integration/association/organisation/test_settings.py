@@ -58,6 +58,7 @@ class TestSettings:
             "decision_first",
             "per_capsulam",
             "papers_by_link",
+            "register_on_web",
         }
         assert "6 kap. 35 § kommunallagen" in page.words
         client.post("/forbundet/installningar", data=page.form())

@@ -37,7 +37,7 @@ WAY = {
     (OpinionState.OPEN, OpinionEvent.SEND): OpinionState.SENT,
     (OpinionState.OPEN, OpinionEvent.RECUSE): OpinionState.RECUSED,
 }
-MAY_GIVE = {Role.MEMBER, Role.CHAIR, Role.VICE_CHAIR, Role.SUBSTITUTE}
+MAY_GIVE = {Role.MEMBER}  # which every seat in a group is loaded as
 
 
 def sent(stance: Stance, ore: int | None = None) -> Voice:
