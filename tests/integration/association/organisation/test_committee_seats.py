@@ -78,7 +78,7 @@ def test_a_committee_seat_ends_with_the_board_seat_or_the_office_is_asked(
 @pytest.mark.parametrize("role", [Role.CHAIR, Role.VICE_CHAIR, Role.SUBSTITUTE])
 def test_every_seat_in_a_preparatory_group_is_that_of_a_member(db_session, world, role):
     person = create_person(db_session)
-    create_seat(db_session, person, role, world.group)
+    create_seat(db_session, person, role, body=world.group)
     assert seats_of_person(db_session, person.id, date(2017, 2, 15)) == {
         (Role.MEMBER, world.group.id)
     }
