@@ -332,7 +332,7 @@ def remarks(sources: Sources, found: Sequence[Area]) -> list[tuple[GoalArea | No
     names = list_secret_names(sources.session)
     secret = prose.Remark(f"{secrecy.NAMED_IN_PROSE} Namnet skrivs inte ut.", stops=False)
     return [
-        *((area, one) for area, text in texts for one in prose.remarks(text, known)),
+        *((area, remark) for area, text in texts for remark in prose.remarks(text, known)),
         *((area, secret) for area, text in texts if secrecy.find_names([text], names)),
     ]
 
@@ -392,8 +392,8 @@ def find_public_paper(session: Session, year: int, document: GoalDocument) -> Wh
 
 def chapters(session: Session, year: int, document: GoalDocument) -> list[Chapter]:
     """Return a document as an annex wants it; nothing for a year without goals."""
-    found = find_public_paper(session, year, document)
-    return list(found.chapters) if found else []
+    public_paper = find_public_paper(session, year, document)
+    return list(public_paper.chapters) if public_paper else []
 
 
 def is_outdated(session: Session, found: GoalYear) -> bool:

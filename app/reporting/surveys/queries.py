@@ -41,8 +41,8 @@ def named(session: Session, year: int, title: str) -> Survey | None:
 
 def last_asked(session: Session, key: str, before: int) -> int | None:
     """Return the latest year before another that has a question with this key."""
-    asked = select(func.max(Survey.year)).join(Survey.question_rows)
-    return session.scalar(asked.where(SurveyQuestion.key == key, Survey.year < before))
+    statement = select(func.max(Survey.year)).join(Survey.question_rows)
+    return session.scalar(statement.where(SurveyQuestion.key == key, Survey.year < before))
 
 
 def overdue(session: Session) -> Sequence[Survey]:

@@ -335,9 +335,8 @@ def edit_seat(session: Session, *, actor: Actor, seat_id: int, values: SeatValue
 
 
 def move_seat_start(session: Session, *, actor: Actor, seat_id: int, day: date) -> None:
-    seat = queries.one(session, models.Seat, seat_id)
-    values = SeatValues(**{field.name: getattr(seat, field.name) for field in fields(SeatValues)})
-    edit_seat(session, actor=actor, seat_id=seat_id, values=replace(values, valid_from=day))
+    values = db.from_row(SeatValues, queries.one(session, models.Seat, seat_id), valid_from=day)
+    edit_seat(session, actor=actor, seat_id=seat_id, values=values)
 
 
 def _keep_office(session: Session, field: str | None = None) -> None:

@@ -50,15 +50,15 @@ def findings(
 
     ``data`` is what :func:`public_data` gave. A confidential § comes first of its own findings.
     """
-    found = [*_numbers(data), *_confidential(data, marks or {}), *find_names(data, names)]
+    unsorted = [*_numbers(data), *_confidential(data, marks or {}), *find_names(data, names)]
     order = {path: at for at, (path, _) in enumerate(domain.texts(data))}
     return sorted(
-        found,
-        key=lambda one: (
-            -1 if one.passage.place is None else one.passage.place,
-            not one.passage.whole,
-            order.get(one.passage.path, 0),
-            one.passage.start,
+        unsorted,
+        key=lambda finding: (
+            -1 if finding.passage.place is None else finding.passage.place,
+            not finding.passage.whole,
+            order.get(finding.passage.path, 0),
+            finding.passage.start,
         ),
     )
 

@@ -346,12 +346,12 @@ def remove_file(application_id: int, file_id: int) -> ViewResponse:
         raise NotFound
     attached = queries.attachment(db.session(), application_id, file_id)
     if request.method == "POST":
-        told = f"Bilagan ”{attached.title}” är borttagen."
+        message = f"Bilagan ”{attached.title}” är borttagen."
         with db.transaction() as session:
             drafts.remove_file(
                 session, actor=require_actor(), application_id=application_id, file_id=file_id
             )
-        return application_routes.see_page("applications.files", application_id, told)
+        return application_routes.see_page("applications.files", application_id, message)
     return render_template(
         "funding/applying/remove_file.html", application=found, attached=attached
     )

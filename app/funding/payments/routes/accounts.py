@@ -64,9 +64,9 @@ def show(initiative_id: int) -> ViewResponse:
         cutting=cutting,
         places=routes.places([*grants, *cutting]),
         events=[
-            one
-            for one in initiatives.list_events(session, actor, found)
-            if one.action.startswith("economy.")
+            entry
+            for entry in initiatives.list_events(session, actor, found)
+            if entry.action.startswith("economy.")
         ],
         handles=actor.may(HANDLE_MONEY),
         unsettled=found in queries.unsettled(session),
@@ -78,10 +78,10 @@ def show(initiative_id: int) -> ViewResponse:
 def workbook(initiative_id: int) -> ViewResponse:
     """Give the initiative's payments for Excel."""
     session, actor = db.session(), require_actor()
-    found = initiatives.initiative_for(session, actor, initiative_id, READ_MONEY)
-    payments = withhold_notes(session, actor, queries.payments(session, found))
+    initiative = initiatives.initiative_for(session, actor, initiative_id, READ_MONEY)
+    payments = withhold_notes(session, actor, queries.payments(session, initiative))
     content = documents.payments_as_xlsx("Betalningar", payments)
-    return download_xlsx(content, f"Betalningar {clean_filename_part(found.name)}")
+    return download_xlsx(content, f"Betalningar {clean_filename_part(initiative.name)}")
 
 
 def _load(initiative_id: int) -> tuple[Initiative, rules.Account]:

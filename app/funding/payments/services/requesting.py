@@ -107,8 +107,8 @@ def save(
 def _attach(session: Session, actor: Actor, row: PaymentRequest, name: str, content: bytes) -> None:
     media_type = files.validate_upload(name, content)
     domain.refuse_personal_numbers(file=name)
-    if hashlib.sha256(content).hexdigest() not in {one.file_version.sha256 for one in row.files}:
-        kept = files.store_applicant_upload(
+    if hashlib.sha256(content).hexdigest() not in {file.file_version.sha256 for file in row.files}:
+        stored_file = files.store_applicant_upload(
             session,
             actor=actor,
             kind="underlag",
@@ -117,7 +117,7 @@ def _attach(session: Session, actor: Actor, row: PaymentRequest, name: str, cont
             media_type=media_type,
             content=content,
         )
-        row.files.append(RequestFile(file_version=kept))
+        row.files.append(RequestFile(file_version=stored_file))
 
 
 def send(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -> None:

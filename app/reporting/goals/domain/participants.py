@@ -187,12 +187,12 @@ def participants(
         if one.name not in told and domain.total(during, Measure.ENDED, among={one.key})
     ]
     # That none of two women went to work tells how it went for both.
-    few = [one for one in columns if is_small(cells["ended", one], least)]
-    telling += [(row.value, one) for one in few for row in Common]
+    few = [column for column in columns if is_small(cells["ended", column], least)]
+    telling += [(row.value, column) for column in few for row in Common]
     telling += [
-        (row, one)
-        for one in columns
-        if is_unanimous(cells["to_work", one], cells["ended", one], least)
+        (row, column)
+        for column in columns
+        if is_unanimous(cells["to_work", column], cells["ended", column], least)
         for row in ("to_work", *(reason.value for reason in domain.WORK_OR_STUDIES))
     ]
     return Participants(cells, without_small(cells, sums, least, telling), found)

@@ -225,7 +225,9 @@ def _in_order(asks: Sequence[Ask], heap: _Heap) -> list[Ask]:
 
 def _margins(cells: Mapping[_Cell, Share], gone: Collection[Margin]) -> dict[Margin, Share | None]:
     sums = sum_margins(cells).items()
-    return {key: None if key in gone else one for key, one in sums if one.whole or key in gone}
+    return {
+        key: None if key in gone else share for key, share in sums if share.whole or key in gone
+    }
 
 
 def _figure(
