@@ -2,9 +2,11 @@
 
 A word is indexed as written, as its dictionary lemma, and as a stem, because the dictionary lacks
 many compounds and takes "beslutet" for an adjective. The last part of a compound is indexed too.
+Accents are dropped from all keys, but å, ä and ö are letters of their own.
 """
 
 import re
+import unicodedata
 from collections.abc import Iterator
 from functools import cache, lru_cache
 from typing import NamedTuple
@@ -23,9 +25,9 @@ from app.kernel.text.search_terms import (
 
 _TOKEN = re.compile(
     rf"(?P<day>(?<!\d)(?:{DATE_PATTERN})(?!\d))"
-    rf"|(?P<yearly>(?<!\d)\d{{1,2}} (?:{MONTH_PATTERN})[a-z]*\b(?! \d{{4}}))"
-    rf"|(?P<month>(?<!\d )\b(?:{MONTH_PATTERN})[a-z]* \d{{4}}\b)"
-    rf"|(?P<sum>(?<![\d.,/-])(?:{AMOUNT_WITH_UNIT_PATTERN}|\d{{1,3}}(?:[ .]\d{{3}})+(?![\d.])))"
+    rf"|(?P<yearly>(?<!\d)\d{{1,2}} (?:{MONTH_PATTERN})\b(?! \d{{4}}))"
+    rf"|(?P<month>(?<!\d )\b(?:{MONTH_PATTERN}) \d{{4}}\b)"
+    rf"|(?P<sum>(?<![\d.,/-])(?:{AMOUNT_WITH_UNIT_PATTERN}|\d{{1,3}}(?:[ .]\d{{3}})+(?!\.?\d)))"
     r"|(?P<case>(?<!\d)(?<!\d-)(?:19|20)\d\d[-:/](?!20\d\d)\d+)"  # but not a range of years
     r"|(?P<paragraph>§ ?\d+)"
     r"|(?P<number>\d+)"
@@ -34,7 +36,10 @@ _TOKEN = re.compile(
 )
 _ENDING = re.compile(r"(?:[aeo]r(?:na)?|na|en|et|ade|ad|at|a|e)$")
 _GENITIVE = re.compile(r"(?<=[^s])s$")
-_MIN_STEM_LENGTH, _MIN_PART_LENGTH = 4, 4
+_LETTERS = re.compile(r"[^\W\d_]+")
+_MIN_STEM_LENGTH, _MIN_FIRST_PART_LENGTH, _MIN_PART_LENGTH = 4, 2, 4
+# With these a word means something else than its last part: "beslut" is no kind of "slut".
+_PREFIXES = re.compile("an|av|be|bi|de|en|er|för|ge|in|med|mot|om|på|re|sam|upp|ur|ut|van|vid|åt")
 _MAX_TOKEN_LENGTH = 60  # characters; anything longer is not a word
 _SYNONYMS = {  # different lemmas that mean the same to a user who searches
     "ansökning": "ansökan",
@@ -76,7 +81,8 @@ def tokenize(text: str) -> Iterator[WordToken]:
                 )
         else:
             keys = _numeric_keys(kind, token)
-            yield WordToken(*match.span(), keys[:1], keys[1:])
+            months = _LETTERS.findall(token) if kind in {"day", "month", "yearly"} else ()
+            yield WordToken(*match.span(), keys[:1], (*keys[1:], *months))
 
 
 def _numeric_keys(kind: str, token: str) -> tuple[str, ...]:
@@ -115,7 +121,15 @@ def _month_keys(token: str) -> tuple[str, ...]:
 def _word_forms(word: str) -> tuple[str, ...]:
     """The word, its lemma and its stem, without duplicates."""
     lemma = (_dictionary().get_lemma(word, "sv") or word).lower()
-    return tuple(dict.fromkeys((word, _SYNONYMS.get(lemma, lemma), _strip_ending(word))))
+    plain = _drop_accents(word)
+    forms = plain, _drop_accents(_SYNONYMS.get(lemma, lemma)), _strip_ending(plain)
+    return tuple(dict.fromkeys(forms))
+
+
+def _drop_accents(word: str) -> str:
+    return "".join(
+        letter if letter in "åäö" else unicodedata.normalize("NFD", letter)[0] for letter in word
+    )
 
 
 def stem(word: str) -> str:
@@ -134,13 +148,33 @@ def _strip_ending(word: str) -> str:
 
 @lru_cache(maxsize=1 << 16)
 def _last_part_forms(word: str) -> tuple[str, ...]:
-    """The forms of the last part of a compound: for "ungdomsinsatser", those of "insats"."""
-    is_word = _dictionary().is_dictionary_member
-    for start in range(_MIN_PART_LENGTH, len(word) - _MIN_PART_LENGTH + 1):
-        first, last = word[:start], word[start:]
-        if is_word(last, "sv") and (is_word(first, "sv") or is_word(first.removesuffix("s"), "sv")):
-            return _word_forms(last)
-    return ()
+    """The forms of the last part of a compound: for "ungdomsinsatser", those of "insats".
+
+    Every possible division counts, since the dictionary cannot tell which one is meant.
+    """
+    forms = (
+        form
+        for start in range(_MIN_FIRST_PART_LENGTH, len(word) - _MIN_PART_LENGTH + 1)
+        if _is_first_part(word[:start]) and _is_word(word[start:])
+        for form in _word_forms(word[start:])
+    )
+    return tuple(dict.fromkeys(forms))
+
+
+@lru_cache(maxsize=1 << 16)
+def _is_first_part(part: str) -> bool:
+    """Whether a compound can begin so: "tid", "års" of "år", or "skol" of "skola"."""
+    if _PREFIXES.fullmatch(part):
+        return False
+    words = [part, *([f"{part}a"] if len(part) >= _MIN_PART_LENGTH else [])]
+    bare = part.removesuffix("s")
+    if bare != part and len(bare) >= _MIN_FIRST_PART_LENGTH and not _PREFIXES.fullmatch(bare):
+        words.append(bare)
+    return any(map(_is_word, words))
+
+
+def _is_word(text: str) -> bool:
+    return _dictionary().is_dictionary_member(text, "sv")
 
 
 @cache

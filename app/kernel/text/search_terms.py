@@ -9,10 +9,13 @@ from app.kernel.text.swedish import format_day
 
 _SECTION_SIGN = re.compile(r"^§ ?(?=\d)")
 _MIN_AMOUNT_DIGITS, _MAX_AMOUNT_DIGITS = 4, 12  # digits
-MONTH_PATTERN = "|".join(parsing.MONTHS)
+MONTH_PATTERN = (
+    "jan(?:uari)?|feb(?:r|ruari)?|mars?|apr(?:il)?|maj|juni?|juli?|aug(?:usti)?|sep(?:t|tember)?"
+    "|okt(?:ober)?|nov(?:ember)?|dec(?:ember)?"
+)
 DATE_PATTERN = (
     r"\d{4}-\d\d-\d\d|\d{1,2}/\d{1,2}[ -]\d{4}"
-    rf"|\d{{1,2}} (?:{MONTH_PATTERN})[a-z]*\.? \d{{4}}"
+    rf"|\d{{1,2}} (?:{MONTH_PATTERN})\.? \d{{4}}"
 )
 AMOUNT_WITH_UNIT_PATTERN = r"\d[\d .]*(?:,\d+)? ?(?:(?:tkr|mkr|tusen|miljon(?:er)?)\b|:-|,-)"
 _TERM = re.compile(
@@ -20,7 +23,7 @@ _TERM = re.compile(
     r"|(§ ?\d+)"
     rf"|(?<!\d)(?:(?:mån|tis|ons|tors|fre|lör|sön)dag (?:den )?)?({DATE_PATTERN})(?!\d)"
     rf"|(?<![\d.])({AMOUNT_WITH_UNIT_PATTERN})"
-    r"|(?<![\d.])(\d{1,3}(?:[ .]\d{3})+)(?![\d.])"  # an amount
+    r"|(?<![\d.])(\d{1,3}(?:[ .]\d{3})+)(?!\.?\d)"  # an amount
     r"|(\S+)",
     re.IGNORECASE,
 )

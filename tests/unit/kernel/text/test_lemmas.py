@@ -1,0 +1,52 @@
+"""Which words of a query find which texts."""
+
+from __future__ import annotations
+
+import pytest
+
+from app.kernel.text.lemmas import tokenize
+from app.kernel.text.search_terms import split_query
+
+
+def finds(query: str, text: str) -> bool:
+    keys = {key for token in tokenize(text) for key in (*token.keys, *token.parts)}
+    return all(keys.intersection(token.keys) for token in tokenize(query))
+
+
+@pytest.mark.parametrize(
+    ("text", "queries"),
+    [
+        ("Julavslutning 2026", ["julavslutning", "2026", "avslutning"]),
+        ("4 separata grupper, 12 marknader 2027", ["separata", "4", "marknad", "2027"]),
+        ("Decentralisering 2027", ["decentralisering"]),
+        ("Den 3 sept 2026 och 18 december", ["2026-09-03", "18 dec", "december"]),
+        ("Kostnaden blir 487 000.", ["487 000", "487000", "487 000."]),
+        ("Summa 1.487.000. Klart", ["1 487 000"]),
+        ("årsbudgeten, årsredovisningen", ["budget", "redovisning"]),
+        ("tidplanen, elavtal, skolmiljön", ["plan", "avtal", "miljö"]),
+        ("Nyhlén, Lindhé, idéseminarium", ["Nyhlen", "lindhe", "ideseminarium", "seminarium"]),
+        ("kommittén, Müller, Linden", ["kommitten", "kommitte", "muller", "Lindén"]),
+    ],
+)
+def test_a_text_is_found_by_what_stands_in_it(text, queries):
+    assert [query for query in queries if not finds(query, text)] == []
+
+
+@pytest.mark.parametrize(
+    ("text", "query"),
+    [
+        ("Julavslutning 2026", "juli 2026"),
+        ("4 separata grupper", "4 september"),
+        ("beslut", "slut"),
+        ("förslag", "slag"),
+        ("måla", "mala"),
+        ("räka", "raka"),
+    ],
+)
+def test_a_text_is_not_found_by_what_only_resembles_it(text, query):
+    assert not finds(query, text)
+
+
+def test_the_filters_of_lists_read_months_and_sums_the_same_way():
+    assert split_query("4 separata 2026 487 000.")[:2] == ["4", "separata"]
+    assert split_query("blir 487 000.") == ["blir", "487 000"]
