@@ -25,6 +25,11 @@ need pdftoppm poppler-utils "the tests that look at a document's pages are skipp
 need pdfsig poppler-utils "the tests that check a seal with another program fail"
 need initdb postgresql "the integration tests on PostgreSQL are skipped"
 need nginx nginx-light "the tests of the proxy in docs/nginx.conf are skipped"
+if ! tesseract --list-langs 2>/dev/null | grep -qx swe; then
+    packages="$packages tesseract-ocr tesseract-ocr-swe"
+    missing="$missing
+    tesseract-ocr, tesseract-ocr-swe: scans cannot be searched, and their test does not run"
+fi
 if ! fc-match Arial 2>/dev/null | grep -qi liberation; then
     packages="$packages fontconfig fonts-liberation"
     missing="$missing

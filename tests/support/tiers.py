@@ -20,6 +20,7 @@ PROGRAMS = {  # by marker; any one of the programs will do
     "nginx": ("nginx",),
     "poppler": ("pdftotext", "pdftoppm", "pdfsig"),
     "postgres": ("initdb", "pg_ctl", "pg_dump", "pg_restore", "psql"),
+    "tesseract": ("tesseract",),
     "systemd": ("systemd-analyze",),
 }
 

@@ -103,7 +103,7 @@ class RecordFile(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     record_id: Mapped[int] = mapped_column(ForeignKey("record.id"))
-    file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
+    file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"), index=True)
 
     file_version: Mapped[FileVersion] = relationship()
 

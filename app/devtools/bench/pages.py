@@ -90,24 +90,24 @@ class Page:
 def measure(folder: Path) -> Iterator[BenchRow]:
     """Measure the pages of a large meeting, and each list after one year and after twenty."""
     large = _association(folder / "workspace")
-    for page in (page for one in (WORKSPACE, PAPERS) for page in _measured(*one, large)):
+    for page in (page for one in (WORKSPACE, PAPERS) for page in measure_page(*one, large)):
         note = f"{page.note}; budget {STATEMENT_BUDGET} statements"
         yield BenchRow(page.what, page.floor_ms, page.own_ms, PAGE_BUDGET, note)
     yield from measure_writing(folder)
-    both = [_after(folder / str(count), count) for count in (1, YEARS)]
+    both = [build_after_years(folder / str(count), count) for count in (1, YEARS)]
     for what, path in (*LISTS, *SEARCHES):
-        yield _list(YEARS, *_measured(what, path, *both))
+        yield _list(YEARS, *measure_page(what, path, *both))
 
 
 def measure_writing(folder: Path) -> Iterator[BenchRow]:
     """Measure a long agenda, then open its meeting and measure the minutes."""
     app, client = _association(folder / "writing", AGENDA_ITEMS)
-    [agenda] = _measured(*AGENDA, (app, client))
+    [agenda] = measure_page(*AGENDA, (app, client))
     with bench.filling(app) as writing:
         meeting = meeting_on(writing, bench.LARGE_MEETING)
         meeting.state = MeetingState.IN_SESSION
         begin_minutes(writing, meeting, None)
-    [minutes] = _measured(*MINUTES, (app, client))
+    [minutes] = measure_page(*MINUTES, (app, client))
     for page, budget in ((agenda, LIST_BUDGET), (minutes, MINUTES_BUDGET)):
         yield BenchRow(page.what, page.floor_ms, page.own_ms, budget, page.note)
 
@@ -123,7 +123,7 @@ def measure_years(folder: Path) -> Iterator[BenchRow]:
             figures.fill(writing, director, range(last + 1 - count, last + 1))
         both.append((app, bench.signed_in(app)))
     for what, path in figures.PAGES:
-        yield _list(figures.YEARS, *_measured(what, path.format(year=last), *both))
+        yield _list(figures.YEARS, *measure_page(what, path.format(year=last), *both))
 
 
 def _list(count: int, young: Page, old: Page) -> BenchRow:
@@ -149,7 +149,7 @@ def _association(folder: Path, items: int = ITEMS) -> tuple[Flask, FlaskClient]:
     return app, bench.signed_in(app)
 
 
-def _after(folder: Path, count: int) -> tuple[Flask, FlaskClient]:
+def build_after_years(folder: Path, count: int) -> tuple[Flask, FlaskClient]:
     app, client = _association(folder)
     with bench.filling(app) as writing:
         years.fill(writing, years=count, until=clock.today())
@@ -158,7 +158,7 @@ def _after(folder: Path, count: int) -> tuple[Flask, FlaskClient]:
     return app, client
 
 
-def _measured(what: str, path: str, *installations: tuple[Flask, FlaskClient]) -> list[Page]:
+def measure_page(what: str, path: str, *installations: tuple[Flask, FlaskClient]) -> list[Page]:
     """Measure one page in each installation, taking turns so that a busy moment meets them all."""
     asked = [_asked(app, client, path) for app, client in installations]
     calls = [call for one in asked for call in (one.floor, one.own)]

@@ -1,9 +1,13 @@
 """What can be searched for, and the passage that shows a hit. Pure."""
 
-from collections.abc import Iterable, Sequence
+import re
+from collections.abc import Iterable, Iterator, Sequence
 from datetime import date
 from enum import IntEnum, StrEnum
 from typing import Any, NamedTuple
+
+from app.kernel.text.cleaning import clean_text, remove_unprintable
+from app.kernel.text.sensitive import MASKED, mask_personal_numbers, personal_number_spans
 
 
 class Kind(StrEnum):
@@ -26,6 +30,23 @@ class Kind(StrEnum):
     PUBLISHED = "published"
     EARLIER_MEETING = "earliermeeting"  # from before Klubba
     EARLIER_PARAGRAPH = "earlierparagraph"
+    FILE = "file"  # the text of a stored file, which the worker reads
+
+
+class FileState(StrEnum):
+    """How far the worker has come with a file."""
+
+    WAITING = "waiting"
+    SCANNING = "scanning"  # its text is in, but scanned pages are left
+    DONE = "done"
+
+
+class Holder(StrEnum):
+    """Where a reader opens a file."""
+
+    RECORD = "record"
+    ANNEX = "annex"
+    EARLIER_MINUTES = "earlier"
 
 
 class Group(NamedTuple):
@@ -48,6 +69,7 @@ GROUPS = (
     Group("dagordning", "Dagordning", "Dagordningar", (Kind.ITEM, Kind.SUMMONS)),
     Group("arenden", "Ärende", "Ärenden", (Kind.CASE,)),
     Group("handlingar", "Handling", "Handlingar", (Kind.RECORD,)),
+    Group("filer", "Fil", "Text i filer", (Kind.FILE,)),
     Group("ansokningar", "Ansökan", "Ansökningar", (Kind.APPLICATION,)),
     Group("insatser", "Insats", "Insatser", (Kind.INITIATIVE,)),
     Group("rapporter", "Rapport", "Rapporter", (Kind.REPORT,)),
@@ -74,6 +96,7 @@ class Told(NamedTuple):
     text: str = ""
     place: tuple[Any, ...] = ()
     draft: bool = False  # it may still be the proposal, and is not to be called a decision
+    page: str = ""  # of a file: "sidan 3", "bladet Budget"
 
 
 class Weight(IntEnum):
@@ -118,3 +141,24 @@ def passage(text: str, hits: Sequence[Span]) -> list[Piece]:
         *pieces,
         *([Piece(" …")] if end < len(text) else []),
     ]
+
+
+_PASSAGE_LENGTH = 500  # characters
+_PASSAGE_ENDS = tuple(map(re.compile, (r"(?s).*\n", r"(?s).*[^\d§] (?!\d)", r"(?s).* ")))
+
+
+def split_passages(text: str) -> Iterator[str]:
+    """Mask the personnummer of a page, and divide it where no date or amount is cut."""
+    lines = (" ".join(line.split()) for line in clean_text(text).splitlines())
+    text = mask_personal_numbers(remove_unprintable("\n".join(filter(None, lines))))
+    for start, end in reversed(personal_number_spans(text.replace("\n", " "))):  # over two lines
+        text = f"{text[:start]}{MASKED}{text[end:]}"
+    position = 0
+    while position < len(text):
+        end = position + _PASSAGE_LENGTH
+        if end < len(text):
+            matches = (pattern.match(text, position, end) for pattern in _PASSAGE_ENDS)
+            end = next((match.end() for match in matches if match), end)
+        if part := text[position:end].strip():
+            yield part
+        position = end

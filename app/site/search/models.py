@@ -1,16 +1,17 @@
 """The index of the search: what there is, and the words that each thing is found by (ADR 38).
 
-No text and no rights are kept here: hits are shown from the rows themselves, to those who may read
-them now.
+No rights are kept here, and no text but that of files: hits are shown from the rows themselves, to
+those who may read them now.
 """
 
-from datetime import date
+from datetime import date, datetime
+from typing import Any
 
 from sqlalchemy import ForeignKey, Index, String, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from app.kernel.database.db import Base, enum_check
-from app.site.search.domain import Kind
+from app.site.search.domain import FileState, Kind
 
 # Letters are compared by their numbers, so that both databases find the same beginnings.
 _PLAIN = String().with_variant(String(collation="C"), "postgresql")
@@ -51,3 +52,47 @@ class SearchFilling(Base):
     kind: Mapped[Kind] = mapped_column(primary_key=True)
     reached: Mapped[int]  # the last id that has been looked at
     whole: Mapped[bool]
+
+
+class SearchFile(Base):
+    """A file version that the worker has taken up."""
+
+    __tablename__ = "search_file"
+    __table_args__ = (enum_check("state", FileState),)
+
+    # The version's id. No foreign key: an erasure takes whatever refers to a file as a use of it.
+    id: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    state: Mapped[FileState] = mapped_column(index=True)
+    due_at: Mapped[datetime]  # until then a worker has it
+    attempts: Mapped[int] = mapped_column(default=0)  # since the last progress
+    scans_left: Mapped[list[Any]] = mapped_column(default=list)  # page numbers
+    problem: Mapped[str] = mapped_column(default="")  # what was left unread, in Swedish
+
+
+class SearchPassage(Base):
+    """A few lines of a file, with personnummer masked."""
+
+    __tablename__ = "search_passage"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    file_id: Mapped[int] = mapped_column(ForeignKey("search_file.id"), index=True)
+    page: Mapped[str]  # "sidan 3"; empty when the file does not tell
+    words: Mapped[str]  # its search keys, each between spaces
+    text: Mapped[str]
+
+
+class SearchFileWord(Base):
+    """A word in a file; ``shared`` letters of it also begin the file's word before it in order.
+
+    A file has hundreds of words that begin with "sam", but only the first of them shares fewer than
+    three letters. So a search for a beginning reads one row for each file, not for each word.
+    """
+
+    __tablename__ = "search_file_word"
+    __table_args__ = (Index(None, "entry_id"), {"sqlite_with_rowid": False})
+
+    shared: Mapped[int] = mapped_column(primary_key=True)
+    word: Mapped[str] = mapped_column(_PLAIN, primary_key=True)
+    entry_id: Mapped[int] = mapped_column(
+        ForeignKey("search_entry.id", ondelete="CASCADE"), primary_key=True
+    )

@@ -5,6 +5,7 @@ from typing import Any, NamedTuple
 
 from flask import Blueprint, render_template, request, url_for
 
+from app.association.register.domain import KEEP_REGISTER
 from app.decisions.notice_board.domain import DecisionLine
 from app.funding.applications.policies import MANAGE_CALLS
 from app.kernel.database import db
@@ -15,7 +16,18 @@ from app.kernel.text import cleaning
 from app.kernel.text.lemmas import WordToken
 from app.site.public.routes import announced_grants
 from app.site.search import queries
-from app.site.search.domain import GROUP_OF, GROUPS, Group, Kind, Piece, Told, marked, passage
+from app.site.search.domain import (
+    GROUP_OF,
+    GROUPS,
+    Group,
+    Holder,
+    Kind,
+    Piece,
+    Told,
+    marked,
+    passage,
+)
+from app.site.search.queries import files
 
 pages = Blueprint("search", __name__)
 
@@ -47,6 +59,7 @@ def index() -> ViewResponse:
     found = queries.find(session, actor, words, group.kinds if group else (), page=page)
     numbers = {one: sum(found.numbers[kind] for kind in one.kinds) for one in GROUPS}
     total = numbers[group] if group else found.numbers.total()
+    progress = files.get_progress(session) if KEEP_REGISTER.allows(actor) else None
     here: dict[str, Any] = {"q": text, "visa": group.key if group else None}
     return render_template(
         "site/search/index.html",
@@ -63,6 +76,8 @@ def index() -> ViewResponse:
         else None,
         page=page,
         whole=queries.whole(session),
+        progress=progress,
+        incomplete=files.list_incomplete(session) if progress and not words else [],
     )
 
 
@@ -93,7 +108,10 @@ def _choices(
 def _hit(kind: Kind, told: Told, words: list[WordToken]) -> Hit:
     # What the case number or § is stands before the heading; a passage is shown on one line.
     body = " · ".join(" ".join(line.split()) for line in told.text.splitlines() if line.strip())
-    found = queries.spans(body, words)
+    if kind is Kind.FILE:  # its lines are those of the page, and often end within a sentence
+        body, found = told.text.replace("\n", " "), queries.spans(told.text, words)
+    else:
+        found = queries.spans(body, words)
     shown = body if found or not told.note else told.note
     return Hit(
         "Utkast" if told.draft else GROUP_OF[kind].one,
@@ -121,6 +139,15 @@ def _agenda(told: Told) -> str:
     return url_for("meetings.workspace", day=day, _anchor=f"rubrik-{item[0]}" if item else None)
 
 
+def _file(told: Told) -> str:
+    match told.place:
+        case Holder.RECORD, case_id, serial:
+            return url_for("registry.file", case_id=case_id, serial=serial, file_version_id=told.id)
+        case Holder.ANNEX, day, number:
+            return url_for("meetings.annex", day=day, number=number)
+    return url_for("earlier.file", minutes_id=told.place[1], file_version_id=told.id)
+
+
 _ADDRESSES: Mapping[Kind, Callable[[Told], str]] = {
     Kind.MEETING: lambda told: url_for("meetings.workspace", day=told.place[0]),
     Kind.PARAGRAPH: _minutes,
@@ -145,6 +172,7 @@ _ADDRESSES: Mapping[Kind, Callable[[Told], str]] = {
         "requisitions.show", initiative_id=told.place[0], number=told.place[1]
     ),
     Kind.CALL: _call,
+    Kind.FILE: _file,
     Kind.PERSON: lambda told: url_for("accounts.person", person_id=told.id),
     Kind.PUBLISHED: lambda told: url_for(
         "published.newest", year=told.place[0].year, day=told.place[0], _anchor=told.place[1]

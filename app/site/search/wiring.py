@@ -4,20 +4,60 @@ import click
 from flask import Flask
 from flask.cli import AppGroup
 
+from app.kernel.database import db
+from app.kernel.health import conditions
 from app.kernel.jobs import worker
 from app.site.search import routes, services
+from app.site.search.queries.files import get_progress
+from app.site.search.services import files
 
 
 def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.cli.add_command(commands)
     worker.long_jobs.subscribe(services.fill_some)
+    worker.long_jobs.subscribe(read_files)
+    worker.long_jobs.subscribe(read_scans)
+    conditions.health_checks.subscribe(files.check_scans)
 
 
+def read_files() -> None:
+    """Worker step: index the text of some files."""
+    # Imported lazily: only the worker needs the file parsers, and they use a lot of memory.
+    from app.site.search.services import reading  # noqa: PLC0415
+
+    reading.repeat_for_a_round(reading.read_next_file)
+
+
+def read_scans() -> None:
+    """Worker step: index some scanned pages. It has its own thread, so that text never waits."""
+    from app.site.search.services import reading  # noqa: PLC0415
+
+    reading.repeat_for_a_round(reading.read_next_scan)
+
+
+_REPORT_EVERY = 20
 commands = AppGroup("search", help="The index of the search.")
 
 
 @commands.command("fill")
 def fill() -> None:
-    """Take in everything that was there before the index."""
+    """Take in everything that the index lacks, and try unread files again."""
+    from app.site.search.services import reading  # noqa: PLC0415
+
     click.echo(f"Sökningen har gått igenom {services.fill()} poster som inte var med.")
+    with db.new_transaction() as session:
+        files.retry_failed(session)
+    for label, step in (
+        ("Filer", reading.read_next_file),
+        ("Skannade sidor", reading.read_next_scan),
+    ):
+        count = 0
+        while step():
+            count += 1
+            if count % _REPORT_EVERY == 0:
+                click.echo(f"{label}: {count} hittills.")
+        click.echo(f"{label}: {count} genomgångna.")
+    with db.new_session(read_only=True) as session:
+        if incomplete := get_progress(session).incomplete:
+            click.echo(f"Filer som inte är helt sökbara: {incomplete}. De listas på sidan Sök.")

@@ -16,6 +16,7 @@ from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.kernel.mail import outbox
 from app.site.erasure.domain import FileIdentity, redact_file_lists, redact_report, replace_checksum
 from app.site.erasure.queries import traces as queries
+from app.site.search.services import files as search
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -82,6 +83,7 @@ def _drop_packet(session: Session, act: Erasure, packet: Packet) -> None:
 
 def _drop_copies(session: Session, act: Erasure, file: FileVersion, old_sha256: str) -> None:
     """Drop what was made from bytes that a file no longer has."""
+    search.remove_text(session, file.id)
     for export in queries.list_pdf_exports(session, file):
         if export.file_version is not None:
             _blank(session, act, export.file_version)

@@ -21,14 +21,16 @@ from app.kernel.database import db
 from app.kernel.database.db import Statement, prepared
 from app.kernel.text.lemmas import WordToken, tokenize
 from app.site.search.domain import Kind, Span, Told
-from app.site.search.models import SearchEntry, SearchFilling, SearchWord
+from app.site.search.models import SearchEntry, SearchFileWord, SearchFilling, SearchWord
 from app.site.search.queries import sources
+from app.site.search.queries.file_hits import describe_files
 from app.site.search.queries.readable import readable
 
 PAGE = 30
 _MOST_WORDS = 8
 _SHORTEST_BEGINNING = 3
 _FORMS = 4  # of one word that a thing seldom has more of
+_FILE_RANK = 1  # below every word of other text
 
 
 class Found(NamedTuple):
@@ -71,7 +73,7 @@ def find(
         )
         things = list(dict.fromkeys((row.kind, row.subject_id) for row in rows))
         if len(things) >= end or len(rows) < most:
-            return Found(list(_summaries(session, things[end - PAGE : end])), numbers)
+            return Found(list(_summaries(session, actor, words, things[end - PAGE : end])), numbers)
 
 
 class _Way(Enum):
@@ -93,7 +95,9 @@ def _values(place: int, word: WordToken) -> Iterator[tuple[str, Any]]:
     """Yield the values of a word by the names that the statement has for them."""
     first = word.keys[0]
     yield f"keys_{place}", word.keys
+    yield f"any_shared_{place}", tuple(range(max(map(len, word.keys))))
     if _way(word) is not _Way.SAME:
+        yield f"less_shared_{place}", tuple(range(len(first)))
         yield f"from_{place}", first
         yield f"to_{place}", first[:-1] + chr(ord(first[-1]) + 1)
 
@@ -161,6 +165,7 @@ class _Forms(NamedTuple):
 
     stretches: list[ColumnElement[bool]]
     rank: ColumnElement[int]
+    in_files: list[ColumnElement[bool]]
 
 
 def _forms(way: _Way, place: int, said: Mapping[str, Any]) -> _Forms:
@@ -169,19 +174,34 @@ def _forms(way: _Way, place: int, said: Mapping[str, Any]) -> _Forms:
     stretches: list[ColumnElement[bool]] = [] if way is _Way.BEGINS else [same]
     if way is not _Way.SAME:
         stretches.append(and_(word >= said[f"from_{place}"], word < said[f"to_{place}"]))
-    return _Forms(stretches, case((same, weight), else_=weight - 1))  # a beginning tells less
+    rank = case((same, weight), else_=weight - 1)  # a beginning tells less
+    return _Forms(stretches, rank, list(_file_stretches(way, place, said)))
+
+
+def _file_stretches(
+    way: _Way, place: int, said: Mapping[str, Any]
+) -> Iterator[ColumnElement[bool]]:
+    word, shared = SearchFileWord.word, SearchFileWord.shared
+    if way is not _Way.BEGINS:
+        yield and_(shared.in_(said[f"any_shared_{place}"]), word.in_(said[f"keys_{place}"]))
+    if way is not _Way.SAME:
+        begins = word >= said[f"from_{place}"], word < said[f"to_{place}"]
+        yield and_(shared.in_(said[f"less_shared_{place}"]), *begins)
 
 
 def _contains_all(ways: Iterable[_Way], said: Mapping[str, Any]) -> Iterator[ColumnElement[bool]]:
     for place, way in enumerate(ways):
-        ids = map(select(SearchWord.entry_id).where, _forms(way, place, said).stretches)
-        yield SearchEntry.id.in_(union_all(*ids))
+        forms = _forms(way, place, said)
+        ids = map(select(SearchWord.entry_id).where, forms.stretches)
+        file_ids = map(select(SearchFileWord.entry_id).where, forms.in_files)
+        yield SearchEntry.id.in_(union_all(*ids, *file_ids))
 
 
 def _best(forms: _Forms) -> ColumnElement[int]:
     """Ask for the best form in a thing that is found: looking it up costs less than grouping."""
     own = SearchWord.entry_id == SearchEntry.id
-    return select(func.max(forms.rank)).where(own, or_(*forms.stretches)).scalar_subquery()
+    best = select(func.max(forms.rank)).where(own, or_(*forms.stretches)).scalar_subquery()
+    return case((SearchEntry.kind == Kind.FILE, _FILE_RANK), else_=best)
 
 
 def _newest_first(forms: _Forms) -> Subquery:
@@ -189,17 +209,34 @@ def _newest_first(forms: _Forms) -> Subquery:
     order = SearchWord.word.desc(), SearchWord.entry_id.desc()
     rows = select(SearchWord.entry_id, forms.rank.label("rank")).order_by(*order).offset(0)
     each = (rows.where(one).subquery() for one in forms.stretches)
-    return union_all(*map(select, each)).subquery()
+    files = select(SearchFileWord.entry_id, sa.literal(_FILE_RANK))
+    return union_all(*map(select, each), *map(files.where, forms.in_files)).subquery()
 
 
-def _summaries(session: Session, things: Sequence[tuple[Kind, int]]) -> Iterator[tuple[Kind, Told]]:
+def _summaries(
+    session: Session,
+    actor: Actor | None,
+    words: Sequence[WordToken],
+    things: Sequence[tuple[Kind, int]],
+) -> Iterator[tuple[Kind, Told]]:
     ids: dict[Kind, list[int]] = defaultdict(list)
     for kind, subject_id in things:
         ids[kind].append(subject_id)
+    file_ids = ids.pop(Kind.FILE, None)
     says = {kind: sources.read(session, kind, some) for kind, some in ids.items()}
+    if file_ids and actor:
+        says[Kind.FILE] = describe_files(session, actor, file_ids, list(map(_patterns, words)))
     for kind, subject_id in things:
         if one := says[kind].get(subject_id):
             yield kind, one
+
+
+def _patterns(word: WordToken) -> list[str]:
+    """Return what a passage's ``words`` contain, any one of them, when it holds a word."""
+    first = word.keys[0]
+    if _way(word) is _Way.SAME:
+        return [f" {key} " for key in word.keys]
+    return [f" {first}", *(f" {key} " for key in word.keys if not key.startswith(first))]
 
 
 def spans(text: str, words: Sequence[WordToken]) -> list[Span]:
@@ -218,4 +255,4 @@ def spans(text: str, words: Sequence[WordToken]) -> list[Span]:
 def whole(session: Session) -> bool:
     """Say whether everything that was there before the index has come into it."""
     done = select(func.count()).select_from(SearchFilling).where(SearchFilling.whole)
-    return session.scalar(done) == len(Kind)
+    return session.scalar(done) == len(sources.SOURCES)

@@ -9,18 +9,21 @@ from datetime import date, datetime
 from functools import lru_cache
 from typing import Any
 
-from sqlalchemy import ColumnElement, Select, and_, false, func, not_, or_, select, true
+from sqlalchemy import ColumnElement, Select, and_, false, func, not_, or_, select, true, union_all
+from sqlalchemy.orm import aliased
 
 from app.association.accounts.domain import SEE_PEOPLE
 from app.association.accounts.models import Person
 from app.association.register.domain import READ_REGISTER
+from app.association.register.models import Case, Record, RecordFile
 from app.decisions.delegated.domain import READ_DELEGATED
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.decisions.per_capsulam.policies import READ_PER_CAPSULAM
 from app.decisions.public_minutes import queries as public_minutes
 from app.decisions.public_minutes.models import PublishedParagraph, PublishedVersion
+from app.documents.files.models import FileVersion
 from app.funding.applications import queries as application_queries
-from app.funding.applications.models import Application, Call
+from app.funding.applications.models import Application, Call, GroupMeeting
 from app.funding.applications.policies import MANAGE_CALLS
 from app.funding.calls import queries as call_queries
 from app.funding.initiatives import queries as initiatives
@@ -31,15 +34,17 @@ from app.funding.payments.models import PaymentRequest
 from app.funding.reports import queries as reports
 from app.funding.reports.models import ProgressReport
 from app.kernel.core.actor import Actor, Permission
-from app.meetings.agenda.domain import UNSENT, MeetingState
-from app.meetings.agenda.models import AgendaItem, Meeting, Summons
+from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, MeetingState
+from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.legacy_minutes.models import EarlierMinutes, EarlierParagraph
 from app.meetings.legacy_minutes.policies import READ_EARLIER
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 from app.meetings.minutes.policies import READ_MINUTES, taken_by
+from app.meetings.signing.models import AttestedDocument
 from app.site.search.domain import Kind
+from app.site.search.queries.files import select_registered
 
 Ids = Select[int]
 
@@ -80,6 +85,7 @@ def readable(actor: Actor | None, bodies: tuple[int, ...], today: date) -> dict[
     found[Kind.INITIATIVE] = select(Initiative.id).where(_initiatives(actor))
     found |= _of_initiatives(actor)
     found[Kind.PER_CAPSULAM] = select(PerCapsulamDecision.id).where(_per_capsulam(actor))
+    found[Kind.FILE] = _files(actor, bodies)
     for kind, ids, needed in (
         (Kind.CALL, select(Call.id), MANAGE_CALLS),
         (Kind.PERSON, select(Person.id), SEE_PEOPLE),
@@ -123,6 +129,78 @@ def _agendas(actor: Actor, agenda: ColumnElement[bool], read: Ids) -> dict[Kind,
         .where(agenda, not_(unsent), Summons.id.in_(newest), Meeting.id.not_in(opened))
     )
     return {Kind.ITEM: items, Kind.SUMMONS: sent}
+
+
+def _files(actor: Actor, bodies: tuple[int, ...]) -> Ids:
+    """Return the files of records, annexes and earlier minutes that somebody can open.
+
+    What is marked anywhere is found only by the register's readers, even if a member may open it.
+    """
+    annexes = (
+        select(Annex.file_version_id)
+        .join(Meeting, Meeting.id == Annex.meeting_id)
+        .where(_meetings(READ_AGENDA, actor, bodies))
+    )
+    if not PLAN_MEETINGS.allows(actor):
+        annexes = annexes.where(_is_sent(), Annex.file_version_id.not_in(_closed_files()))
+    if READ_REGISTER.allows(actor):
+        held = select_registered()
+    else:
+        read = [body for body in bodies if READ_EARLIER.allows(actor, EarlierMinutes(body_id=body))]
+        held = (
+            select(RecordFile.file_version_id)
+            .join(Record, Record.id == RecordFile.record_id)
+            .join(EarlierMinutes, EarlierMinutes.case_id == Record.case_id)
+            .where(EarlierMinutes.body_id.in_(read), Record.moved_in, Record.struck_at.is_(None))
+            .where(EarlierMinutes.id.not_in(legacy_minutes.marked()))
+            .where(RecordFile.file_version_id.not_in(_closed_files()))
+        )
+    return select(union_all(held, annexes).subquery().c[0])
+
+
+def _is_sent() -> ColumnElement[bool]:
+    """Hold for an annex that others than the office open, as ``annex_read`` gives them."""
+    newest = (
+        select(Summons.file_version_id)
+        .where(Summons.meeting_id == Meeting.id, Summons.file_version_id.is_not(None))
+        .order_by(Summons.version.desc())
+        .limit(1)
+        .correlate(Meeting)
+        .scalar_subquery()
+    )
+    summons, sent = aliased(RecordFile), aliased(RecordFile)
+    went_along = (
+        select(sent.id)
+        .join_from(Record, summons, summons.record_id == Record.id)
+        .join(sent, sent.record_id == Record.id)
+        .where(Record.case_id == Meeting.case_id, summons.file_version_id == newest)
+        .where(sent.file_version_id == Annex.file_version_id)
+        .correlate(Meeting, Annex)
+    )
+    return or_(Meeting.state.not_in(AGENDA_OPEN), newest.is_(None), went_along.exists())
+
+
+def _closed_files() -> Ids:
+    """Ask for the files whose bytes are marked as an annex, by an item or in the register.
+
+    Attested minutes and groups' reports take their marks from many cases, so they always count.
+    """
+    cases = select(Case.id).where(Case.confidentiality_provision != "")
+    items = select(AgendaItem.id).where((AgendaItem.secrecy != "") | AgendaItem.case_id.in_(cases))
+    records = select(Record.id).where(
+        (Record.confidentiality_provision != "") | Record.case_id.in_(cases)
+    )
+    marked = union_all(
+        select(Annex.file_version_id).where(
+            (Annex.secrecy != "") | Annex.agenda_item_id.in_(items)
+        ),
+        select(RecordFile.file_version_id).where(RecordFile.record_id.in_(records)),
+        select(AttestedDocument.file_version_id),
+        select(GroupMeeting.file_version_id),
+    ).subquery()
+    twin = aliased(FileVersion)
+    checksums = select(twin.sha256).where(twin.id.in_(select(marked.c[0])))
+    return select(FileVersion.id).where(FileVersion.sha256.in_(checksums))
 
 
 def _earlier(actor: Actor, bodies: tuple[int, ...]) -> dict[Kind, Ids]:

@@ -39,6 +39,7 @@ def test_a_record_is_erased_on_a_ground_with_two_factors_and_leaves_no_trace(
 ):
     places = {"record.content", "file_version.filename", "search_word.word", "files"}
     assert places <= traces.find_traces(NAME, DIAGNOSIS)
+    assert {"search_passage.text", "search_file_word.word"} <= traces.find_traces(DIAGNOSIS)
     head = audit_chain.get_head(db_session)
     address = f"/diarium/{letter.case_id}/handling/1/gallra"
     answers = {"kind": "decision", "reference": "styrelsen 2017-01-20, § 4"}

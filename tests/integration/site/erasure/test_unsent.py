@@ -18,6 +18,7 @@ from app.kernel.database import audit_chain, audit_log
 from app.kernel.ops import cleanup
 from app.meetings.agenda.services import agenda, annexes
 from app.site.erasure import services
+from app.site.search import wiring as search
 from tests.factories import meetings
 from tests.integration.site.erasure.conftest import CERTIFICATE, DIAGNOSIS, FILENAME, NAME, TITLE
 from tests.support import traces
@@ -66,6 +67,9 @@ def test_the_worker_erases_what_an_earlier_release_kept_but_not_what_can_be_put_
     item = agenda.add_item(db_session, heading="Ett ärende", **own)
     upload = {"filename": "Kvarglömt.txt", "content": b"Kvarlamnad text"}
     annex = annexes.add_annex(db_session, item_id=item.id, **own, **upload).file_version
+    db_session.commit()
+    search.read_files()
+    assert "search_passage.text" in traces.find_traces("Kvarlamnad")
     agenda.remove_item(db_session, item_id=item.id, **own)
 
     services.erase_unsent_files(db_session)

@@ -241,7 +241,7 @@ def test_what_was_there_before_the_index_comes_into_it(app, db_session, find, mo
 
     assert len(find("gammalt")) == 3
     assert queries.whole(db_session)
-    assert set(db_session.scalars(select(SearchFilling.kind))) == set(Kind)
+    assert set(db_session.scalars(select(SearchFilling.kind))) == set(Kind) - {Kind.FILE}
     db_session.commit()
     assert services.fill() == 0
 

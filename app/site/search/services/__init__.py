@@ -93,7 +93,7 @@ def fill(*, most: int | None = None) -> int:
     Each time is a transaction of its own: nobody waits, and it goes on where it was stopped.
     """
     number = 0
-    for kind in Kind:
+    for kind in sources.SOURCES:
         while most is None or number < most:
             with db.new_transaction() as session:
                 taken = _fill(session, kind)

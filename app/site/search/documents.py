@@ -1,0 +1,211 @@
+"""The text of a stored file, page by page. Only the worker imports this: the parsers are large."""
+
+import posixpath
+import re
+import zipfile
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import closing, suppress
+from io import BytesIO
+from typing import Any, NamedTuple
+
+import pypdfium2
+from lxml import etree
+
+from app.documents.files import domain as files
+from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
+from app.documents.pdf.page_images import PDFIUM_LOCK
+from app.documents.word.reader import read_blocks
+from app.kernel.text.parsing import ParseError
+from app.kernel.text.safe_xml import parse_untrusted_xml
+from app.kernel.text.table_reader import read_sheets
+
+MAX_PAGES, MAX_SCANNED_PAGES, MAX_CHARACTERS = 1000, 300, 2_000_000
+_MAX_XML_SIZE = 50 * 1024 * 1024  # bytes, unpacked
+# A signing service stamps a few lines of text on each page of a scan.
+_MAX_STAMP_LENGTH, _MIN_IMAGE_SHARE = 500, 0.25
+_SCAN_DPI, _MAX_SCAN_PIXELS = 300, 5000  # on the longer side
+_RENDERED_BREAK = re.compile(rb"<w:lastRenderedPageBreak\s*/>")
+_PAGE_MARK = "\ue0ff"  # a private character that stands for a page break while a Word file is read
+_WORD_MARGINS = re.compile(r"word/(footnotes|endnotes|header\d*|footer\d*)\.xml")
+_RELATIONSHIP_ID = "{http://schemas.openxmlformats.org/officeDocument/2006/relationships}id"
+_UNREADABLE = "Filen är skadad eller låst med lösenord."
+
+
+class Page(NamedTuple):
+    """A page, slide or sheet. The label is empty when the file does not tell its pages."""
+
+    label: str
+    text: str
+    is_scan: bool = False
+
+
+class FileText(NamedTuple):
+    """``problem`` says in Swedish what was left unread; ``scans`` are page numbers."""
+
+    pages: list[Page]
+    scans: list[int]
+    problem: str = ""
+
+
+def extract_text(content: bytes, media_type: str) -> FileText:
+    """Read as much of a file as the limits allow. Never raises."""
+    if media_type not in _READERS:
+        return FileText([], [], "Filformatet kan inte läsas.")
+    pages: list[Page] = []
+    try:
+        problem = _collect_pages(_READERS[media_type](content), pages)
+    except ParseError as error:
+        problem = str(error)
+    except Exception:  # noqa: BLE001 -- a corrupt file can make a parser raise anything
+        problem = _UNREADABLE
+    scans = [number for number, page in enumerate(pages, start=1) if page.is_scan]
+    if len(scans) > MAX_SCANNED_PAGES:
+        problem = f"Skannade sidor från sidan {scans[MAX_SCANNED_PAGES]} läses inte. {problem}"
+    return FileText(pages, scans[:MAX_SCANNED_PAGES], problem.strip())
+
+
+def _collect_pages(source: Iterator[Page], pages: list[Page]) -> str:
+    """Append pages until a limit is reached, and return what is then left out."""
+    room = MAX_CHARACTERS
+    for page in source:
+        if len(pages) == MAX_PAGES:
+            return f"Filen är för lång. Texten från {page.label} läses inte."
+        if len(page.text) > room:
+            whole_lines = page.text[:room].rpartition("\n")[0]  # half a personnummer is not masked
+            pages.append(page._replace(text=whole_lines))
+            return f"Filen är för lång. Texten läses till mitten av {page.label or 'filen'}."
+        pages.append(page)
+        room -= len(page.text)
+    return ""
+
+
+def flatten(content: bytes) -> bytes:
+    """Return a PDF with its filled-in fields and without hidden layers, if it can be had."""
+    with suppress(PdfDamaged):
+        return flatten_pdf(content)
+    return content
+
+
+def _read_pdf(content: bytes) -> Iterator[Page]:
+    content = flatten(content)
+    with PDFIUM_LOCK, closing(pypdfium2.PdfDocument(content)) as pdf:
+        count = min(len(pdf), MAX_PAGES + 1)
+        pages = [_read_pdf_page(pdf, index) for index in range(count)]
+    return iter(pages)
+
+
+def _read_pdf_page(pdf: Any, index: int) -> Page:
+    with closing(pdf[index]) as page:
+        # PDFium puts these in the place of a hyphen that divides a word at the end of a line.
+        text = re.sub("[\x02\ufffe]", "", page.get_textpage().get_text_range())
+        return Page(f"sidan {index + 1}", text, _is_scan(page, text.strip()))
+
+
+def _is_scan(page: Any, text: str) -> bool:
+    if not text:  # its letters may also be drawn as outlines
+        return next(page.get_objects(), None) is not None
+    if len(text) > _MAX_STAMP_LENGTH:
+        return False
+    images = page.get_objects([pypdfium2.raw.FPDF_PAGEOBJ_IMAGE])
+    bounds = (image.get_bounds() for image in images)
+    area = sum((right - left) * (top - bottom) for left, bottom, right, top in bounds)
+    return bool(area >= _MIN_IMAGE_SHARE * page.get_width() * page.get_height())
+
+
+def render_scan(content: bytes, number: int) -> bytes:
+    """Render a page of a PDF, numbered from 1, as a grey image for text recognition."""
+    stream = BytesIO()
+    with PDFIUM_LOCK, closing(pypdfium2.PdfDocument(content)) as pdf:
+        page = pdf[number - 1]
+        scale = min(_SCAN_DPI / 72, _MAX_SCAN_PIXELS / max(page.get_size()))
+        with closing(page.render(scale=scale, grayscale=True)) as bitmap:
+            bitmap.to_pil().save(stream, "PNG", compress_level=1, dpi=(scale * 72, scale * 72))
+    return stream.getvalue()
+
+
+def _read_xml_parts(content: bytes) -> dict[str, bytes]:
+    """Unpack the XML of a document. Pictures and other parts are there by name only."""
+    with zipfile.ZipFile(BytesIO(content)) as archive:
+        xml = [part for part in archive.infolist() if part.filename.endswith((".xml", ".rels"))]
+        if sum(part.file_size for part in xml) > _MAX_XML_SIZE:
+            raise ParseError("Filen är för stor när den packas upp.")
+        empty = dict.fromkeys(archive.namelist(), b"")
+        return empty | {part.filename: archive.read(part) for part in xml}
+
+
+def _read_word(content: bytes) -> Iterator[Page]:
+    """Pages are those that Word noted when it saved the file; other programs note none."""
+    parts = _read_xml_parts(content)
+    marked = BytesIO()
+    with zipfile.ZipFile(marked, "w") as archive:
+        for name, xml in parts.items():
+            archive.writestr(name, _RENDERED_BREAK.sub(f"<w:t>{_PAGE_MARK}</w:t>".encode(), xml))
+    blocks = read_blocks(marked.getvalue())
+    if not blocks and any(b"</w:t>" in xml for name, xml in parts.items() if "document" in name):
+        raise ParseError("Texten i filen gick inte att läsa.")
+    lines = (block if isinstance(block, str) else _join_table(block) for block in blocks)
+    texts = "\n".join(lines).split(_PAGE_MARK)
+    for number, text in enumerate(texts, start=1):
+        yield Page(f"sidan {number}" if len(texts) > 1 else "", text)
+    for name in filter(_WORD_MARGINS.fullmatch, parts):
+        label = "fotnot" if "notes" in name else "sidhuvud eller sidfot"
+        yield Page(label, _join_paragraphs(parts[name]))
+
+
+def _join_table(rows: list[list[str]]) -> str:
+    lines = []
+    for row in rows:
+        # Word notes the same page break in every cell of a row that it divides.
+        breaks = max((cell.count(_PAGE_MARK) for cell in row), default=0)
+        before, *after = " | ".join(filter(None, row)).split(_PAGE_MARK, breaks)
+        lines.append(_PAGE_MARK.join([before, *(text.replace(_PAGE_MARK, "") for text in after)]))
+    return "\n".join(lines)
+
+
+def _join_paragraphs(xml: bytes) -> str:
+    """The text of a slide or of a margin in Word."""
+    return "\n".join(
+        "".join(
+            node.text or "" if etree.QName(node).localname == "t" else " "
+            for node in paragraph.iter("{*}t", "{*}br", "{*}tab")
+        )
+        for paragraph in parse_untrusted_xml(xml).iter("{*}p")
+    )
+
+
+def _read_workbook(content: bytes) -> Iterator[Page]:
+    for sheet in read_sheets(content):
+        lines = (" | ".join(filter(None, row)) for row in sheet.rows)
+        yield Page(f"bladet {sheet.name}", "\n".join(filter(None, lines)))
+
+
+def _read_slides(content: bytes) -> Iterator[Page]:
+    parts = _read_xml_parts(content)
+    relationships = parse_untrusted_xml(parts["ppt/_rels/presentation.xml.rels"])
+    targets = {link.get("Id"): link.get("Target", "") for link in relationships}
+    slides = parse_untrusted_xml(parts["ppt/presentation.xml"]).iterfind("{*}sldIdLst/{*}sldId")
+    for number, slide in enumerate(slides, start=1):
+        name = posixpath.normpath(posixpath.join("/ppt", targets[slide.get(_RELATIONSHIP_ID)]))
+        yield Page(f"bild {number}", _join_paragraphs(parts[name.lstrip("/")]))
+
+
+def _read_open_document(content: bytes) -> Iterator[Page]:
+    root = parse_untrusted_xml(_read_xml_parts(content)["content.xml"])
+    etree.strip_elements(root, "{*}annotation", "{*}tracked-changes", with_tail=False)
+    for node in root.iter("{*}p", "{*}h", "{*}line-break", "{*}s", "{*}tab"):
+        node.tail = f"{' ' if etree.QName(node).localname == 's' else chr(10)}{node.tail or ''}"
+    yield Page("", "".join(map(str, root.itertext())))
+
+
+def _read_plain_text(content: bytes) -> Iterator[Page]:
+    yield Page("", files.decode_text(content) or content.decode("cp1252", "replace"))
+
+
+_READERS: Mapping[str, Callable[[bytes], Iterator[Page]]] = {
+    files.PDF: _read_pdf,
+    files.DOCX: _read_word,
+    files.XLSX: _read_workbook,
+    files.PPTX: _read_slides,
+    **dict.fromkeys((files.ODT, files.ODS, files.ODP), _read_open_document),
+    **dict.fromkeys((files.TXT, files.CSV), _read_plain_text),
+}

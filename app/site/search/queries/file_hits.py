@@ -1,0 +1,105 @@
+"""A file as a hit: the passage that holds most of the words, and where the reader opens it."""
+
+from collections.abc import Collection, Iterator, Sequence
+from functools import reduce
+from operator import add
+
+from sqlalchemy import case, or_, select
+from sqlalchemy.orm import Session
+
+from app.association.register.domain import READ_REGISTER
+from app.association.register.models import Case, Record, RecordFile
+from app.documents.files.models import FileVersion
+from app.kernel.core.actor import Actor
+from app.kernel.text.sensitive import mask_personal_numbers
+from app.meetings.agenda.domain import AGENDA_OPEN
+from app.meetings.agenda.models import Annex, Meeting
+from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
+from app.meetings.agenda.queries.agenda import annexes
+from app.meetings.agenda.queries.sent import papers
+from app.meetings.legacy_minutes.models import EarlierMinutes
+from app.meetings.legacy_minutes.policies import READ_EARLIER
+from app.site.search.domain import Holder, Told
+from app.site.search.models import SearchPassage
+
+
+def describe_files(
+    session: Session, actor: Actor, ids: Collection[int], patterns: Sequence[Sequence[str]]
+) -> dict[int, Told]:
+    """Describe files that the actor may find. ``patterns`` has each word's parts of ``words``."""
+    hits: dict[int, Told] = {}
+    for list_holders in (_list_records, _list_earlier_minutes, _list_annexes):
+        if remaining := set(ids) - hits.keys():
+            for hit in list_holders(session, actor, remaining):
+                hits.setdefault(hit.id, hit)
+    score = reduce(
+        add,
+        (
+            case((or_(*map(SearchPassage.words.contains, choices)), 1), else_=0)
+            for choices in patterns
+        ),
+    )
+    order = score.desc(), SearchPassage.id
+    best = (
+        select(SearchPassage.id)
+        .where(SearchPassage.file_id == FileVersion.id)
+        .order_by(*order)
+        .limit(1)
+        .correlate(FileVersion)
+        .scalar_subquery()
+    )
+    rows = session.execute(
+        select(FileVersion.id, FileVersion.filename, SearchPassage.page, SearchPassage.text)
+        .join_from(SearchPassage, FileVersion, FileVersion.id == SearchPassage.file_id)
+        .where(SearchPassage.id.in_(select(best).where(FileVersion.id.in_(hits)).correlate(None)))
+    )
+    return {
+        file_id: hits[file_id]._replace(heading=mask_personal_numbers(name), page=page, text=text)
+        for file_id, name, page, text in rows
+    }
+
+
+def _list_records(session: Session, actor: Actor, ids: Collection[int]) -> Iterator[Told]:
+    if not READ_REGISTER.allows(actor):
+        return
+    rows = session.execute(
+        select(RecordFile.file_version_id, Record.dated, Case.number, Case.id, Record.serial)
+        .join_from(RecordFile, Record)
+        .join(Record.case)
+        .where(RecordFile.file_version_id.in_(ids), Record.struck_at.is_(None))
+        .order_by(Record.id)
+    )
+    for file_id, day, number, case_id, serial in rows:
+        yield Told(file_id, "", day, f"{number}-{serial}", place=(Holder.RECORD, case_id, serial))
+
+
+def _list_earlier_minutes(session: Session, actor: Actor, ids: Collection[int]) -> Iterator[Told]:
+    rows = session.execute(
+        select(RecordFile.file_version_id, EarlierMinutes)
+        .join_from(RecordFile, Record)
+        .join(EarlierMinutes, EarlierMinutes.case_id == Record.case_id)
+        .where(RecordFile.file_version_id.in_(ids), Record.moved_in, Record.struck_at.is_(None))
+        .order_by(Record.id)
+    )
+    for file_id, minutes in rows:
+        if READ_EARLIER.allows(actor, minutes):
+            yield Told(file_id, "", minutes.held_on, place=(Holder.EARLIER_MINUTES, minutes.id))
+
+
+def _list_annexes(session: Session, actor: Actor, ids: Collection[int]) -> Iterator[Told]:
+    """An annex has the number that its reader knows, which may be the one in the summons."""
+    holding = select(Annex.meeting_id).where(Annex.file_version_id.in_(ids))
+    meetings = select(Meeting).where(Meeting.id.in_(holding)).order_by(Meeting.id.desc())
+    for meeting in session.scalars(meetings).all():
+        if not READ_AGENDA.allows(actor, meeting):
+            continue
+        written = PLAN_MEETINGS.allows(actor) or meeting.state not in AGENDA_OPEN
+        rows = (
+            annexes(session, meeting.id)
+            if written
+            else papers(session, meeting, written=False).annexes
+        )
+        for annex in rows:
+            if annex.file_version_id in ids:
+                name, place = f"Bilaga {annex.number}", (Holder.ANNEX, meeting.day, annex.number)
+                yield Told(annex.file_version_id, "", meeting.held_on, name, place=place)

@@ -1,0 +1,118 @@
+"""Files in the index: which are to be read, and how far the worker has come."""
+
+from datetime import date
+from typing import NamedTuple
+
+from sqlalchemy import CompoundSelect, Select, and_, func, select, union
+from sqlalchemy.orm import Session
+
+from app.association.register.models import Case, Record, RecordFile
+from app.documents.files.models import FileVersion
+from app.kernel.core import clock
+from app.kernel.text.sensitive import mask_personal_numbers
+from app.meetings.agenda.models import Annex
+from app.site.search.domain import FileState
+from app.site.search.models import SearchFile
+
+MAX_LISTED = 200
+
+
+class UnreadFile(NamedTuple):
+    """A file that cannot be searched whole. An annex that is not sent has no case number."""
+
+    filename: str
+    case_number: str
+    problem: str
+    scans_left: int
+
+
+class Progress(NamedTuple):
+    files_waiting: int
+    scanned_pages_left: int
+    incomplete: int  # files with a problem or with scanned pages left
+
+
+def select_registered() -> Select[int]:
+    """Earlier minutes keep their files as records too."""
+    struck = select(Record.id).where(Record.struck_at.is_not(None))
+    return select(RecordFile.file_version_id).where(RecordFile.record_id.not_in(struck))
+
+
+def _select_untouched() -> CompoundSelect[int]:
+    return union(
+        *(
+            held.where(~select(SearchFile.id).where(SearchFile.id == column).exists())
+            for held, column in (
+                (select_registered(), RecordFile.file_version_id),
+                (select(Annex.file_version_id), Annex.file_version_id),
+            )
+        )
+    )
+
+
+def find_due_file(session: Session, state: FileState) -> int | None:
+    """Return the newest file in a state that no worker has."""
+    due = SearchFile.state == state, SearchFile.due_at <= clock.now()
+    file_id = session.scalar(select(func.max(SearchFile.id)).where(*due))
+    if file_id is None and state is FileState.WAITING:
+        file_id = session.scalar(select(func.max(_select_untouched().subquery().c[0])))
+    return file_id
+
+
+def lock_version(session: Session, file_id: int) -> FileVersion:
+    return session.get_one(FileVersion, file_id, with_for_update={"read": True})
+
+
+def get_day(session: Session, file_id: int) -> date:
+    """Return the date of a file's first record, or else the day that it was stored."""
+    dated = select(func.min(Record.dated)).join(Record.files)
+    day = session.scalar(dated.where(RecordFile.file_version_id == file_id))
+    return day or clock.local_date(session.get_one(FileVersion, file_id).created_at)
+
+
+def count_scanned_pages_left(session: Session) -> int:
+    return session.scalar(_select_scanned_pages_left()) or 0
+
+
+def _select_scanned_pages_left() -> Select[int]:
+    pages = func.sum(func.json_array_length(SearchFile.scans_left))
+    return select(func.coalesce(pages, 0)).where(SearchFile.state == FileState.SCANNING)
+
+
+_IS_INCOMPLETE = and_(
+    (SearchFile.problem != "") | (SearchFile.state == FileState.SCANNING),
+    SearchFile.id.in_(select_registered()) | SearchFile.id.in_(select(Annex.file_version_id)),
+)
+_COUNT = select(func.count()).select_from(SearchFile)
+_PROGRESS = select(
+    select(func.count()).select_from(_select_untouched().subquery()).scalar_subquery()
+    + _COUNT.where(SearchFile.state == FileState.WAITING).scalar_subquery(),
+    _select_scanned_pages_left().scalar_subquery(),
+    _COUNT.where(_IS_INCOMPLETE).scalar_subquery(),
+)
+
+
+def get_progress(session: Session) -> Progress:
+    return Progress(*session.execute(_PROGRESS).one())
+
+
+def list_incomplete(session: Session) -> list[UnreadFile]:
+    """List the newest files that cannot be searched whole, those with a problem first."""
+    case_number = (
+        select(func.min(Case.number))
+        .join_from(RecordFile, Record)
+        .join(Record.case)
+        .where(RecordFile.file_version_id == SearchFile.id)
+        .scalar_subquery()
+    )
+    rows = session.execute(
+        select(FileVersion.filename, case_number, SearchFile.problem, SearchFile.scans_left)
+        .join_from(SearchFile, FileVersion, FileVersion.id == SearchFile.id)
+        .where(_IS_INCOMPLETE)
+        .order_by(SearchFile.problem == "", SearchFile.id.desc())
+        .limit(MAX_LISTED)
+    )
+    return [
+        UnreadFile(mask_personal_numbers(filename), number or "", problem, len(scans))
+        for filename, number, problem, scans in rows
+    ]

@@ -1,0 +1,102 @@
+"""Storing and removing the text of files. The worker reads them, in ``reading``."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field
+from itertools import pairwise
+from os.path import commonprefix
+
+from sqlalchemy import delete, insert, select
+from sqlalchemy.orm import Session
+
+from app.documents.pdf import ocr
+from app.kernel.database import db
+from app.kernel.health import conditions
+from app.kernel.health.checks import read_only_session
+from app.kernel.health.conditions import CheckResult, HealthState
+from app.kernel.text.sensitive import mask_personal_numbers
+from app.site.search.domain import Kind, Told, split_passages
+from app.site.search.models import SearchEntry, SearchFile, SearchFileWord, SearchPassage
+from app.site.search.queries import files as queries
+from app.site.search.services import words_of
+
+
+@dataclass
+class IndexedText:
+    """Passages and their words, worked out before any lock is taken."""
+
+    passages: list[dict[str, str]] = field(default_factory=list)
+    words: set[str] = field(default_factory=set)
+
+
+def prepare_text(pages: Iterable[tuple[str, str]]) -> IndexedText:
+    """Divide (label, text) into passages, and find their words."""
+    indexed = IndexedText()
+    for label, text in pages:
+        page = mask_personal_numbers(label)
+        for passage in split_passages(text):
+            words = words_of(Told(0, "", text=passage))
+            indexed.passages.append(
+                {"page": page, "words": f" {' '.join(words)} ", "text": passage}
+            )
+            indexed.words.update(words)
+    return indexed
+
+
+def add_text(session: Session, file_id: int, indexed: IndexedText) -> None:
+    """Let a file be found by some more of its text."""
+    if not indexed.words:
+        return
+    entry = session.scalar(select(SearchEntry).filter_by(kind=Kind.FILE, subject_id=file_id))
+    if entry is None:
+        day = queries.get_day(session, file_id)
+        entry = SearchEntry(kind=Kind.FILE, subject_id=file_id, day=day)
+        session.add(entry)
+        session.flush()
+    known = set(session.scalars(select(SearchFileWord.word).filter_by(entry_id=entry.id)))
+    words = [
+        {"entry_id": entry.id, "word": word, "shared": _count_shared(before, word)}
+        for before, word in pairwise(["", *sorted(indexed.words - known)])
+    ]
+    if words:
+        session.execute(insert(db.get_table(SearchFileWord)), words)
+    passages = [{"file_id": file_id, **passage} for passage in indexed.passages]
+    session.execute(insert(db.get_table(SearchPassage)), passages)
+
+
+def _count_shared(first: str, second: str) -> int:
+    return len(commonprefix([first, second]))  # noqa: RUF071 -- words, not paths
+
+
+def remove_text(session: Session, file_id: int) -> None:
+    """Remove all that was read from a file. The worker then reads the bytes that it has now."""
+    session.execute(select(SearchFile.id).filter_by(id=file_id).with_for_update())
+    entry = select(SearchEntry.id).filter_by(kind=Kind.FILE, subject_id=file_id)
+    session.execute(delete(SearchFileWord).where(SearchFileWord.entry_id.in_(entry)))
+    session.execute(delete(SearchEntry).filter_by(kind=Kind.FILE, subject_id=file_id))
+    session.execute(delete(SearchPassage).filter_by(file_id=file_id))
+    session.execute(delete(SearchFile).filter_by(id=file_id))
+
+
+def retry_failed(session: Session) -> None:
+    """Have the worker read once more the files that it could not read whole."""
+    for file_id in session.scalars(select(SearchFile.id).where(SearchFile.problem != "")).all():
+        remove_text(session, file_id)
+
+
+SCANS = "Skannade sidor"
+
+
+@conditions.component(SCANS)
+def check_scans() -> Iterator[CheckResult]:
+    """Health check: Tesseract and its Swedish data are installed."""
+    missing = ocr.list_missing_packages()
+    with read_only_session() as session:
+        pages = queries.count_scanned_pages_left(session)
+    waiting = f" Sidor som väntar: {pages}." if pages else ""
+    if missing:
+        message = f"Tesseract med svenska saknas: skannade sidor går inte att söka i.{waiting}"
+        yield CheckResult(
+            SCANS, HealthState.WARNING, message, f"Installera {' och '.join(missing)}."
+        )
+    else:
+        yield CheckResult(SCANS, HealthState.OK, f"Tesseract läser svenska.{waiting}")

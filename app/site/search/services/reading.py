@@ -1,0 +1,148 @@
+"""The worker reads files into the index, the newest first: text at once, scans page by page.
+
+No transaction is open while a file is parsed. A file that ends the worker three times is given up.
+"""
+
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from datetime import timedelta
+from typing import NamedTuple
+
+from pypdfium2 import PdfiumError
+from sqlalchemy.exc import IntegrityError
+from sqlalchemy.orm import Session
+
+from app.documents.pdf import ocr
+from app.kernel.core import clock
+from app.kernel.database import db
+from app.kernel.database.storage import get_storage
+from app.site.search import documents
+from app.site.search.domain import FileState
+from app.site.search.models import SearchFile
+from app.site.search.queries import files as queries
+from app.site.search.services.files import add_text, prepare_text
+
+_LEASE = timedelta(minutes=10)
+_MAX_ATTEMPTS = 3
+_ROUND = 10.0  # seconds, after which no further file is begun
+_GIVEN_UP = "Filen gick inte att läsa."
+# Documents made from rows that the index has already.
+_STRUCTURED_KINDS = {
+    *("kallelse", "protokoll", "protokollsutdrag", "publicerat_protokoll", "delegationsbeslut"),
+    *("per_capsulam", "ansokan", "insatsrapport", "rekvisition"),
+}
+
+
+class _Claim(NamedTuple):
+    file_id: int
+    state: FileState
+    sha256: str
+    media_type: str
+    scans_left: list[int]
+    is_skipped: bool
+
+
+class _SupersededError(Exception):
+    """The file was erased, or another worker read it, while it was being read."""
+
+
+def repeat_for_a_round(step: Callable[[], bool]) -> None:
+    deadline = time.monotonic() + _ROUND
+    while step() and time.monotonic() < deadline:
+        pass
+
+
+def read_next_file() -> bool:
+    """Index the text of one file; False if none is waiting."""
+    if (claim := _claim_next(FileState.WAITING)) is None:
+        return False
+    text = documents.FileText([], [])
+    if not claim.is_skipped:
+        content = _load_content(claim)
+        if content is None:
+            return True
+        text = documents.extract_text(content, claim.media_type)
+    indexed = prepare_text((page.label, page.text) for page in text.pages)
+    with suppress(_SupersededError), _lock_for_writing(claim) as (session, row):
+        add_text(session, row.id, indexed)
+        row.problem, row.scans_left, row.due_at = text.problem, text.scans, clock.now()
+        row.state = FileState.SCANNING if text.scans else FileState.DONE
+    return True
+
+
+def read_next_scan() -> bool:
+    """Index one scanned page; False if none is waiting or Tesseract is missing."""
+    with db.new_session(read_only=True) as session:
+        if queries.find_due_file(session, FileState.SCANNING) is None:
+            return False
+    if ocr.list_missing_packages() or (claim := _claim_next(FileState.SCANNING)) is None:
+        return False
+    if (content := _load_content(claim)) is None:
+        return True
+    number, *later = claim.scans_left
+    text = problem = ""
+    try:
+        text = ocr.read_image(documents.render_scan(documents.flatten(content), number))
+    except (ocr.OcrError, PdfiumError):
+        problem = f"Sidan {number} gick inte att läsa."
+    indexed = prepare_text([(f"sidan {number}", text)])
+    with suppress(_SupersededError), _lock_for_writing(claim) as (session, row):
+        add_text(session, row.id, indexed)
+        row.problem = f"{row.problem} {problem}".strip()
+        row.scans_left, row.due_at = later, clock.now()
+        row.state = FileState.SCANNING if later else FileState.DONE
+    return True
+
+
+def _load_content(claim: _Claim) -> bytes | None:
+    """None for a file that is missing or changed on disk; it is tried again after the lease."""
+    try:
+        return get_storage().get(claim.sha256)
+    except (OSError, ValueError):
+        return None
+
+
+def _claim_next(state: FileState) -> _Claim | None:
+    while True:
+        with db.new_session(read_only=True) as session:
+            file_id = queries.find_due_file(session, state)
+        if file_id is None:
+            return None
+        with suppress(IntegrityError), db.new_transaction() as session:  # another worker was first
+            if claim := _claim_file(session, file_id, state):
+                return claim
+            continue
+        return None
+
+
+def _claim_file(session: Session, file_id: int, state: FileState) -> _Claim | None:
+    version = queries.lock_version(session, file_id)
+    row = session.get(SearchFile, file_id, with_for_update=True)
+    if row is None:
+        row = SearchFile(id=file_id, state=FileState.WAITING, due_at=clock.now())
+        session.add(row)
+        session.flush()
+    if row.state is not state or row.due_at > clock.now():
+        return None
+    if row.attempts >= _MAX_ATTEMPTS:
+        row.state, row.scans_left, row.problem = FileState.DONE, [], _GIVEN_UP
+        return None
+    row.attempts, row.due_at = row.attempts + 1, clock.now() + _LEASE
+    is_generated = version.data is not None and not version.edited_by_hand
+    is_skipped = version.is_erased or (is_generated and version.document.kind in _STRUCTURED_KINDS)
+    return _Claim(file_id, state, version.sha256, version.media_type, row.scans_left, is_skipped)
+
+
+@contextmanager
+def _lock_for_writing(claim: _Claim) -> Iterator[tuple[Session, SearchFile]]:
+    with db.new_transaction() as session:
+        # An erasure either waits for this lock and removes the text, or has changed the checksum.
+        version = queries.lock_version(session, claim.file_id)
+        row = session.get(SearchFile, claim.file_id, with_for_update=True)
+        if row is None or version.sha256 != claim.sha256:
+            raise _SupersededError
+        if (row.state, row.scans_left) != (claim.state, claim.scans_left):
+            raise _SupersededError
+        row.attempts = 0
+        yield session, row

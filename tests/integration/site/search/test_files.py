@@ -1,0 +1,237 @@
+"""The text of stored files: who finds it, where the hit leads, and what is left unread."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+from sqlalchemy import select
+
+from app.association.register import services as register
+from app.association.register.domain import Confidentiality, RecordDirection
+from app.documents.files import services as files
+from app.documents.files.domain import PDF
+from app.documents.pdf import ocr
+from app.kernel.health.conditions import HealthState
+from app.meetings.agenda.services import agenda, annexes
+from app.meetings.legacy_minutes import services as legacy_minutes
+from app.meetings.legacy_minutes.domain import EarlierFacts
+from app.site.erasure import services as erasure
+from app.site.erasure.domain import Ground, GroundKind
+from app.site.search import documents, wiring
+from app.site.search.models import SearchPassage
+from app.site.search.queries.files import get_progress, list_incomplete
+from app.site.search.services import files as search_files
+from app.site.search.services import reading
+from tests.factories import meetings, office_files
+from tests.support import traces
+
+REPORT = office_files.pdf("Inledning om budget", "Växthuset får ny budget.\nGäller 19121212-1212")
+MARK = Confidentiality("26 kap. 1 § OSL", "Förbundet", date(2017, 2, 15))
+
+
+def run_worker(session):
+    session.commit()
+    wiring.read_files()
+    wiring.read_scans()
+
+
+def search(browser, text="växthus"):
+    """Return (address, link text, passage) of each file that is found."""
+    page = browser.get(f"/sok?q={text}&visa=filer")
+    return [
+        (hit[1].get("href"), "".join(hit[1].itertext()), "".join(hit[2].itertext()))
+        for hit in page.tree.iterfind(".//ol[@class='search-hits']/li")
+    ]
+
+
+def download(browser):
+    return [browser.get(address).data for address, _, _ in search(browser)]
+
+
+def register_file(session, content):
+    case = register.open_case(session, actor=None, heading="Lokaler")
+    names = {"kind": "handling", "title": "Brev", "filename": "brev.pdf", "media_type": PDF}
+    file = files.store(session, actor=None, content=content, **names)
+    own = {"actor": None, "case_id": case.id, "file_version_ids": [file.id]}
+    return register.register_record(
+        session, content="Brev", direction=RecordDirection.IN, counterpart="Kommunen", **own
+    )
+
+
+@pytest.fixture
+def annex(db_session, world, director):
+    own = {"actor": director, "meeting": meetings.create_meeting(db_session, world)}
+    item = agenda.add_item(db_session, heading="Lokaler", **own)
+    item.case_id = register.open_case(db_session, actor=None, heading="Lokaler").id
+    upload = {"filename": "rapport.pdf", "content": REPORT}
+    return annexes.add_annex(db_session, item_id=item.id, **upload, **own), item
+
+
+@pytest.mark.both_databases
+def test_a_hit_shows_file_page_and_passage_to_the_readers_of_the_register(
+    db_session, world, office, as_user, new_client
+):
+    record = register_file(db_session, REPORT)
+    assert (search(office), get_progress(db_session).files_waiting) == ([], 1)
+    run_worker(db_session)
+
+    [(_, link, passage)] = search(office, "budget växthus")
+    assert link == f"{record.number} brev.pdf, sidan 2"
+    assert passage == "Växthuset får ny budget. Gäller [maskat: personnummer]"
+    assert search(office, "19121212-1212") == []
+    assert download(office) == download(as_user(world.auditor)) == [REPORT]
+    assert search(as_user(world.chair)) == search(new_client()) == []
+    assert get_progress(db_session) == (0, 0, 0)
+
+
+@pytest.mark.both_databases
+def test_a_file_is_found_once_by_any_beginning_or_form_of_its_words(db_session, office):
+    text = "Samband samverka samverkan samverkansmöten böckerna 487 000"
+    register_file(db_session, office_files.pdf(text))
+    run_worker(db_session)
+
+    for query in ("sam", "samv", "samverkan", "samverkansm", "möte", "bok", "487000", "sam bok"):
+        assert len(search(office, query)) == 1, query
+    assert search(office, "samtal") == search(office, "sam hus") == []
+
+
+@pytest.mark.both_databases
+def test_an_annex_is_found_as_it_was_sent(db_session, world, director, office, as_user, annex):
+    member, chair = as_user(world.board_users[3]), as_user(world.chair)
+    own = {"actor": director, "meeting": annex[1].meeting}
+    run_worker(db_session)
+    assert download(office) == download(chair) == [REPORT]
+    assert search(member) == search(as_user(world.auditor)) == []
+
+    meetings.send_summons(db_session, world, own["meeting"])
+    late = office_files.pdf("Ett växthus till")
+    annexes.add_annex(db_session, item_id=annex[1].id, filename="sen.pdf", content=late, **own)
+    run_worker(db_session)
+
+    assert sorted(download(office)) == sorted([REPORT, late])
+    assert download(member) == download(chair) == [REPORT]
+    assert "(2)" not in member.get("/sok?q=växthus&visa=filer").words
+    assert search(as_user(world.group_users[0])) == []
+    assert search(office, "lokaler") == []  # the summons is in the index as an agenda
+
+
+def test_a_later_mark_hides_an_annex_from_members(db_session, world, office, as_user, annex):
+    paper, item = annex
+    member = as_user(world.board_users[3])
+    meetings.send_summons(db_session, world, item.meeting)
+    twin = register_file(db_session, REPORT)
+    run_worker(db_session)
+
+    def assert_hidden():
+        db_session.commit()
+        assert (len(search(member)), len(search(office))) == (0, 2)
+
+    for row in (paper, item):
+        assert len(search(member)) == 1
+        row.secrecy = MARK.provision
+        assert_hidden()
+        row.secrecy = ""
+    for row in (item.case, twin, twin.case):
+        assert len(search(member)) == 1
+        row.confidentiality_provision = MARK.provision
+        row.confidentiality_authority, row.confidentiality_marked_on = (
+            MARK.authority,
+            MARK.marked_on,
+        )
+        assert_hidden()
+        row.confidentiality_provision = row.confidentiality_authority = ""
+        row.confidentiality_marked_on = None
+
+
+def test_earlier_minutes_without_paragraphs_are_found_by_their_body(db_session, world, as_user):
+    content, member = office_files.word("Beslut om växthuset"), as_user(world.board_users[3])
+    minutes = legacy_minutes.keep(
+        db_session,
+        actor=None,
+        body_id=world.board.id,
+        facts=EarlierFacts(date(2015, 3, 4)),
+        filename="protokoll.docx",
+        content=content,
+    )
+    run_worker(db_session)
+    assert download(member) == [content]
+    assert search(as_user(world.group_users[0])) == []
+
+    register.mark_case(db_session, actor=None, case_id=minutes.case_id, serial=1, mark=MARK)
+    assert search(member) == []
+
+
+@pytest.mark.both_databases
+def test_a_file_that_is_erased_while_it_is_read_leaves_no_trace(db_session, director, monkeypatch):
+    record = register_file(db_session, REPORT)
+    extract_text = documents.extract_text
+
+    def erase_meanwhile(*arguments):
+        ground = Ground(GroundKind.NOT_A_RECORD, "Uppladdad av misstag")
+        erasure.erase_record(db_session, actor=director, record_id=record.id, ground=ground)
+        db_session.commit()
+        return extract_text(*arguments)
+
+    monkeypatch.setattr(documents, "extract_text", erase_meanwhile)
+    run_worker(db_session)
+
+    traces.assert_erased("Växthuset")
+
+
+def test_a_file_that_keeps_ending_the_worker_is_given_up_and_listed(
+    db_session, office, clock, monkeypatch
+):
+    register_file(db_session, REPORT)
+    db_session.commit()
+    with monkeypatch.context() as patch:
+        patch.setattr(documents, "extract_text", lambda *_: 1 / 0)
+        for _ in range(3):
+            with pytest.raises(ZeroDivisionError):
+                reading.read_next_file()
+            assert not reading.read_next_file()  # its lease has not run out
+            clock.move(minutes=11)
+    run_worker(db_session)
+
+    assert get_progress(db_session) == (0, 0, 1)
+    assert "brev.pdf" in office.get("/sok").words
+    search_files.retry_failed(db_session)
+    run_worker(db_session)
+    assert download(office) == [REPORT]
+
+
+@pytest.mark.both_databases
+def test_scans_wait_for_tesseract_and_are_then_read_page_by_page(db_session, office, monkeypatch):
+    monkeypatch.setattr(ocr, "list_missing_packages", lambda: ["tesseract-ocr-swe"])
+    register_file(db_session, office_files.scan("Ett", "Två", stamp="Signerat"))
+    run_worker(db_session)
+    [result] = search_files.check_scans()
+    assert (result.state, result.advice) == (HealthState.WARNING, "Installera tesseract-ocr-swe.")
+    assert (len(search(office, "signerat")), get_progress(db_session)) == (1, (0, 2, 1))
+    db_session.commit()
+
+    def time_out(_image):
+        raise ocr.OcrError
+
+    monkeypatch.setattr(ocr, "list_missing_packages", list)
+    monkeypatch.setattr(ocr, "read_image", time_out)
+    assert reading.read_next_scan()
+    assert get_progress(db_session) == (0, 1, 1)
+    monkeypatch.setattr(ocr, "read_image", lambda _image: "Växthuset")
+    run_worker(db_session)
+
+    assert search(office)[0][1].endswith("sidan 2")
+    assert [file.problem for file in list_incomplete(db_session)] == ["Sidan 1 gick inte att läsa."]
+
+
+@pytest.mark.tesseract
+def test_tesseract_reads_a_swedish_scan_and_the_file_is_unchanged(db_session, office):
+    content = office_files.scan("Styrelsen beslutar att hyra växthuset.\nGäller 19121212-1212")
+    register_file(db_session, content)
+    run_worker(db_session)
+
+    assert download(office) == [content]
+    assert db_session.scalars(select(SearchPassage.text)).all() == [
+        "Styrelsen beslutar att hyra växthuset.\nGäller [maskat: personnummer]"
+    ]
+    assert [result.state for result in search_files.check_scans()] == [HealthState.OK]

@@ -1,0 +1,98 @@
+"""The text of each kind of file, its limits, and its passages."""
+
+from __future__ import annotations
+
+import zipfile
+from io import BytesIO
+
+import pytest
+
+from app.documents.files.domain import DOCX, ODT, PDF, PPTX, XLSX
+from app.kernel.text.sensitive import MASKED
+from app.site.search import documents
+from app.site.search.domain import split_passages
+from tests.factories import office_files
+
+
+def read(content: bytes, media_type: str) -> list[tuple[str, str]]:
+    text = documents.extract_text(content, media_type)
+    assert text.problem == ""
+    return [(page.label, page.text.strip()) for page in text.pages]
+
+
+def test_each_kind_of_file_gives_its_text_by_page():
+    assert read(office_files.pdf("Ett", "Två"), PDF) == [("sidan 1", "Ett"), ("sidan 2", "Två")]
+    assert read(office_files.slides("Ett", "Två"), PPTX) == [("bild 1", "Ett"), ("bild 2", "Två")]
+    assert read(office_files.word("Ett", "Två", footer="Fot"), DOCX) == [
+        ("sidan 1", "Ett"),
+        ("sidan 2", "Två"),
+        ("sidhuvud eller sidfot", "Fot"),
+    ]
+    assert read(office_files.word("Utan sidor"), DOCX) == [("", "Utan sidor")]
+    book = office_files.workbook(Stegen=[["Lön", 100, None, 200]])
+    assert read(book, XLSX) == [("bladet Stegen", "Lön | 100 | 200")]
+
+
+def test_open_document_keeps_words_apart_and_leaves_comments_out():
+    stream = BytesIO()
+    with zipfile.ZipFile(stream, "w") as archive:
+        xml = "<d><h>Ett</h><p>Tv<span>å</span><s/>tre<annotation><p>Nej</p></annotation></p></d>"
+        archive.writestr("content.xml", xml)
+
+    assert read(stream.getvalue(), ODT) == [("", "Ett\nTvå tre")]
+
+
+def test_a_page_break_in_a_table_row_counts_once():
+    mark = documents._PAGE_MARK
+    table = documents._join_table([[f"a{mark}b", f"{mark}c"], ["d"]])
+
+    assert table.split(mark) == ["a", "b | c\nd"]
+
+
+def test_a_picture_of_a_page_is_a_scan_also_under_a_stamp_and_an_empty_page_is_not():
+    assert documents.extract_text(office_files.scan("Ett", stamp="Signerat"), PDF).scans == [1]
+    assert documents.extract_text(office_files.pdf("Ett", ""), PDF).scans == []
+
+
+@pytest.mark.parametrize("media_type", [PDF, DOCX, XLSX, PPTX, ODT, "application/msword"])
+def test_a_file_that_cannot_be_read_says_so(media_type):
+    text = documents.extract_text(b"PK\x03\x04 broken", media_type)
+
+    assert text.pages == []
+    assert text.problem
+
+
+@pytest.mark.parametrize(
+    ("limit", "value", "kept"), [("MAX_PAGES", 1, ["Ett"]), ("MAX_CHARACTERS", 10, ["Ett", "Två"])]
+)
+def test_a_limit_keeps_the_beginning_and_names_the_page(monkeypatch, limit, value, kept):
+    monkeypatch.setattr(documents, limit, value)
+
+    text = documents.extract_text(office_files.pdf("Ett", "Två\nTre fyra"), PDF)
+
+    assert [page.text.strip() for page in text.pages] == kept
+    assert "sidan 2" in text.problem
+
+
+def test_scanned_pages_over_the_limit_are_named(monkeypatch):
+    monkeypatch.setattr(documents, "MAX_SCANNED_PAGES", 1)
+
+    text = documents.extract_text(office_files.scan("Ett", "Två"), PDF)
+
+    assert text.scans == [1]
+    assert "sidan 2" in text.problem
+
+
+@pytest.mark.parametrize("padding", range(480, 500, 3))
+def test_passages_lose_nothing_and_cut_no_amount(padding):
+    text = f"{'a' * padding} blir 1 487 000 kr {'ord ' * 200}slut"
+
+    passages = list(split_passages(text))
+
+    assert " ".join(passages) == text
+    assert any("1 487 000" in passage for passage in passages)
+
+
+@pytest.mark.parametrize("number", ["19121212-1212", "121212-\n1212", "1912\u00ad12121212"])
+def test_passages_hold_no_personnummer(number):
+    assert list(split_passages(f"Gäller {number} här")) == [f"Gäller {MASKED} här"]
