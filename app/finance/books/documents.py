@@ -51,7 +51,11 @@ def _list(content: bytes) -> ParsedFile:
         sheets = table_reader.read_sheets(content)
     except ParseError as error:
         raise DomainError("books.not_read", cause=error) from error
-    return balance_list.read([(sheet.name, sheet.rows) for sheet in sheets])
+    parsed = balance_list.read([(sheet.name, sheet.rows) for sheet in sheets])
+    parsed.remarks += [
+        sensitive.mask_personal_numbers(remark) for sheet in sheets for remark in sheet.remarks
+    ]
+    return parsed
 
 
 def _name(text: str) -> str:

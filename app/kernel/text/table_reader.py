@@ -1,27 +1,26 @@
-"""Read rows from Excel workbooks and delimited text, detecting the encoding and the delimiter."""
+"""Read rows from a file or from pasted cells, detecting the format, encoding and delimiter."""
 
 import csv
 import io
 import re
-import warnings
-import zipfile
 from collections import Counter
 from contextlib import suppress
-from dataclasses import dataclass
-from datetime import date, datetime, time, timedelta
-from typing import Any
+from dataclasses import replace
 
-from app.kernel.text.cleaning import clean_line, clean_text
+from app.kernel.text.cleaning import clean_line
+from app.kernel.text.office_archive import LimitError, open_archive
 from app.kernel.text.parsing import ParseError
+from app.kernel.text.workbook_reader import (
+    MAX_ROWS,
+    WORKBOOK_PART,
+    FileSheet,
+    SheetCell,
+    read_workbook,
+)
 
-MAX_ROWS = 20_000
 ZIP_MAGIC = b"PK\x03\x04"
 OLE_MAGIC = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"  # Office before 2007, and encrypted newer files
 ENCRYPTED_MARKER = "EncryptedPackage".encode("utf-16-le")
-_MAX_COLUMNS = 2_000  # statistics have a column for each month
-_MAX_CELLS = 100 * MAX_ROWS
-_MAX_UNZIPPED_SIZE = 10 * 1024 * 1024  # bytes of XML
-_FORMAT_LITERAL = re.compile(r'"[^"]*"|\[[^\]]*\]|\\.')
 _SEPARATORS = "\t;,|"
 _PADDING = re.compile("[\ufeff\x00]")  # from concatenated files and fixed-width fields
 _BINARY = re.compile("[\x01-\x08\x0e-\x19\x1b-\x1f]")
@@ -30,43 +29,14 @@ _MARKUP = re.compile(
 )
 _SEP_LINE = re.compile(r'"?sep=(.)"?\n', re.IGNORECASE)  # Excel's delimiter hint
 _ESCAPED_TEXT = re.compile(r'="(.*)"|\'([=+\-@\d].*)', re.DOTALL)  # Excel's escapes for text
+_EMPTY_ROW = re.compile(r"^[ \t;,|]+$", re.MULTILINE)
+_MAX_LINES = 1_048_576  # empty ones too; as many as a sheet has
 _SAMPLE_ROWS = 200  # for detecting the delimiter
 _SAVE_AS_HINT = "Spara den som Excel-arbetsbok (.xlsx) eller CSV."
 
 
-class TooManyRowsError(ParseError):
-    """The file has more than ``MAX_ROWS`` rows, far more than any real list."""
-
-    def __init__(self) -> None:
-        super().__init__("Filen har mer än 20 000 rader, och så långa listor läses inte.")
-
-
-@dataclass(frozen=True, slots=True)
-class SheetCell:
-    """``text`` is what the cell displays; ``value`` is what the workbook stores."""
-
-    text: str = ""
-    value: Any = None
-    bold: bool = False
-    struck: bool = False  # struck through, or in a hidden row
-
-
-@dataclass(frozen=True, slots=True)
-class FileSheet:
-    """A worksheet or a text file. Empty rows are included, so that row numbers are preserved."""
-
-    name: str
-    cells: list[list[SheetCell]]
-    hidden: bool = False
-
-    @property
-    def rows(self) -> list[list[str]]:
-        """The cells' texts, normalized and stripped."""
-        return [[clean_text(cell.text) for cell in row] for row in self.cells]
-
-
 def read_sheets(content: bytes) -> list[FileSheet]:
-    """Read the visible sheets of a workbook, or a text file as a single sheet.
+    """Read a workbook, or a text file as a single sheet. A hidden sheet has only its remark.
 
     Raises:
         ParseError: the file is password-protected, corrupt, too long or of another format.
@@ -76,12 +46,11 @@ def read_sheets(content: bytes) -> list[FileSheet]:
             raise ParseError("Filen är låst med lösenord. Spara den utan lösenord.")
         raise ParseError(f"Filen har ett äldre format som inte kan läsas. {_SAVE_AS_HINT}")
     if content.startswith(ZIP_MAGIC):
-        return [sheet for sheet in _read_zip(content) if not sheet.hidden]
+        return [replace(sheet, cells=[]) if sheet.hidden else sheet for sheet in _read_zip(content)]
     text = None if b"%PDF-" in content[:1024] else as_plain_text(decode_text(content))
     if text is None:
         raise ParseError(f"Filen är ingen tabell. {_SAVE_AS_HINT}")
-    if text.count("\n") > MAX_ROWS:
-        raise TooManyRowsError
+    text = limit_rows(text)
     try:
         text, rows = parse_delimited(text)
     except csv.Error as error:  # a cell exceeds the csv module's size limit
@@ -92,92 +61,30 @@ def read_sheets(content: bytes) -> list[FileSheet]:
 
 def _read_zip(content: bytes) -> list[FileSheet]:
     try:
-        with zipfile.ZipFile(io.BytesIO(content)) as archive:
-            sizes = {member.filename: member.file_size for member in archive.infolist()}
-        is_small = (
-            sum(size for member, size in sizes.items() if "/media/" not in member)
-            <= _MAX_UNZIPPED_SIZE
-        )
-        if is_small and "xl/workbook.xml" in sizes:
-            return read_workbook(content)
+        with open_archive(content) as archive:
+            names = set(archive.namelist())
+            if WORKBOOK_PART in names:
+                return read_workbook(archive)
     except ParseError:
         raise
     except Exception as error:  # a corrupt file can make the libraries raise anything
         raise ParseError("Filen är skadad och går inte att öppna. Spara den igen.") from error
-    if "xl/workbook.xml" in sizes:
-        raise ParseError("Arbetsboken är för stor. Spara bara bladet med listan.")
-    if sizes.keys() & {"word/document.xml", "content.xml"}:
+    if names & {"word/document.xml", "content.xml"}:
         raise ParseError(f"Filen är ett dokument av annat slag. {_SAVE_AS_HINT}")
     raise ParseError(f"Filen är packad eller ingen tabell. Packa upp den. {_SAVE_AS_HINT}")
 
 
-def read_workbook(content: bytes) -> list[FileSheet]:
-    """Read all sheets, hidden ones too. Formulas give cached values. Raises TooManyRowsError."""
-    import openpyxl  # noqa: PLC0415 -- slow to import and rarely needed
+def limit_rows(text: str, max_rows: int = MAX_ROWS) -> str:
+    """Return a long text with its rows of bare separators emptied. Raises LimitError.
 
-    with warnings.catch_warnings():
-        warnings.simplefilter("ignore")  # about features that would be lost on saving
-        book = openpyxl.load_workbook(io.BytesIO(content), data_only=True, keep_links=False)
-    return [_read_sheet(sheet) for sheet in book.worksheets]
-
-
-def _read_sheet(sheet: Any) -> FileSheet:
-    hidden_rows = {row for row, dimension in sheet.row_dimensions.items() if dimension.hidden}
-    # Visit only cells that exist: an empty but coloured cell may be in the millionth row.
-    cells = {
-        position: _read_cell(cell, hidden=position[0] in hidden_rows)
-        for position, cell in sheet._cells.items()  # noqa: SLF001
-        if cell.value is not None and position[1] <= _MAX_COLUMNS
-    }
-    last_row = max((row for row, _ in cells), default=0)
-    if last_row > MAX_ROWS:
-        raise TooManyRowsError
-    for merged in sheet.merged_cells.ranges:
-        for row in range(merged.min_row + 1, min(merged.max_row, last_row) + 1):
-            cells[row, merged.min_col] = cells.get((merged.min_row, merged.min_col), SheetCell())
-    last_column = max((column for _, column in cells if column * last_row <= _MAX_CELLS), default=0)
-    columns = range(1, last_column + 1)
-    empty = SheetCell()
-    rows = [
-        [cells.get((row, column), empty) for column in columns] for row in range(1, last_row + 1)
-    ]
-    return FileSheet(sheet.title, rows, hidden=sheet.sheet_state != "visible")
-
-
-def _read_cell(cell: Any, *, hidden: bool) -> SheetCell:
-    value = cell.value
-    if isinstance(value, timedelta):
-        value = (datetime.min + value % timedelta(days=1)).time()  # noqa: DTZ901 -- time of day only
-    if isinstance(value, datetime) and value.time() == time(0):
-        value = value.date()
-    if isinstance(value, float) and value.is_integer():
-        value = int(value)
-    if isinstance(value, bool):
-        value = "Ja" if value else "Nej"
-    format_codes = _FORMAT_LITERAL.sub("", cell.number_format or "").lower()
-    font = cell.font
-    return SheetCell(
-        _format_value(value, format_codes), value, bool(font.b), hidden or bool(font.strike)
-    )
-
-
-def _format_value(value: object, format_codes: str) -> str:
-    match value:
-        case datetime():
-            return f"{value:%Y-%m-%d %H:%M}"
-        case date():
-            return (
-                f"{value:%Y-%m}"
-                if "y" in format_codes and "d" not in format_codes
-                else value.isoformat()
-            )
-        case time():
-            return f"{value:%H:%M}"
-        case int() if re.fullmatch("0+", format_codes):
-            return str(value).zfill(len(format_codes))
-        case float():
-            return f"{value:.6f}".rstrip("0").rstrip(".").replace(".", ",")
-    return str(value)
+    Excel saves every formatted row to CSV, so only filled rows count.
+    """
+    if text.count("\n") <= max_rows:
+        return text
+    text = _EMPTY_ROW.sub("", text).rstrip("\n")
+    if text.count("\n") > _MAX_LINES or sum(map(bool, text.split("\n"))) > max_rows:
+        raise LimitError(max_rows, "rader")
+    return text
 
 
 def as_plain_text(text: str) -> str | None:
@@ -222,10 +129,20 @@ def parse_delimited(text: str) -> tuple[str, list[list[str]]]:
     return text, [list(map(_unescape_cell, row)) for row in _parse_rows(text, separator)]
 
 
-def parse_pasted(text: str) -> list[list[str]]:
-    """Parse cells pasted from a spreadsheet: tab-separated, quoted if they contain a newline."""
-    lines = "\n".join(text.splitlines())
-    return [list(map(clean_line, row)) for row in _parse_rows(lines, "\t")]
+def parse_pasted(text: str, separators: str = "\t") -> list[list[str]]:
+    """Parse cells pasted from a spreadsheet, which quotes those that contain a newline.
+
+    Of several separators the first that stands on a third of the lines is used, or else the one
+    that stands on most.
+    """
+    lines = text.splitlines()
+    enough = sum(bool(line.strip()) for line in lines) / 3
+    separator = max(separators, key=lambda sign: min(enough, sum(sign in line for line in lines)))
+    try:
+        rows = _parse_rows("\n".join(lines), separator)
+    except csv.Error:  # a cell exceeds the csv module's size limit
+        rows = [line.split(separator) for line in lines]
+    return [list(map(clean_line, row)) for row in rows]
 
 
 def _parse_rows(text: str, separator: str, max_rows: int | None = None) -> list[list[str]]:

@@ -24,6 +24,8 @@ from app.kernel.database import db
 from app.kernel.database.storage import get_storage
 from app.kernel.text.safe_xml import parse_untrusted_xml
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, scan_text
+from app.kernel.text.word_reader import has_hidden_text
+from app.kernel.text.word_styles import Styles
 
 FileFinding = tuple[SensitiveKind, str, str]  # kind, location in the file, detail
 
@@ -82,13 +84,23 @@ def _is_note(annotation: Any) -> bool:
 
 def _scan_office(content: bytes) -> Iterator[FileFinding]:
     with zipfile.ZipFile(BytesIO(content)) as archive:
+        styles = _read_styles(archive)
         for part in archive.infolist():
             if not _TEXT_PARTS.fullmatch(part.filename):
                 continue
             if part.file_size > _MAX_PART_SIZE:
                 yield SensitiveKind.UNREAD, "", ""
                 continue
-            yield from _scan_xml_part(part.filename, parse_untrusted_xml(archive.read(part)))
+            root = parse_untrusted_xml(archive.read(part))
+            yield from _scan_xml_part(part.filename, root)
+            if has_hidden_text(root, styles):
+                yield SensitiveKind.HIDDEN, "", "text"
+
+
+def _read_styles(archive: zipfile.ZipFile) -> Styles:
+    part = archive.NameToInfo.get("word/styles.xml")
+    xml = archive.read(part) if part and part.file_size <= _MAX_PART_SIZE else b"<none/>"
+    return Styles(parse_untrusted_xml(xml))
 
 
 def _scan_xml_part(name: str, root: etree._Element) -> Iterator[FileFinding]:
@@ -113,7 +125,7 @@ def _is_shared_string_index(element: etree._Element) -> bool:
 def _scan_hidden(
     name: str, root: etree._Element, elements: list[etree._Element]
 ) -> Iterator[FileFinding]:
-    """Yield hidden text, sheets, rows, columns and slides, and speaker notes."""
+    """Yield hidden sheets, rows, columns and slides, and speaker notes."""
     if root.get("show") == "0":
         yield SensitiveKind.HIDDEN, "", "en bild som inte visas"
     if name.startswith("ppt/notesSlides/"):
@@ -126,16 +138,6 @@ def _scan_hidden(
             yield SensitiveKind.HIDDEN, "", f"bladet {element.get('name')}"
         elif tag in {"row", "col"} and element.get("hidden") in {"1", "true"}:
             yield SensitiveKind.HIDDEN, "", "rader eller kolumner"
-        elif tag == "vanish" and name.startswith("word/") and _hides_text(element):
-            yield SensitiveKind.HIDDEN, "", "text"
-
-
-def _hides_text(vanish: etree._Element) -> bool:
-    run = next(
-        (ancestor for ancestor in vanish.iterancestors() if etree.QName(ancestor).localname == "r"),
-        None,
-    )
-    return run is not None and bool("".join(map(str, run.itertext())).strip())
 
 
 def _scan_plain_text(content: bytes) -> Iterator[FileFinding]:

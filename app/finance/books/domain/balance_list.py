@@ -69,6 +69,7 @@ _PRINTED = re.compile(r"(?i)(?:utskri|skapad|uttag|framtag|export)[^|]*(?:\| [\d
 _NUMBER = re.compile(r"\b\d{6}-\d{4}\b")
 _THOUSANDS = re.compile(r"\b(?:tkr|ksek|tsek|tusental)\b", re.IGNORECASE)
 _OBJECTS = "6"
+_MAX_SUSPECTS = 20  # sums that are tried as accounts, one at a time
 
 
 def _words(cell: str) -> str:
@@ -195,7 +196,7 @@ def _entry(number: int, row: Sequence[str], columns: _Columns) -> _Entry | None:
 @dataclass(frozen=True, slots=True)
 class _Sheet:
     above: list[str]  # the rows of text above the accounts
-    entries: list[_Entry]
+    entries: list[_Entry]  # every row with an account number, sums too
     passed_over: list[str]
 
 
@@ -210,18 +211,46 @@ def _is_sum(entry: _Entry, above: Sequence[_Entry], below: Sequence[_Entry]) -> 
     )
 
 
-def _split_sums(entries: Sequence[_Entry]) -> tuple[list[_Entry], list[str]]:
-    """Return the accounts, and the sums among them in words."""
+def _find_named_sums(entries: Sequence[_Entry]) -> set[_Entry]:
+    """Return the rows that are called sums, and whose amounts bear it out."""
     accounts: list[_Entry] = []
-    sums = []
+    sums = set()
     certain = [entry for entry in entries if not _SUM.match(entry.name)]
     for entry in entries:
         below = (other for other in certain if other.row > entry.row)
         if _SUM.match(entry.name) and _is_sum(entry, accounts, list(below)):
-            sums.append(_describe_entry(entry))
+            sums.add(entry)
         else:
             accounts.append(entry)
-    return accounts, sums
+    return sums
+
+
+def _find_subtotals(entries: Sequence[_Entry]) -> set[_Entry]:
+    """Return the rows, whatever their names, that add up two or more accounts just above them."""
+    sums = set()
+    first_seen = {0: 0}  # a running total, and after how many accounts it first stood
+    total = count = 0
+    for entry in entries:
+        if entry.closing and first_seen.get(total - entry.closing, count) < count - 1:
+            sums.add(entry)
+        elif entry.closing:
+            total, count = total + entry.closing, count + 1
+            first_seen.setdefault(total, count)
+    return sums
+
+
+def _propose_sums(sheets: Sequence[_Sheet]) -> Iterator[set[_Entry]]:
+    """Yield the sets of rows that may be the sums, the likeliest first."""
+    named = {entry for sheet in sheets for entry in _find_named_sums(sheet.entries)}
+    yield named
+    subtotals = {entry for sheet in sheets for entry in _find_subtotals(sheet.entries)}
+    # An account may happen to have the same amount as its neighbour.
+    suspects = sorted(named - subtotals, key=lambda entry: entry.row)[:_MAX_SUSPECTS]
+    yield from (named - {entry} for entry in suspects)
+    yield named & subtotals
+    yield subtotals
+    yield named | subtotals
+    yield {entry for sheet in sheets for entry in sheet.entries if _SUM.match(entry.name)}
 
 
 def _describe_entry(entry: _Entry) -> str:
@@ -256,8 +285,7 @@ def _sheet(rows: Rows) -> _Sheet | None:
             columns = headings or columns
             above += [] if entries else [" | ".join(filter(None, row))]
             before = list(row)
-    accounts, sums = _split_sums(entries)
-    return _Sheet(above, accounts, [*sums, *passed_over]) if columns else None
+    return _Sheet(above, entries, passed_over) if columns else None
 
 
 def _report(rows: Rows) -> _Sheet | None:
@@ -275,31 +303,36 @@ def read(sheets: Sequence[tuple[str, Rows]]) -> ParsedFile:
     found = [(name, sheet) for name, rows in sheets if (sheet := _sheet(rows) or _report(rows))]
     if not found:
         raise DomainError("books.no_heading")
-    parsed, entries = ParsedFile("Saldolista"), list[_Entry]()
+    parsed, used, accounts = ParsedFile("Saldolista"), list[_Sheet](), set[str]()
     for name, sheet in found:
-        above, more = sheet.above, sheet.entries
-        if {one.account for one in entries} & {one.account for one in more}:
+        sums = _find_named_sums(sheet.entries)
+        own = {entry.account for entry in sheet.entries if entry not in sums}
+        if accounts & own:
             parsed.remarks.append(f"Bladet {name} har samma konton en gång till och är inte läst.")
-        elif more:
-            if any(map(_THOUSANDS.search, above)):
+        elif own:
+            if any(map(_THOUSANDS.search, sheet.above)):
                 raise DomainError("books.thousands")
-            if not entries:
-                _read_title(parsed, above)
-            entries += more
-            parsed.passed_over += sheet.passed_over
-    whole = _with_entries(parsed, entries)
-    doubtful = [entry for entry in entries if _SUM.match(entry.name)]
-    if doubtful and standing(whole.years[0]) is YearBalance.BROKEN:
-        # They are sums of something else if the books balance without them.
-        parsed.passed_over += map(_describe_entry, doubtful)
-        without = _with_entries(parsed, [entry for entry in entries if entry not in doubtful])
-        return whole if standing(without.years[0]) is YearBalance.BROKEN else without
-    return whole
+            if not used:
+                _read_title(parsed, sheet.above)
+            used.append(sheet)
+            accounts |= own
+    proposals = _propose_sums(used)
+    likeliest = _without_sums(parsed, used, next(proposals))
+    if standing(likeliest.years[0]) is YearBalance.BROKEN:
+        for sums in proposals:
+            with suppress(DomainError):  # a sum that is taken for an account may stand twice
+                other = _without_sums(parsed, used, sums)
+                if standing(other.years[0]) is not YearBalance.BROKEN:
+                    return other
+    return likeliest
 
 
-def _with_entries(empty: ParsedFile, entries: list[_Entry]) -> ParsedFile:
+def _without_sums(empty: ParsedFile, sheets: Sequence[_Sheet], sums: set[_Entry]) -> ParsedFile:
     parsed = deepcopy(empty)
-    _fill(parsed, entries)
+    _fill(parsed, [entry for sheet in sheets for entry in sheet.entries if entry not in sums])
+    for sheet in sheets:
+        parsed.passed_over += [_describe_entry(entry) for entry in sheet.entries if entry in sums]
+        parsed.passed_over += sheet.passed_over
     for year in parsed.years.values():
         parsed.remarks += [one for one in _turn_signs(year) if one not in parsed.remarks]
     return parsed

@@ -25,13 +25,24 @@ SENTENCES = {
         "Filen har inte blankettens rubriker och frågor. Hämta den tomma blanketten och fyll i "
         "den, eller lägg filen som en bilaga."
     ),
+    "paper.too_long": "{cause}",
     "paper.empty": "Blanketten är tom. Spara den när den är ifylld, och välj den sparade filen.",
 }
 OPTIONAL = " (valfritt)"
 
 Table = Sequence[Sequence[str]]
-Block = str | Table
-"""A paragraph, or a table as the texts of its cells."""
+
+
+@dataclass(frozen=True, slots=True)
+class Notice:
+    """Text in the block before it that the applicant is asked to look at."""
+
+    text: str
+    why: str
+
+
+Block = str | Table | Notice
+"""A paragraph, a table as the texts of its cells, or a notice about either."""
 
 _AMOUNT = Field("ore", "Belopp i kronor", Sort.WHOLE)
 _KEYS = {"period", "year", "financier"}  # rows are put together by these: half of one is another
@@ -89,7 +100,7 @@ def _columns(table: Field) -> tuple[Field, ...]:
 
 @dataclass(frozen=True, slots=True)
 class Left:
-    """Something in the file that was not taken in: its part, where in it, and why."""
+    """Something that was not taken in, or was guessed: its part, where in it, and why."""
 
     key: str
     where: str
@@ -116,13 +127,16 @@ def bring_in(
     """
     found = Brought()
     parts = {_plain(page.title): _Part(page, found.left) for page in pages}
+    blank = list(blank)
     ours = {"", *(_plain(block) for block in blank if isinstance(block, str))}
     part = None
-    for block in filled:
+    for block in (b for b in filled if not (isinstance(b, Notice) and b in blank)):
         if isinstance(block, str):
             part = parts.get(_plain(block), part)
             if part and _plain(block) not in ours:
                 part.leave(_quoted(block), "Texten står utanför svarsrutorna.")
+        elif isinstance(block, Notice):
+            (part or next(iter(parts.values()))).leave(_quoted(block.text), block.why)
         elif part:
             part.read(block)
     if not any(one.recognised for one in parts.values()):
@@ -232,6 +246,10 @@ class _Part:
         except parsing.ParseError as error:
             self.leave(where, str(error))
             return {}
+        if question.choices and value:
+            for typed, key in _list_guesses(question.choices, text):
+                guess = f"{_quoted(typed)} har lästs som ”{question.choices[key]}”."
+                self.leave(where, f"{guess} Ändra svaret om det är fel.")
         return {} if value is None else {question.name: value}
 
     def laid_over(self, before: Answers) -> dict[str, Any] | None:
@@ -308,7 +326,7 @@ def _read(question: Field, text: str) -> Any:
         return parsing.parse_ore(text)
     if question.choices:
         marked = _marked(text, question.choices)
-        named = (key for line in marked for key in _listed(question.choices, line))
+        named = (key for line in marked for _, key in _listed(question.choices, line))
         chosen = list(dict.fromkeys(named))
         if question.sort is Sort.CHOICES:
             return chosen
@@ -337,22 +355,44 @@ def _marked(text: str, choices: Mapping[str, str] | None) -> list[str]:
     return [line for line in lines if _BOX not in line or _CROSS.search(line)]
 
 
-def _listed(choices: Mapping[str, str], line: str) -> list[str]:
-    """Return the alternative on a line, or those that it lists: "Norsjö och Skellefteå"."""
+def _listed(choices: Mapping[str, str], line: str) -> list[tuple[str, str]]:
+    """Return (text, key) of a line's alternative, or of those it lists: "Norsjö och Malå"."""
     try:
-        return [_choice(choices, line)]
+        return [(line, _choice(choices, line))]
     except parsing.ParseError:
         parts = [part for part in _LIST.split(line) if part.strip()]
         if len(parts) <= 1:
             raise
-        return [_choice(choices, part) for part in parts]
+        return [(part, _choice(choices, part)) for part in parts]
+
+
+def _list_guesses(choices: Mapping[str, str], text: str) -> list[tuple[str, str]]:
+    """Return (text, key) of the alternatives that were chosen by a part of their words."""
+    chosen = (pair for line in _marked(text, choices) for pair in _listed(choices, line))
+    return [(typed, key) for typed, key in chosen if not _is_exact(typed, choices[key])]
+
+
+def _strip_marks(line: str) -> str:
+    return _plain(_CROSS.sub("", line, count=1).replace(_BOX, "")).removeprefix("- ")
+
+
+def _is_exact(line: str, alternative: str) -> bool:
+    return _plain(alternative) in {_strip_marks(line), _plain(line)}
+
+
+def _is_short_for(typed: str, alternative: str) -> bool:
+    """A word may be cut short. A number must be whole and first: 18 is not "Under 18"."""
+    if re.search(r"\d", typed):
+        end = r"(?![ ,.]?\d)" if typed[-1].isdecimal() else ""
+        return re.match(re.escape(typed) + end, alternative) is not None
+    return f" {typed}" in f" {alternative}"
 
 
 def _choice(choices: Mapping[str, str], line: str) -> str:
-    """Return the alternative that has these words, or the only one with a word that begins so."""
-    typed = _plain(_CROSS.sub("", line, count=1).replace(_BOX, "")).removeprefix("- ")
-    same = [key for key, words in choices.items() if _plain(words) in {typed, _plain(line)}]
-    found = same or [key for key, words in choices.items() if f" {typed}" in f" {_plain(words)}"]
+    """Return the alternative that has these words, or the only one that they are short for."""
+    typed = _strip_marks(line)
+    same = [key for key, words in choices.items() if _is_exact(line, words)]
+    found = same or [key for key, words in choices.items() if _is_short_for(typed, _plain(words))]
     if len(found) != 1:
         sentence = f"{_quoted(line)} är inget av alternativen: {'; '.join(choices.values())}."
         raise parsing.ParseError(sentence)

@@ -13,7 +13,6 @@ from app.documents.files import services as files
 from app.documents.files.services import RenderedFile
 from app.documents.sealing import services as sealing
 from app.documents.sealing.queries import find_export_by_sha256
-from app.documents.word.reader import read_blocks
 from app.funding.applications import models, services
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import tailoring
@@ -22,6 +21,7 @@ from app.funding.applying.services.drafts import save_section
 from app.funding.calls import queries
 from app.funding.calls.documents import blank_context
 from app.funding.calls.domain import word_form
+from app.funding.calls.domain.form_blocks import read_blocks
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError

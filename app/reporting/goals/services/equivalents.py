@@ -1,5 +1,7 @@
 """SCB's files: read, shown as they were understood, and only then saved."""
 
+from dataclasses import replace
+
 from sqlalchemy.orm import Session
 
 from app.documents.files.domain import clean_filename
@@ -29,9 +31,11 @@ def understood(content: bytes, ours: list[str], ages: str = USUAL_AGES) -> scb.U
     refusals = [DomainError("equivalents.no_table", field="file")]
     for sheet in sheets:
         try:
-            return scb.read(sheet.rows, ours, ages)
+            table = scb.read(sheet.rows, ours, ages)
         except DomainError as error:
             refusals.append(error)
+        else:
+            return replace(table, remarks=(*table.remarks, *sheet.remarks))
     # That a sheet of notes has no table says less than what is wrong with one that has.
     raise min(refusals, key=lambda one: one.code == refusals[0].code)
 

@@ -1,7 +1,5 @@
 """A table of results from a spreadsheet: which question each row is, and its figures. Pure."""
 
-import csv
-import io
 import re
 import textwrap
 from collections.abc import Iterator, Mapping, Sequence
@@ -9,7 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 
 from app.funding.figures.domain import Gender
-from app.kernel.text import cleaning
+from app.kernel.text import cleaning, table_reader
 from app.kernel.text.parsing import ParseError
 from app.kernel.text.swedish import join_words
 from app.reporting.indicators.domain import Ask, columns, values
@@ -80,12 +78,8 @@ def understand(text: str, source: Source, year: int) -> Understood:
 def _rows(text: str) -> list[list[str]]:
     if text.count("\n") > MOST_ROWS:
         raise ParseError(f"Tabellen har fler än {MOST_ROWS} rader. Klistra in en del i taget.")
-    lines = [one for one in text.splitlines() if one.strip()]
-    sign = next(
-        (one for one in "\t;|" if 3 * sum(one in line for line in lines) >= len(lines)), ","
-    )
-    read = csv.reader(io.StringIO(text, newline=None), delimiter=sign, skipinitialspace=True)
-    return [[cleaning.clean_line(cleaning.fold_for_search(cell)) for cell in row] for row in read]
+    rows = table_reader.parse_pasted(text, "\t;|,")
+    return [[cleaning.clean_line(cleaning.fold_for_search(cell)) for cell in row] for row in rows]
 
 
 def _by_rows(rows: Sequence[list[str]]) -> Iterator[tuple[int, list[str]]]:

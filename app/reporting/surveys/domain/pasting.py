@@ -7,7 +7,7 @@ import re
 from collections.abc import Sequence
 
 from app.kernel.core.errors import DomainError
-from app.kernel.text import parsing
+from app.kernel.text import parsing, table_reader
 from app.reporting.surveys.domain import AskedQuestion, counting
 
 SHEETS_WORD = "Antal blanketter"
@@ -25,7 +25,7 @@ def read_counts(text: str, questions: Sequence[AskedQuestion]) -> dict[str, list
     A row is known by its question's number or words; rows of numbers only must be all questions.
     Under a row of answers the columns are known by these, in any order.
     """
-    lines = [_cells(line) for line in text.splitlines()]
+    lines = [_split_bare_numbers(row) for row in table_reader.parse_pasted(text, "\t;")]
     found: dict[str, list[int]] = {}
     heading: Cells = []
     bare: list[tuple[Cells, Cells]] = []
@@ -56,10 +56,9 @@ def read_counts(text: str, questions: Sequence[AskedQuestion]) -> dict[str, list
     return found
 
 
-def _cells(line: str) -> Cells:
-    separator = next((one for one in "\t;" if one in line), None)
-    cells = line.split(separator) if separator or not _LETTER.search(line) else [line]
-    return [one.strip().strip('"') for one in cells]
+def _split_bare_numbers(cells: Cells) -> Cells:
+    """Read "3 0 12", typed with spaces, as three cells."""
+    return cells[0].split() if len(cells) == 1 and not _LETTER.search(cells[0]) else cells
 
 
 def _folded(text: str) -> str:

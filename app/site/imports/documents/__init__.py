@@ -1,18 +1,16 @@
 """Files and pasted text, read by their content into the one shape of ``domain.source``."""
 
-import zipfile
-from io import BytesIO
-
 from app.documents.files.domain import MAX_UPLOAD_SIZE, clean_filename, get_extension
 from app.kernel.core.errors import DomainError
 from app.kernel.text import table_reader
+from app.kernel.text.office_archive import LimitError, open_archive
+from app.kernel.text.workbook_reader import WORKBOOK_PART
 from app.site.imports.documents import plain, word
 from app.site.imports.domain.source import Source, SourceFormat, kept
 
 PASTED = "Inklistrad text"
 
 _PICTURES = (b"\x89PNG", b"\xff\xd8\xff", b"GIF8", b"II*\x00", b"<svg")
-_MOST_UNPACKED = 50 * 1024 * 1024  # bytes of XML
 _AS_WORD, _AS_EXCEL = "Word-dokument (.docx)", "Excel-arbetsbok (.xlsx)"
 _INSTEAD = {
     **dict.fromkeys(("doc", "dot", "rtf", "odt", "pages"), _AS_WORD),
@@ -35,6 +33,10 @@ def read(filename: str, content: bytes) -> Source:
         source = _by_content(name, content)
     except DomainError:
         raise
+    except LimitError as error:
+        raise DomainError(
+            "moving_in.too_long", name=name, most=error.limit, unit=error.unit
+        ) from None
     except Exception as error:  # a broken file breaks its readers in any way
         raise DomainError("moving_in.not_a_document", name=name) from error
     if source is None:
@@ -76,10 +78,7 @@ def _by_content(name: str, content: bytes) -> Source | None:
 
 
 def _packed(name: str, content: bytes) -> Source | None:
-    with zipfile.ZipFile(BytesIO(content)) as archive:
-        parts = {part.filename: part.file_size for part in archive.infolist()}
-        if sum(size for part, size in parts.items() if "/media/" not in part) > _MOST_UNPACKED:
-            raise DomainError("moving_in.too_long", name=name, most=50, unit="MB text")
-        if "xl/workbook.xml" in parts:
-            return plain.read_workbook(name, content)
+    with open_archive(content) as archive:
+        if WORKBOOK_PART in archive.namelist():
+            return plain.read_workbook(name, archive)
         return word.read(name, archive)

@@ -2,9 +2,9 @@
 
 import email.policy
 import re
+import zipfile
 
-from app.kernel.core.errors import DomainError
-from app.kernel.text import table_reader
+from app.kernel.text import table_reader, workbook_reader
 from app.site.imports.domain import source
 
 _A_MAIL = re.compile(rb"(?im)^MIME-Version: ")
@@ -15,9 +15,8 @@ def read(name: str, content: bytes) -> source.Source | None:
     text = table_reader.as_plain_text(_of_a_mail(content) or table_reader.decode_text(content))
     if text is None:
         return None
-    if text.count("\n") > table_reader.MAX_ROWS * (10 if "BEGIN:VCALENDAR" in text[:100] else 1):
-        raise _too_long(name)
-    text, rows = table_reader.parse_delimited(text)
+    max_rows = workbook_reader.MAX_ROWS * (10 if "BEGIN:VCALENDAR" in text[:100] else 1)
+    text, rows = table_reader.parse_delimited(table_reader.limit_rows(text, max_rows))
     lines = tuple(
         source.SourceParagraph(line) for line in map(source.kept, text.split("\n")) if line
     )
@@ -27,27 +26,25 @@ def read(name: str, content: bytes) -> source.Source | None:
     )
 
 
-def read_workbook(name: str, content: bytes) -> source.Source:
+def read_workbook(name: str, archive: zipfile.ZipFile) -> source.Source:
     """Return a table for each sheet that holds something."""
-    try:
-        found = map(_table, table_reader.read_workbook(content))
-    except table_reader.TooManyRowsError:
-        raise _too_long(name) from None
-    return source.Source(
-        name, source.SourceFormat.WORKBOOK, tuple(table for table in found if table.lines)
-    )
+    sheets = workbook_reader.read_workbook(archive)
+    tables = tuple(table for table in map(_table, sheets) if table.lines)
+    remarks = tuple(source.kept(remark) for sheet in sheets for remark in sheet.remarks)
+    return source.Source(name, source.SourceFormat.WORKBOOK, tables, remarks=remarks)
 
 
-def _table(sheet: table_reader.FileSheet) -> source.SourceTable:
+def _table(sheet: workbook_reader.FileSheet) -> source.SourceTable:
     rows = (
-        [source.SourceCell(one.text, one.value, one.bold, one.struck) for one in row]
+        [
+            source.SourceCell(
+                cell.text, cell.value, cell.bold, cell.struck, cell.hidden, cell.implied_unit
+            )
+            for cell in row
+        ]
         for row in sheet.cells
     )
     return source.table_of(rows, sheet.name, hidden=sheet.hidden)
-
-
-def _too_long(name: str) -> DomainError:
-    return DomainError("moving_in.too_long", name=name, most="20 000", unit="rader")
 
 
 def _of_a_mail(content: bytes) -> str:

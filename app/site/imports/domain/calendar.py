@@ -120,7 +120,10 @@ def read(source: Source, context: Context) -> list[ImportRow]:
             row = replace(row, doubts={"": odd, **row.doubts})
         if row.group == MEETING.name and isinstance(entry.day, date) and entry.day < context.today:
             row = replace(row, doubts={"": _PASSED, **row.doubts})
-        rows.setdefault((row.group, *row.values.values()), row)
+        identity = (row.group, *row.values.values())
+        row = rows.setdefault(identity, row)
+        if entry.cut_off:
+            rows[identity] = row.doubted({"": f"{row.doubts.get('', '')} {entry.cut_off}".strip()})
     return list(rows.values())
 
 

@@ -195,7 +195,7 @@ def _of_table(head: Head, titles: list[str]) -> Iterator[CalendarEntry]:
         elif re.search(r"\d", cells[own]):
             entry = _of_cells(cells[own], cells, year)
             entry.what = head.text(line, "what") or _crossed(head, line)
-            entry.cancelled, entry.doubt = line.struck, _odd(entry, cells[own], year)
+            entry.cancelled, entry.doubt = line.struck_or_hidden, _odd(entry, cells[own], year)
             if not entry.starts_at:  # a meeting's remark is about it; another day's is its name
                 entry.what = entry.what or head.text(line, "remark")
             place = filter(None, (head.text(line, name) for name in ("place", "street", "town")))

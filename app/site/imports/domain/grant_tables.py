@@ -196,7 +196,7 @@ class _Sheet:
             starts_on=times.bound(self.text(line, "starts_on"), last=False),
             ends_on=times.bound(self.text(line, "ends_on"), last=True),
             direction=self.text(line, "direction"),
-            refused=line.struck or bool(_REFUSED.search(said)),
+            refused=line.struck_or_hidden or bool(_REFUSED.search(said)),
             doubt=self.doubt,
             read=line.text,
             where=self.head.table.where(line),
@@ -222,7 +222,10 @@ class _Sheet:
         name, text = self.text(self.head.line, "amount"), self.text(line, "amount")
         if not (self.years and text and re.search(r"(?i)summa|total", name)):
             return ""
-        whole = grant_facts.ore(text, grant_facts.unit_in(name, *self.titles))
+        unit = (
+            grant_facts.unit_in(name, *self.titles) or self.head.cell(line, "amount").implied_unit
+        )
+        whole = grant_facts.ore(text, unit)
         same = whole == sum(ore for _, ore in facts.amounts if isinstance(ore, int))
         return "" if same else f"Åren blir inte {text} tillsammans, som det står under ”{name}”."
 
@@ -240,11 +243,13 @@ class _Sheet:
                 if _PLANNED.search(name):
                     facts.doubt = f"Är ”{name}” beviljat? Ta annars inte med det året."
                 counted = dict(enumerate(facts.years, start=1))  # "År 1"
-                yield counted.get(year, year), grant_facts.ore(text, unit)
+                ore = grant_facts.ore(text, unit or line.at(column).implied_unit)
+                yield counted.get(year, year), ore
         text = self.text(line, "amount")
         if self.years or _NOTHING.fullmatch(text):
             return
         unit = grant_facts.unit_in(self.text(self.head.line, "amount"), *self.titles)
+        unit = unit or self.head.cell(line, "amount").implied_unit
         amount = grant_facts.ore(text, unit)
         if isinstance(amount, str) and (several := grant_facts.amounts_in(text, facts.years, unit)):
             yield from several

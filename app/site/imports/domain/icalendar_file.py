@@ -13,7 +13,8 @@ from icalendar import Calendar, vRecur
 from app.kernel.core.clock import STOCKHOLM, today
 from app.kernel.core.errors import DomainError
 
-_MOST = 200  # repetitions of one event
+_MAX_REPETITIONS = 200  # of one event
+_MAX_DAYS = 20_000  # in one file
 _OFTEN = {"SECONDLY", "MINUTELY", "HOURLY"}
 
 
@@ -31,6 +32,7 @@ class CalendarEntry:
     loose: bool = False  # ``what`` is all the words of a line, the place among them
     cancelled: bool = False
     doubt: str = ""
+    cut_off: str = ""  # says that its series goes on unread
     read: str = ""
     where: str = ""
 
@@ -57,16 +59,14 @@ def read(name: str, text: str) -> list[CalendarEntry]:
             for one in events
             if "RECURRENCE-ID" in one
         }
-        found = [
-            _entry(event, start)
-            for event in events
-            for start in _starts(event)
-            if "RECURRENCE-ID" in event or (event.get("UID"), start.date()) not in moved
-        ]
+        entries = (entry for event in events for entry in _list_entries(event, moved))
+        found = list(islice(entries, _MAX_DAYS + 1))
     except (ValueError, TypeError, AttributeError, KeyError, OverflowError) as error:
         raise DomainError("moving_in.damaged_calendar", name=name) from error
     if not calendars:
         raise DomainError("moving_in.damaged_calendar", name=name)
+    if len(found) > _MAX_DAYS:
+        raise DomainError("moving_in.too_long", name=name, most="20 000", unit="händelser")
     return found
 
 
@@ -95,11 +95,25 @@ def _listed(event: Any, name: str) -> list[datetime]:
     return [_swedish(one.dt) for each in lists for one in each.dts]
 
 
-def _starts(event: Any) -> list[datetime]:
+def _list_entries(event: Any, moved: set[tuple[Any, date]]) -> list[CalendarEntry]:
+    """Return an event's days. The last one says so if the series goes on unread."""
     first = _moment(event["DTSTART"].dt)
-    starts = {_swedish(one) for one in (first, *_repeated(event, first), *_listed(event, "RDATE"))}
-    struck = {one.date() for one in _listed(event, "EXDATE")}
-    return sorted(one for one in starts if one.date() not in struck)
+    repeats = list(islice(_repeated(event, first), _MAX_REPETITIONS + 1))
+    starts = set(map(_swedish, (first, *repeats[:_MAX_REPETITIONS], *_listed(event, "RDATE"))))
+    excluded = {moment.date() for moment in _listed(event, "EXDATE")}
+    entries = [
+        _entry(event, start)
+        for start in sorted(starts)
+        if start.date() not in excluded
+        and ("RECURRENCE-ID" in event or (event.get("UID"), start.date()) not in moved)
+    ]
+    if entries and repeats[_MAX_REPETITIONS:]:
+        entries[
+            -1
+        ].cut_off = f"Serien fortsätter, men bara de första {_MAX_REPETITIONS} gångerna läses."
+    elif entries and _OFTEN & set(vRecur(event.get("RRULE", {})).get("FREQ", ())):
+        entries[-1].cut_off = "Händelsen upprepas flera gånger om dagen. Bara den första läses."
+    return entries
 
 
 def _repeated(event: Any, first: datetime) -> Iterator[datetime]:
@@ -109,7 +123,7 @@ def _repeated(event: Any, first: datetime) -> Iterator[datetime]:
         return
     until = rule.pop("UNTIL", [date(max(first.year, today().year) + 1, 12, 31)])[0]
     last = _swedish(until if isinstance(until, datetime) else datetime.combine(until, time.max))
-    for one in islice(rrulestr(rule.to_ical().decode(), dtstart=first), _MOST):
+    for one in rrulestr(rule.to_ical().decode(), dtstart=first):
         if one > last:
             return
         yield one

@@ -247,8 +247,8 @@ class _Reader:
             About.TO: head.text(line, "ends"),
         }
         said.own |= {about: text for about, text in whole.items() if key(text)}
-        if line.struck or (_HAS_LEFT.match(note) and About.TO not in said.own):
-            said.own["former"] = "Struken eller dold rad" if line.struck else note
+        if line.struck_or_hidden or (_HAS_LEFT.match(note) and About.TO not in said.own):
+            said.own["former"] = "Struken eller dold rad" if line.struck_or_hidden else note
         if key(head.text(line, "active")) in {"nej", "n", "0", "falskt", "false"}:
             said.own["former"] = "Inte aktiv"
         found = mentions("\t".join(line.filled), self.context)

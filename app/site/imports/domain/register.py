@@ -221,7 +221,8 @@ def read(source: Source, _context: Context) -> Iterator[ImportRow]:
     rows[1:] = [_after(before, one) for before, one in pairwise(rows)]
     if unread := join_words(list(dict.fromkeys(name for head in found for name in _unread(head)))):
         doubt = {"": f"Det som står under {unread} följer inte med. Spara filen om det behövs."}
-        rows[:1] = [one.doubted(doubt) for one in rows[:1]]
+        first = next((n for n, row in enumerate(rows) if not row.left_out), 0)
+        rows[first : first + 1] = [row.doubted(doubt) for row in rows[first : first + 1]]
     yield from rows
 
 
@@ -280,12 +281,18 @@ def _case(number: str, lines: Sequence[tuple[Head, SourceLine]]) -> ImportRow:
     def cell(name: str) -> str:
         return next(filter(None, (clean_line(head.text(line, name)) for head, line in lines)), "")
 
+    standing = any(not line.struck for _, line in lines)
+    lines = sorted(lines, key=lambda pair: pair[1].struck)  # facts come from struck rows last
     head, first = lines[0]
     heading, doubts = cell("heading") or cell("both") or cell("content"), {}
     shared = not (cell("heading") and cell("content"))  # the two have one column
     if shared and ": " in heading and "both" in head.columns:
         heading = heading.rpartition(": ")[0]
-    records = [one for head, line in lines for one in _records(head, line, heading)]
+    records = [
+        _leave_out_struck(record) if line.struck and standing else record
+        for head, line in lines
+        for record in _records(head, line, heading)
+    ]
     if all(isinstance(one["dated"], date) for one in records):
         records.sort(key=lambda one: one["dated"])
     heading, marked = register_outline.without_secrecy(heading)
@@ -318,7 +325,12 @@ def _case(number: str, lines: Sequence[tuple[Head, SourceLine]]) -> ImportRow:
         "confidential": bool(secrecy),
         "provision": "" if key(secrecy) in _YES else secrecy,
     }
-    return ImportRow("case", values, first.text, head.table.where(first), doubts, tuple(records))
+    case = ImportRow("case", values, first.text, head.table.where(first), doubts, tuple(records))
+    return case if standing else _leave_out_struck(case)
+
+
+def _leave_out_struck(row: ImportRow) -> ImportRow:
+    return replace(row, left_out=True).doubted({"": "Raden är överstruken i filen."})
 
 
 def _is_public(mark: str) -> bool:

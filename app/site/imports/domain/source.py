@@ -65,7 +65,9 @@ class SourceCell:
     text: str = ""
     value: Stored = None
     bold: bool = False
-    struck: bool = False  # through, or in a hidden row
+    struck: bool = False  # through
+    hidden: bool = False  # its row is
+    implied_unit: str = ""  # "tkr" when the number format has scaled it to thousands
     paragraphs: tuple[SourceParagraph, ...] = ()  # in Word
 
 
@@ -89,8 +91,13 @@ class SourceLine:
 
     @property
     def struck(self) -> bool:
-        """Say whether its first or second text is struck through, or the row is hidden."""
-        return any(cell.struck for cell in [one for one in self.cells if one.text][:2])
+        """Say whether its first or second text is struck through."""
+        return any(cell.struck for cell in [cell for cell in self.cells if cell.text][:2])
+
+    @property
+    def struck_or_hidden(self) -> bool:
+        """Say whether it is struck through, or hidden in the sheet."""
+        return self.struck or any(c.hidden for c in [c for c in self.cells if c.text][:2])
 
     @property
     def text(self) -> str:
@@ -125,6 +132,7 @@ class Source:
     separated: SourceTable | None = None
     margins: tuple[SourceParagraph, ...] = ()  # Word's headers and footers
     raw: str = field(default="", repr=False)  # plain text with its white space, for a calendar
+    remarks: tuple[str, ...] = ()  # on what is hidden or struck through
 
     @property
     def paragraphs(self) -> list[SourceParagraph]:
@@ -196,6 +204,8 @@ def table_of(
     lines: list[SourceLine] = []
     masked: set[int] = set()
     for number, row in enumerate(rows, start=1):
+        if not row:
+            continue
         cells = [_kept_cell(one, masked=column in masked) for column, one in enumerate(row)]
         masked |= {n for n, one in enumerate(cells) if _A_NUMBER_S_NAME.match(one.text.lower())}
         if any(one.text for one in cells):

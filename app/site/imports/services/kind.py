@@ -7,7 +7,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
-from app.site.imports.domain.rows import Context, Group, ImportRow, Question, settled
+from app.site.imports.domain.rows import Context, Group, ImportRow, Question, add_remarks, settled
 from app.site.imports.domain.source import Source
 
 Made = Mapping[str, Sequence[int]]
@@ -70,4 +70,5 @@ class Kind:
     def rows(self, source: Source, context: Context) -> list[ImportRow]:
         """Return what a source gives, settled."""
         groups = self.by_name
-        return [settled(groups, row) for row in self.read(source, context)]
+        rows = add_remarks(groups, list(self.read(source, context)), source.remarks)
+        return [settled(groups, row) for row in rows]

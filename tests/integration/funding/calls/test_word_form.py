@@ -16,12 +16,12 @@ from sqlalchemy import select
 from app.documents.pdf.libreoffice import find_executable
 from app.documents.sealing.models import PdfExport
 from app.documents.sealing.services.export_job import run_next_export
-from app.documents.word.reader import read_blocks
 from app.funding.applications import queries
 from app.funding.applications.domain.answers import read_answers
 from app.funding.applications.domain.budget import payer_words
 from app.funding.applications.domain.tailoring import TailoredForm, sections
 from app.funding.applying.queries import places
+from app.funding.calls.domain.form_blocks import read_blocks
 from app.funding.calls.domain.word_form import printed
 from app.funding.calls.services.word_form import queue_pdfs
 from app.kernel.core.actor import Role
@@ -181,7 +181,7 @@ def test_an_applicant_is_told_what_did_not_come_in(
     answers["initiative"]["direction"] = "structural"
     page = upload(client, application, filled_in(blank, answers))
 
-    assert "Det här kom inte med Organisation: Bankgiro" in page.words
+    assert "Det här kom inte med eller är osäkert Organisation: Bankgiro" in page.words
     kept = queries.answers(db_session, application.id)["organisation"]
     assert (kept["name"], kept["bankgiro"]) == ("Nytt", "670-6600")
     assert "Antal kvinnor" not in client.get(f"{one}/del/target_group").words

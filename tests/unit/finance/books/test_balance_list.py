@@ -9,6 +9,7 @@ import xlsxwriter
 
 from app.finance.books.documents import read
 from tests.factories.books import BUREAU, DATA
+from tests.factories.office_files import excel_file
 
 PLAIN = """Konto;Namn;Saldo
 1930;Bank;1 400,10
@@ -143,12 +144,12 @@ def test_the_period_is_read_from_the_title(title, day):
         ("Belopp i tkr\n" + PLAIN, "tusental kronor"),
         (PLAIN.replace(";", ","), "Rad 2 har fler celler än rubrikraden"),
         ("x" * 200_000, "ingen tabell"),
-        (PLAIN + "\n" * 20_000, "mer än 20 000 rader"),
-        (workbook(Blad=PLAIN + "\n" * 20_000 + "x"), "mer än 20 000 rader"),
+        (PLAIN + "x\n" * 20_000, "mer än 20 000 rader"),
+        (workbook(Blad=PLAIN + "x\n" * 20_000), "mer än 20 000 rader"),
         (workbook(Blad=PLAIN)[:-40], "skadad"),
         (zipped("word/document.xml", b""), "dokument av annat slag"),
         (zipped("bok.se", b"#FLAGGA 0"), "Packa upp den"),
-        (zipped("xl/workbook.xml", b" " * 11_000_000), "Arbetsboken är för stor"),
+        (zipped("xl/workbook.xml", b" " * 11_000_000), "mer än 10 MB"),
         (bytes.fromhex("d0cf11e0a1b11ae1"), "äldre format"),
         (bytes.fromhex("d0cf11e0a1b11ae1") + "EncryptedPackage".encode("utf-16-le"), "lösenord"),
     ],
@@ -178,3 +179,36 @@ def test_a_row_is_a_sum_by_its_amount_and_every_sum_is_named():
         "8999 Beräknat resultat (300\xa0kr)",
         "Summa kostnader (700)",
     ]
+
+
+@pytest.mark.parametrize(
+    ("rows", "accounts"),
+    [
+        ("4010;Insatser;350\n6310;Totalförsäkring;350", {"4010": 350_00, "6310": 350_00}),
+        (
+            "4010;Insatser;400\n4020;Tolk;300\n4999;Kostnader för insatser;700",
+            {"4010": 400_00, "4020": 300_00},
+        ),
+        (
+            "4010;Insatser;200\n4020;Tolk;150\n4030;Resor;350",
+            {"4010": 200_00, "4020": 150_00, "4030": 350_00},
+        ),
+    ],
+)
+def test_the_amounts_decide_what_is_a_sum_whatever_it_is_called(rows, accounts):
+    parsed = read(PLAIN.replace("4010;Insatser;700", rows).encode())
+
+    assert parsed.years[0].amounts == AMOUNTS | accounts
+    assert len(parsed.passed_over) == rows.count("\n") + 1 - len(accounts)
+
+
+def test_a_scaled_balance_is_read_in_kronor_and_a_hidden_row_is_pointed_out():
+    def change(book, sheet):
+        thousands = book.add_format({"num_format": "#,##0,"})
+        sheet.write_column("B2", [1_400.1, -1_400.1], thousands)
+        sheet.set_row(2, options={"hidden": True})
+
+    parsed = read(excel_file([["Konto", "Saldo"], [1930], [3980]], change))
+
+    assert parsed.years[0].amounts == {"1930": 140_010, "3980": -140_010}
+    assert any("rad 3 dold" in remark for remark in parsed.remarks)

@@ -1,0 +1,53 @@
+"""A Word file as the blocks of text in which the form's answers are looked for. Pure."""
+
+import zipfile
+import zlib
+from collections.abc import Iterator
+
+from lxml import etree
+
+from app.funding.calls.domain.word_form import Block, Notice
+from app.kernel.core.errors import DomainError
+from app.kernel.text import word_reader
+from app.kernel.text.office_archive import LimitError, open_archive
+
+_STRUCK = "Texten är överstruken och är inte med."
+_BOXED = "Texten står i en textruta. Kontrollera att den har kommit med under rätt fråga."
+
+
+def read_blocks(content: bytes) -> list[Block]:
+    """Return the body without empty paragraphs, tables and rows; [] for a corrupt file.
+
+    Raises:
+        DomainError: ``paper.too_long`` on ``file``.
+    """
+    try:
+        with open_archive(content) as archive:
+            document = word_reader.read_document(archive)
+    except LimitError as error:
+        raise DomainError("paper.too_long", field="file", cause=error) from None
+    except (zipfile.BadZipFile, ValueError, etree.LxmlError, zlib.error):
+        return []
+    blocks: list[Block] = []
+    for block in document.body if document else ():
+        is_table = isinstance(block, word_reader.Table)
+        blocks.append(_read_table(block) if isinstance(block, word_reader.Table) else block.text)
+        for paragraph in word_reader.iter_paragraphs((block,)):
+            blocks += [Notice(text, _STRUCK) for text in paragraph.struck]
+            # Outside the tables all text is listed anyway.
+            if is_table and paragraph.in_text_box and paragraph.text.strip():
+                blocks.append(Notice(paragraph.text, _BOXED))
+    return [block for block in blocks if block]
+
+
+def _read_table(table: word_reader.Table) -> list[list[str]]:
+    return [["\n".join(_iter_lines(cell)) for cell in row] for row in table.rows if row]
+
+
+def _iter_lines(cell: word_reader.Cell) -> Iterator[str]:
+    """Yield a cell's lines, with lists and nested tables as if pasted into a text field."""
+    for block in cell.blocks:
+        if isinstance(block, word_reader.Table):
+            yield from ("\t".join(row).replace("\n", " ") for row in _read_table(block))
+        else:
+            yield f"- {block.text}" if block.text and block.is_list_item else block.text

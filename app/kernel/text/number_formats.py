@@ -1,0 +1,75 @@
+"""What Excel displays for a stored value, as far as the number format changes its meaning.
+
+Numbers are never rounded to the format's decimals, and dates are always written year first.
+"""
+
+import re
+from datetime import date, datetime, time
+from decimal import Decimal
+from functools import lru_cache
+from typing import NamedTuple
+
+_LITERAL = re.compile(r'"[^"]*"|\[[^\]]*\]|[\\_*].')
+_SECTION = re.compile(r'(?:"[^"]*"|\\.|[^;])+')
+_CONDITION = re.compile(r"\[[<>=]")
+_SCALING_COMMAS = re.compile(r"[0#?.](,+)(?![,0#?])")  # each one divides by a thousand
+_UNIT = re.compile(r"\b(?:[tkm]kr|mnkr|mdkr|[tkm]sek)\b", re.IGNORECASE)
+_UNIT_BY_COMMAS = ("", "tkr", "mkr", "mdkr")
+
+
+class Displayed(NamedTuple):
+    """``implied_unit`` is "tkr" for a number that is scaled to thousands without saying so."""
+
+    text: str
+    implied_unit: str = ""
+
+
+class _Format(NamedTuple):
+    codes: str  # without literal text, in lower case
+    commas: int
+    unit: str
+
+
+@lru_cache(maxsize=1024)
+def _parse_format(number_format: str, *, negative: bool) -> _Format:
+    sections = _SECTION.findall(number_format) or [""]
+    section = sections[1] if negative and sections[1:] else sections[0]
+    codes = _LITERAL.sub("", section).lower()
+    if _CONDITION.search(number_format):  # the unit varies with the size; keep the stored number
+        return _Format(codes, 0, "")
+    commas = _SCALING_COMMAS.search(codes)
+    unit = _UNIT.search(re.sub(r'["\\]', "", re.sub(r"[0#?]|_.", " ", section)))
+    return _Format(codes, min(len(commas[1]), 3) if commas else 0, unit[0] if unit else "")
+
+
+def display_value(value: object, number_format: str) -> Displayed:
+    """Format a cell's value."""
+    if isinstance(value, int | float):
+        return _display_number(value, _parse_format(number_format, negative=value < 0))
+    if isinstance(value, datetime):
+        return Displayed(f"{value:%Y-%m-%d %H:%M}")
+    if isinstance(value, date):
+        codes = _parse_format(number_format, negative=False).codes
+        is_month = "y" in codes and "d" not in codes
+        return Displayed(f"{value:%Y-%m}" if is_month else value.isoformat())
+    return Displayed(f"{value:%H:%M}" if isinstance(value, time) else str(value))
+
+
+def _display_number(value: float, form: _Format) -> Displayed:
+    if "%" in form.codes:
+        return Displayed(f"{_write_decimal(f'{value * 100:.6f}')} %")
+    if form.commas:
+        text = _write_decimal(f"{Decimal(f'{value:.2f}').scaleb(-3 * form.commas):f}")
+    elif isinstance(value, int):
+        text = str(value).zfill(len(form.codes) if re.fullmatch("0+", form.codes) else 0)
+    else:
+        text = _write_decimal(f"{value:.6f}")
+    if not value:
+        return Displayed(text)
+    if form.unit:
+        return Displayed(f"{text} {form.unit}")
+    return Displayed(text, _UNIT_BY_COMMAS[form.commas])
+
+
+def _write_decimal(number: str) -> str:
+    return number.rstrip("0").rstrip(".").replace(".", ",")

@@ -1,0 +1,33 @@
+"""The zip archive around a Word or Excel file, with its size tested before anything is unpacked."""
+
+import zipfile
+from io import BytesIO
+
+from lxml import etree
+
+from app.kernel.text.parsing import ParseError
+from app.kernel.text.safe_xml import parse_untrusted_xml
+
+MAX_UNPACKED_MB = 50  # of everything but pictures
+
+
+class LimitError(ParseError):
+    """The file holds more than ``limit`` of ``unit``."""
+
+    def __init__(self, limit: int, unit: str) -> None:
+        self.limit, self.unit = f"{limit:,}".replace(",", " "), unit
+        super().__init__(f"Filen har mer än {self.limit} {unit}. Spara bara det som ska läsas in.")
+
+
+def open_archive(content: bytes) -> zipfile.ZipFile:
+    """Raises LimitError, or BadZipFile."""
+    archive = zipfile.ZipFile(BytesIO(content))
+    size = sum(part.file_size for part in archive.infolist() if "/media/" not in part.filename)
+    if size > MAX_UNPACKED_MB * 1024**2:
+        raise LimitError(MAX_UNPACKED_MB, "MB text")
+    return archive
+
+
+def parse_part(archive: zipfile.ZipFile, path: str) -> etree._Element:
+    """Parse an XML part. A missing part gives an empty element."""
+    return parse_untrusted_xml(archive.read(path) if path in archive.NameToInfo else b"<none/>")
