@@ -14,10 +14,14 @@ def _processes(written: str) -> int:
     return int(value)
 
 
-bind = f"127.0.0.1:{os.environ.get('PORT', '8000')}"
+_is_fleet = bool(os.environ.get("KLUBBA_FLEET")) and not os.environ.get("KLUBBA_FLEET_NAME")
+_address = os.environ.get("KLUBBA_BIND", "").strip(" \t\r\n\"'[]") or "127.0.0.1"
+_port = os.environ.get("PORT", "8000")
+
+bind = f"[{_address}]:{_port}" if ":" in _address else f"{_address}:{_port}"
 worker_class = "gthread"
 workers = _processes(os.environ.get("WEB_WORKERS", ""))
-threads = 4
+threads = 64 if _is_fleet else 4  # app.fleet.web shares them out
 preload_app = True
 timeout = 60
 graceful_timeout = 20
@@ -28,6 +32,8 @@ logger_class = "app.kernel.http.gunicorn_log.Logger"
 
 def on_starting(_server: Any) -> None:
     """Refuse to start with a database or a Word template that does not fit, and say why."""
+    if _is_fleet:  # each association was checked when it was loaded
+        return
     from app.config import Settings  # noqa: PLC0415 -- the server reads this file before the app
     from app.documents.files import services  # noqa: PLC0415
     from app.kernel.ops import schema  # noqa: PLC0415
@@ -40,7 +46,10 @@ def post_worker_init(worker: Any) -> None:
     """Let each web process note that it shows the notice board, also while nobody looks."""
     from app.decisions.notice_board.routes import public  # noqa: PLC0415 -- as above
 
-    public.begin(worker.wsgi, worker.sockets[0].sock)
+    if _is_fleet:
+        worker.wsgi.start_watching(worker.sockets[0].sock)
+    else:
+        public.begin(worker.wsgi, worker.sockets[0].sock)
 
 
 def when_ready(server: Any) -> None:
@@ -48,6 +57,10 @@ def when_ready(server: Any) -> None:
     from app.command import first_views  # noqa: PLC0415 -- as above
     from app.kernel.http import warm_up  # noqa: PLC0415
 
-    warm_up.load_shared(server.app.wsgi())
-    with warm_up.loading_for_good():
-        first_views.render_pages(server.app.wsgi())
+    application = server.app.wsgi()
+    if not _is_fleet:
+        warm_up.load_shared(application)
+    # In a fleet, one is enough to build the statements that all of them use.
+    for app in list(application.apps.values())[:1] if _is_fleet else [application]:
+        with warm_up.loading_for_good():
+            first_views.render_pages(app)

@@ -1,5 +1,14 @@
 """The application that a server runs: ``gunicorn wsgi:app`` or ``flask --app wsgi``."""
 
-from app import create_app
+import os
+from wsgiref.types import WSGIApplication
 
-app = create_app()
+from app import create_app, environment
+
+app: WSGIApplication
+if environment.is_whole_fleet(os.environ):
+    from app.fleet.web import create_dispatcher
+
+    app = create_dispatcher(os.environ)
+else:
+    app = create_app()

@@ -92,6 +92,9 @@ class Settings:
     given: frozenset[str] | None = None  # names of the variables that were set; None without any
     smtp_oauth: OAuthSettings = OAuthSettings()
     metrics_token: str = field(default="", repr=False)  # without one there is no /metrics
+    home: Path | None = None  # None means ``data_home()`` of the process
+    fleet_name: str = ""  # the association's name in a fleet
+    pool_size: int = 5  # database connections that stay open between uses
 
     @classmethod
     def from_env(cls, env: Mapping[str, str]) -> Settings:
@@ -121,6 +124,8 @@ class Settings:
             given=frozenset(name for name, value in env.items() if value.strip()),
             smtp_oauth=_oauth(env),
             metrics_token=_metrics_token(env),
+            home=data_home(env),
+            fleet_name=env.get(environment.FLEET_NAME, ""),
         )
 
 

@@ -10,6 +10,13 @@ from itertools import pairwise
 from typing import Any
 from urllib.parse import urlsplit
 
+FLEET = "KLUBBA_FLEET"  # the folder with the settings of many associations
+FLEET_NAME = "KLUBBA_FLEET_NAME"  # which of them; set by Klubba itself
+# Settings of a process. An association in a fleet cannot have its own.
+PROCESS_VARIABLES = frozenset(
+    {FLEET, "KLUBBA_BIND", "KLUBBA_CLOCK", "LOG_LEVEL", "PORT", "WEB_WORKERS"}
+)
+
 _PRODUCTION = {"production", "prod", "produktion"}
 _DEVELOPMENT = {"", "development", "dev", "utveckling"}
 _AROUND = " \t\r\n\"'"
@@ -59,6 +66,16 @@ def tidy(env: MutableMapping[str, str]) -> None:
             del env[name]
         elif meant != value:
             env[name] = meant
+
+
+def is_setting(name: str) -> bool:
+    """Say whether a variable is named like one of Klubba's."""
+    return _OURS.fullmatch(name) is not None
+
+
+def is_whole_fleet(env: Mapping[str, str]) -> bool:
+    """Say whether a process with this environment works for every association of a fleet."""
+    return bool(env.get(FLEET)) and not env.get(FLEET_NAME)
 
 
 class WatchedEnvironment(dict[str, str]):

@@ -12,7 +12,7 @@ from app.association.bounces import wiring as bounces
 from app.association.organisation import wiring as organisation
 from app.association.register import wiring as register
 from app.association.reminders import wiring as reminders
-from app.config import ROOT, Settings
+from app.config import COMMAND, ROOT, Settings, SettingsError
 from app.decisions.assignments import wiring as assignments
 from app.decisions.budget_meeting import wiring as budget_meeting
 from app.decisions.delegated import wiring as delegated
@@ -142,6 +142,11 @@ def create_app(settings: Settings | None = None) -> Flask:
     from_environment = settings is None
     if settings is None:
         environment.tidy(os.environ)
+        if environment.is_whole_fleet(os.environ):
+            raise SettingsError(
+                "KLUBBA_FLEET är satt, så kommandot behöver veta vilket förbund det gäller. Skriv "
+                f"{COMMAND} --for NAMN före det, eller {COMMAND} fleet each för alla."
+            )
         logs.configure(os.environ)
         base_url.use_flask_run_port(os.environ)
         settings = startup.load_settings(os.environ)
@@ -158,7 +163,7 @@ def create_app(settings: Settings | None = None) -> Flask:
     if settings.clock:
         clock.start_from(settings.clock)
     startup.init_app(app, from_environment=from_environment)
-    db.init_app(app, settings.database_url)
+    db.init_app(app, settings.database_url, settings.pool_size)
     storage.init_app(app, settings.storage_dir)
     authz.init_app(app)
     errors.register_messages(money.SENTENCES)

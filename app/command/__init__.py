@@ -9,7 +9,7 @@ from flask import Flask
 from flask.cli import FlaskGroup
 
 from app import __version__, environment
-from app.command import running
+from app.command import fleet, running
 from app.command.errors import explain_outages
 from app.command.summaries import SUMMARIES
 
@@ -34,10 +34,17 @@ class _Commands(FlaskGroup):
         listing = click.Group(commands=[*stand_ins, *self.commands.values()])
         listing.format_commands(ctx, formatter)
 
+    def get_command(self, ctx: click.Context, name: str) -> click.Command | None:
+        if name == "worker" and environment.is_whole_fleet(os.environ):
+            return fleet.worker
+        return super().get_command(ctx, name)
+
     def invoke(self, ctx: click.Context) -> Any:
         """Do what is asked for; what a disk or a database refuses with is told in one line."""
         environment.tidy(os.environ)
         with explain_outages():
+            if (association := ctx.params.pop("association", None)) is not None:
+                fleet.enter_association(association)
             return super().invoke(ctx)
 
 
@@ -52,5 +59,10 @@ def main() -> None:
 
 # The framework's own, which would name another program or need another package.
 main.params = [option for option in main.params if option.name == "version"]
-for command in (running.run, running.prepare, running.web):
+main.params.append(
+    click.Option(
+        ["--for", "association"], metavar="NAME", help="Work for one association of a fleet."
+    )
+)
+for command in (running.run, running.prepare, running.web, fleet.commands):
     main.add_command(command)

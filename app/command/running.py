@@ -11,6 +11,7 @@ import sys
 import time
 from collections.abc import Callable
 from contextlib import closing
+from functools import partial
 from http import HTTPStatus
 from http.client import HTTPConnection, HTTPException
 from multiprocessing.process import BaseProcess
@@ -20,6 +21,7 @@ import click
 from flask import Flask, current_app
 from flask.cli import ScriptInfo, with_appcontext
 
+from app import environment
 from app.command.errors import explain_outages
 from app.config import ROOT, data_home
 
@@ -39,6 +41,8 @@ def run(context: click.Context, port: int, *, empty: bool) -> None:
 
     The database is migrated first. Stops with Ctrl-C.
     """
+    if environment.is_whole_fleet(os.environ):
+        raise click.ClickException("KLUBBA_FLEET är satt. Starta kommandona web och worker.")
     _refuse_taken(port)
     click.echo("Klubba startar.")
     os.environ["PORT"] = str(port)
@@ -52,7 +56,7 @@ def run(context: click.Context, port: int, *, empty: bool) -> None:
     from app.kernel.http import warm_up  # noqa: PLC0415 -- the version must be told at once
 
     warm_up.configure_models()
-    preparation = _fork(lambda: context.invoke(prepare, empty=empty))
+    preparation = fork(lambda: context.invoke(prepare, empty=empty))
     try:
         warm_up.load_shared(app)
     finally:
@@ -82,16 +86,23 @@ def _run_command(context: click.Context, arguments: list[str]) -> None:
 @click.command("web")
 def web() -> None:
     """Run the web server alone, as `run` does it (PORT, WEB_WORKERS, LOG_LEVEL)."""
+    load_app: Callable[[], object] = click.get_current_context().ensure_object(ScriptInfo).load_app
+    if environment.is_whole_fleet(os.environ):
+        from app.fleet.register import Register  # noqa: PLC0415 -- the version must be told at once
+        from app.fleet.web import create_dispatcher  # noqa: PLC0415
+
+        Register.open(os.environ)  # the port may be in common.env
+        load_app = partial(create_dispatcher, os.environ)
     port = os.environ.get("PORT", "8000")
     if not port.isdecimal() or int(port) > _LAST_PORT:
         raise click.ClickException(
             f"PORT ska vara ett tal från 1 till {_LAST_PORT}, inte {port!r}."
         )
     _refuse_taken(int(port), patience=_PATIENCE)
-    _run_gunicorn(click.get_current_context().ensure_object(ScriptInfo).load_app)
+    _run_gunicorn(load_app)
 
 
-def _run_gunicorn(load_app: Callable[[], Flask]) -> None:
+def _run_gunicorn(load_app: Callable[[], object]) -> None:
     from gunicorn.app.wsgiapp import WSGIApplication  # noqa: PLC0415 -- no other command needs it
 
     sys.argv = ["gunicorn", "-c", str(ROOT / "gunicorn.conf.py"), "app:create_app()"]
@@ -160,12 +171,12 @@ def _start(processes: list[BaseProcess], work: Callable[[], object]) -> None:
     # Python ignores a KeyboardInterrupt that is raised during a fork, so the signal has to wait.
     signal.pthread_sigmask(signal.SIG_BLOCK, stop_signals)
     try:
-        processes.append(_fork(work_detached))
+        processes.append(fork(work_detached))
     finally:
         signal.pthread_sigmask(signal.SIG_UNBLOCK, stop_signals)
 
 
-def _fork(work: Callable[[], object]) -> BaseProcess:
+def fork(work: Callable[[], object]) -> BaseProcess:
     """Run ``work`` in a copy of this process, which reports errors as a command does."""
 
     def report_errors() -> None:

@@ -14,9 +14,9 @@ from flask import Flask, current_app
 from flask.cli import AppGroup, with_appcontext
 from sqlalchemy.orm import Session
 
-from app.config import Settings, SettingsError, data_home, make_private
+from app.config import Settings, SettingsError, make_private
 from app.kernel.core import clock
-from app.kernel.core.settings import settings
+from app.kernel.core.settings import get_home, settings
 from app.kernel.database import audit_chain, db
 from app.kernel.health import checks, conditions, heartbeat
 from app.kernel.health.conditions import CheckResult, HealthState
@@ -144,7 +144,7 @@ def backup_command(target: Path | None, allow_missing: bool) -> None:  # noqa: F
 
     Without TARGET, it is named after the moment and lies in backup/ among the data.
     """
-    target = target or data_home() / "backup" / f"klubba-{clock.local_now():%Y%m%d-%H%M%S}"
+    target = target or get_home() / "backup" / f"klubba-{clock.local_now():%Y%m%d-%H%M%S}"
     storage_dir = settings().storage_dir
     if unset := _list_unset_variables(settings()):
         click.echo(

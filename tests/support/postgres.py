@@ -91,7 +91,7 @@ def _start(folder: Path) -> int:
         port = int(probe.getsockname()[1])
     options = (
         f"-p {port} -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off "
-        "-c full_page_writes=off -c synchronous_commit=off -c max_connections=100 "
+        "-c full_page_writes=off -c synchronous_commit=off -c max_connections=600 "
         "-c autovacuum=off -c shared_buffers=64MB -c jit=off -c timezone=UTC"
     )
     log = cluster / "server.log"

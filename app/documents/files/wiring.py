@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.documents.files import cli, domain, services
-from app.documents.pdf import libreoffice
+from app.documents.pdf import libreoffice, sandbox
 from app.documents.word import parse_prose
 from app.documents.word.prose import layout_blocks
 from app.kernel.core import errors
@@ -20,3 +20,4 @@ def init_app(app: Flask) -> None:
     worker.long_jobs.subscribe(storage.clean_temp_directories)
     conditions.health_checks.subscribe(libreoffice.check_libreoffice)
     conditions.health_checks.subscribe(libreoffice.check_fonts)
+    conditions.health_checks.subscribe(sandbox.check_sandbox)

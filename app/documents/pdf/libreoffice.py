@@ -14,6 +14,7 @@ from pathlib import Path
 from threading import Lock
 
 from app.config import ROOT
+from app.documents.pdf import sandbox
 from app.documents.pdf.sections import put_headers_first
 from app.kernel.core.errors import DomainError
 from app.kernel.core.state_machine import RetryableError, ServiceUnavailableError
@@ -162,7 +163,9 @@ def _try_convert(
         _write_profile(folder / "profile")
         _run_libreoffice(program, folder, source, timeout, options)
         output = folder / "ut" / "fil.pdf"
-        pdf = output.read_bytes() if output.exists() else b""
+        # A link could lead out of the sandbox, to another association's file.
+        is_own_file = output.resolve().is_relative_to(folder.resolve()) and output.is_file()
+        pdf = output.read_bytes() if is_own_file else b""
     return pdf if pdf.startswith(b"%PDF-") else b""
 
 
@@ -259,7 +262,7 @@ def _run_libreoffice(
     ]
     try:
         process = subprocess.Popen(  # noqa: S603 -- a fixed command; the file's name is our own
-            arguments,
+            sandbox.confine(arguments, folder),
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,
             stderr=subprocess.DEVNULL,

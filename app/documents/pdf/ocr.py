@@ -5,6 +5,8 @@ import shutil
 import subprocess
 from contextlib import suppress
 
+from app.documents.pdf import sandbox
+
 PAGE_TIMEOUT = 120  # seconds
 _PROGRAM, _LANGUAGE = "tesseract", "swe"
 
@@ -34,7 +36,7 @@ def read_image(image: bytes) -> str:
 
 def _run(command: list[str], stdin: bytes, *, timeout: float) -> str:
     process = subprocess.run(  # noqa: S603 -- a fixed command
-        command,
+        sandbox.confine(command),
         input=stdin,
         capture_output=True,
         timeout=timeout,

@@ -1,15 +1,21 @@
 """Access to the current application's settings, for code outside the HTTP layer."""
 
+from pathlib import Path
 from typing import cast
 
-from flask import current_app
+from flask import current_app, has_app_context
 
 from app import environment
-from app.config import Settings
+from app.config import Settings, data_home
 
 
 def settings() -> Settings:
     return cast("Settings", current_app.extensions["settings"])
+
+
+def get_home() -> Path:
+    """Return the association's data folder, which in a fleet is not the process's."""
+    return (settings().home if has_app_context() else None) or data_home()
 
 
 def absolute_url(path: str) -> str:

@@ -99,6 +99,7 @@ PRAGMAS = (
 )
 QUERY_CACHE_SIZE = 500  # enough for the busiest pages, and uses little memory
 _CONNECT_TIMEOUT_SECONDS = "5"  # after this, startup goes on without checking the database
+_MAX_CONNECTIONS = 15  # of one application in one process
 SAFE_METHODS = {"GET", "HEAD", "OPTIONS"}
 
 
@@ -166,19 +167,24 @@ def get_table(model: type[Base]) -> Table:
     return cast("Table", model.__table__)
 
 
-def make_engine(url: str) -> Engine:
+def make_engine(url: str, pool_size: int = 5) -> Engine:
     """Create an engine. On SQLite it emits its own BEGIN and applies ``PRAGMAS``."""
     is_sqlite = make_url(url).get_backend_name() == "sqlite"
     parameters = time_limits.CONNECTION_PARAMETERS.items()
     defaults = {name: value for name, value in parameters if name not in make_url(url).query}
     is_in_memory = is_sqlite and make_url(url).database in {None, "", ":memory:"}
+    pool = {
+        "pool_size": pool_size,
+        "max_overflow": _MAX_CONNECTIONS - pool_size,
+        "pool_timeout": time_limits.LOCK_SECONDS,
+    }
     engine = sa.create_engine(
         url,
         pool_pre_ping=not is_sqlite,
         hide_parameters=True,
         query_cache_size=QUERY_CACHE_SIZE,
         connect_args={"cached_statements": QUERY_CACHE_SIZE} if is_sqlite else defaults,
-        **({} if is_in_memory else {"pool_timeout": time_limits.LOCK_SECONDS}),
+        **({} if is_in_memory else pool),
     )
     event.listen(engine, "handle_error", _strip_error_detail)
     if is_sqlite:
@@ -234,9 +240,9 @@ def _begin_sqlite(connection: Any) -> None:
     connection.exec_driver_sql("BEGIN" if read_only else "BEGIN IMMEDIATE")
 
 
-def init_app(app: Flask, url: str) -> None:
+def init_app(app: Flask, url: str, pool_size: int = 5) -> None:
     """Create the application's engines, and close the session at the end of each app context."""
-    app.extensions["engine"] = make_engine(url)
+    app.extensions["engine"] = make_engine(url, pool_size)
     app.extensions["reading_engine"] = app.extensions["engine"].execution_options(readonly=True)
     app.before_request(lambda: time_limits.use(time_limits.REQUEST))
     app.teardown_appcontext(lambda _error: close_session())

@@ -20,7 +20,7 @@ _ENCRYPTED_TOKEN = re.compile(r"⟦(gAAAA[A-Za-z0-9_=-]+)⟧")
 UNREADABLE_LINK = "(länken går inte att läsa, för installationens hemliga nyckel är bytt)"
 
 
-@lru_cache(maxsize=16)
+@lru_cache(maxsize=1024)
 def get_fernet(secret_key: str, purpose: bytes) -> Fernet:
     """Derive a Fernet key for one purpose, useless for anything else that SECRET_KEY signs."""
     derived = HKDF(SHA256(), _KEY_LENGTH, salt=None, info=purpose).derive(secret_key.encode())

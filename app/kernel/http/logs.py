@@ -7,7 +7,7 @@ import time
 from collections.abc import Mapping
 from urllib.parse import quote
 
-from flask import g, has_request_context, request
+from flask import current_app, g, has_app_context, has_request_context, request
 
 from app.kernel.text.sensitive import mask_personal_numbers
 
@@ -39,11 +39,18 @@ class LogFormatter(logging.Formatter):
     def format(self, record: logging.LogRecord) -> str:
         fields = [self.formatTime(record), record.levelname, f"{record.name}[{record.process}]"]
         message = super().format(record)
+        if name := getattr(record, "association", "") or _get_fleet_name():
+            fields.append(f"association={name}")
         if has_request_context():
             fields.append(_describe_request())
             message = _replace_path(message)
         message = _TOKEN.sub(_MASKED, _EMAIL_ADDRESS.sub(_MASKED, message))
         return " ".join([*fields, "\n    ".join(mask_personal_numbers(message).splitlines())])
+
+
+def _get_fleet_name() -> str:
+    settings = current_app.extensions.get("settings") if has_app_context() else None
+    return settings.fleet_name if settings else ""
 
 
 def _describe_request() -> str:

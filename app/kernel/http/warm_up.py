@@ -2,13 +2,14 @@
 
 import gc
 import hashlib
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from importlib.metadata import version
 from pathlib import Path
+from types import CodeType
 
 from flask import Flask
-from jinja2 import FileSystemBytecodeCache, TemplateSyntaxError
+from jinja2 import Environment, FileSystemBytecodeCache, TemplateSyntaxError
 from jinja2.bccache import Bucket
 from sqlalchemy.orm import configure_mappers
 
@@ -45,8 +46,20 @@ def load_shared(app: Flask) -> None:
     app.extensions[_LOADED] = True
     configure_mappers()
     lemmas.load_dictionary()
+    load_templates(app, _get_cache_dir())
+
+
+def _get_cache_dir() -> Path:
     # An installed program may not write to its own folder.
-    load_templates(app, (data_home() if INSTALLED else ROOT) / ".cache" / "templates")
+    return (data_home() if INSTALLED else ROOT) / ".cache" / "templates"
+
+
+def share_templates(apps: Sequence[Flask]) -> None:
+    """Let applications load templates, when they need them, from the same compiled code."""
+    compiled = _SharedTemplates(_get_cache_dir(), _fingerprint_compiler(apps[0]))
+    for app in apps:
+        app.jinja_env.cache, app.jinja_env.bytecode_cache = {}, compiled
+    _load_all(apps[0].jinja_env)
 
 
 def load_templates(app: Flask, cache_dir: Path) -> None:
@@ -54,10 +67,14 @@ def load_templates(app: Flask, cache_dir: Path) -> None:
     environment = app.jinja_env
     environment.cache = {}  # the default holds fewer than there are
     environment.bytecode_cache = _CompiledTemplates(cache_dir, _fingerprint_compiler(app))
+    _load_all(environment)
+    environment.bytecode_cache = None
+
+
+def _load_all(environment: Environment) -> None:
     for name in sorted(environment.list_templates(extensions=["html"])):
         with suppress(TemplateSyntaxError):  # the archive's page has filters of its own
             environment.get_template(name)
-    environment.bytecode_cache = None
 
 
 def _fingerprint_compiler(app: Flask) -> str:
@@ -93,3 +110,21 @@ class _CompiledTemplates(FileSystemBytecodeCache):
             for path in (folder.parent, folder):  # not the data folder, which has its own rules
                 path.mkdir(exist_ok=True)
             super().dump_bytecode(bucket)
+
+
+class _SharedTemplates(_CompiledTemplates):
+    """Also keeps the code in memory. It holds no values, so associations may share it."""
+
+    def __init__(self, directory: Path, fingerprint: str) -> None:
+        super().__init__(directory, fingerprint)
+        self._code: dict[tuple[str, str], CodeType | None] = {}
+
+    def load_bytecode(self, bucket: Bucket) -> None:
+        bucket.code = self._code.get((bucket.key, bucket.checksum))
+        if bucket.code is None:
+            super().load_bytecode(bucket)
+            self._code[bucket.key, bucket.checksum] = bucket.code
+
+    def dump_bytecode(self, bucket: Bucket) -> None:
+        self._code[bucket.key, bucket.checksum] = bucket.code
+        super().dump_bytecode(bucket)

@@ -14,6 +14,7 @@ from flask import Flask, current_app
 from sqlalchemy.orm import Session
 
 from app.config import Settings
+from app.kernel.core.app_state import get_state
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings as current_settings
 from app.kernel.database import db, outages, time_limits
@@ -62,11 +63,11 @@ def run_if_changed(work: Callable[[], None], mark: object) -> None:
 
 def run_round(settings: Settings, mailer: Mailer) -> None:
     """Run everything that is due once, sequentially in this thread."""
-    for work in (partial(_deliver_due_mail, settings, mailer), _run_periodic_tasks, *long_jobs):
-        _run_logging_errors(work)
+    for work in (partial(deliver_due_mail, settings, mailer), _run_periodic_tasks, *long_jobs):
+        run_logging_errors(work)
 
 
-def _deliver_due_mail(
+def deliver_due_mail(
     settings: Settings, mailer: Mailer, stop: threading.Event | None = None
 ) -> None:
     while deliver_next(settings, mailer) and not (stop and stop.is_set()):
@@ -75,16 +76,16 @@ def _deliver_due_mail(
 
 def _run_periodic_tasks() -> None:
     for subscriber in periodic_tasks:
-        _run_logging_errors(partial(_run_in_transaction, subscriber))
+        run_logging_errors(partial(run_in_transaction, subscriber))
 
 
-def _run_in_transaction(subscriber: Callable[[Session], None]) -> None:
+def run_in_transaction(subscriber: Callable[[Session], None]) -> None:
     with db.new_transaction() as session:
         subscriber(session)
 
 
-def _run_logging_errors(work: Callable[[], None]) -> None:
-    """Run ``work`` and log any failure. It is retried next round and stops nothing else."""
+def run_logging_errors(work: Callable[[], object]) -> bool:
+    """Return whether ``work`` succeeded. A failure is logged, and retried next round."""
     try:
         work()
     except Exception as error:
@@ -92,25 +93,29 @@ def _run_logging_errors(work: Callable[[], None]) -> None:
             _log_outage(reason)
         else:
             log.exception("En del av bakgrundsarbetet misslyckades och görs om.")
-
-
-_outage_logged_at: dict[str, float] = {}
+        return False
+    return True
 
 
 def _log_outage(reason: str) -> None:
     """Log an outage only occasionally: every thread hits it in every round until it is fixed."""
-    now = time.monotonic()
-    if now - _outage_logged_at.get(reason, -OUTAGE_LOG_INTERVAL) >= OUTAGE_LOG_INTERVAL:
-        _outage_logged_at[reason] = now
+    now, logged_at = time.monotonic(), get_state("outage_logged_at", dict[str, float])
+    if now - logged_at.get(reason, -OUTAGE_LOG_INTERVAL) >= OUTAGE_LOG_INTERVAL:
+        logged_at[reason] = now
         log.warning("Worker väntar och försöker igen. %s", reason)
 
 
 def run(app: Flask, settings: Settings, *, pause: float = 5.0) -> None:
     """Run until SIGTERM or SIGINT, then stop within seconds."""
+    run_until(watch_stop_signals(), app, settings, pause=pause)
+
+
+def watch_stop_signals() -> threading.Event:
+    """Return an event that SIGTERM and SIGINT set."""
     stop = threading.Event()
     for signum in (signal.SIGTERM, signal.SIGINT):
         signal.signal(signum, lambda *_: stop.set())
-    run_until(stop, app, settings, pause=pause)
+    return stop
 
 
 def run_until(stop: threading.Event, app: Flask, settings: Settings, *, pause: float) -> None:
@@ -126,22 +131,22 @@ def run_until(stop: threading.Event, app: Flask, settings: Settings, *, pause: f
         while not stop.is_set():
             with app.app_context():
                 time_limits.use(time_limits.WORKER)
-                _run_logging_errors(work)
+                run_logging_errors(work)
             stop.wait(pause)
 
-    tasks = [partial(_deliver_due_mail, settings, mailer, stop), _run_periodic_tasks, *long_jobs]
+    tasks = [partial(deliver_due_mail, settings, mailer, stop), _run_periodic_tasks, *long_jobs]
     threads = [threading.Thread(target=loop, args=(work,), daemon=True) for work in tasks]
     with app.app_context():
-        _run_logging_errors(partial(_run_in_transaction, outbox.resume_postponed))
+        run_logging_errors(partial(run_in_transaction, outbox.resume_postponed))
     for thread in threads:
         thread.start()
     stop.wait()
-    _join_all(threads, SHUTDOWN_GRACE)
+    join_all(threads, SHUTDOWN_GRACE)
     mailer.stop()
-    _join_all(threads[:1], SHUTDOWN_GRACE)
+    join_all(threads[:1], SHUTDOWN_GRACE)
 
 
-def _join_all(threads: Iterable[threading.Thread], seconds: float) -> None:
+def join_all(threads: Iterable[threading.Thread], seconds: float) -> None:
     """Wait for the threads, at most ``seconds`` in total."""
     deadline = time.monotonic() + seconds
     for thread in threads:

@@ -21,9 +21,9 @@ from typing import Any
 import sqlalchemy as sa
 from sqlalchemy import Connection, Engine, Table, inspect, select
 
-from app.config import COMMAND, data_home
+from app.config import COMMAND
 from app.kernel.core import clock
-from app.kernel.core.settings import settings
+from app.kernel.core.settings import get_home, settings
 from app.kernel.database import storage
 from app.kernel.database.db import Base, make_engine, sqlite_path
 from app.kernel.database.erasure_log import PendingCleanup
@@ -263,7 +263,7 @@ def _find_released_files(connection: Connection) -> set[str | None]:
 
 def _extra_directories(storage_dir: Path) -> list[tuple[str, Path]]:
     """Return the directories to back up besides the database and the stored files."""
-    return [(KEYS_DIR, storage_dir.parent / KEYS_DIR), (TEMPLATES_DIR, data_home() / TEMPLATES_DIR)]
+    return [(KEYS_DIR, storage_dir.parent / KEYS_DIR), (TEMPLATES_DIR, get_home() / TEMPLATES_DIR)]
 
 
 def _format_missing_files(storage_dir: Path, files: list[tuple[str, str]]) -> str:

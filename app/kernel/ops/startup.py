@@ -166,10 +166,10 @@ def _find_misspelt(given: frozenset[str]) -> dict[str, str]:
 
 
 def _known_variables() -> frozenset[str]:
-    """Return the name of every environment variable that ``Settings.from_env`` reads."""
+    """Return the name of every environment variable that Klubba reads."""
     watched = environment.WatchedEnvironment({"SECRET_KEY": "x" * environment.LEAST_SECRET})
     Settings.from_env(watched)
-    return frozenset(watched.asked)
+    return frozenset(watched.asked) | environment.PROCESS_VARIABLES
 
 
 def has_association(database_url: str) -> bool | None:

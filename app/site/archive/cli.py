@@ -5,8 +5,8 @@ from pathlib import Path
 import click
 from flask.cli import AppGroup
 
-from app.config import data_home
 from app.kernel.core.errors import DomainError, format_error
+from app.kernel.core.settings import get_home
 from app.kernel.database import db
 from app.kernel.text.swedish import pluralize
 from app.site.archive import services
@@ -18,7 +18,7 @@ commands = AppGroup("archive", help="Archive packages of attested documents.")
 @click.argument("year", type=click.IntRange(1990, 2200))
 @click.option(
     "--out", type=click.Path(file_okay=False, path_type=Path),
-    default=lambda: data_home() / "arkiv", show_default="arkiv/ among the data",
+    default=lambda: get_home() / "arkiv", show_default="arkiv/ among the data",
     help="The directory that the package is put in.",
 )  # fmt: skip
 @click.option("--incomplete", is_flag=True, help="Make it although PDFs are missing; it says so.")

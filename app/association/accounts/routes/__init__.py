@@ -36,7 +36,7 @@ _YEAR = 365 * 24 * 3600
 _MOST = 20  # people who share a browser
 
 
-@lru_cache(maxsize=8)
+@lru_cache(maxsize=256)
 def _signer(secret: str | bytes) -> URLSafeSerializer:
     return URLSafeSerializer(secret, salt="known-browser")
 

@@ -168,7 +168,7 @@ def shown_to_somebody() -> None:
         begin(app)
 
 
-def begin(app: Flask, listening: socket.socket | None = None) -> None:
+def begin(app: Flask, listening: socket.socket | None = None, delay: float = 0) -> None:
     """Look now and then from this process until it ends; ``listening`` is the server's own socket.
 
     A server that does not begin by itself does so when the board is first shown.
@@ -176,18 +176,20 @@ def begin(app: Flask, listening: socket.socket | None = None) -> None:
     if app.extensions.get(_WATCHER) == os.getpid():
         return
     app.extensions[_WATCHER] = os.getpid()
-    threading.Thread(target=_go_on, args=(app, listening), name="board", daemon=True).start()
+    threading.Thread(target=_go_on, args=(app, listening, delay), name="board", daemon=True).start()
 
 
-def _go_on(app: Flask, listening: socket.socket | None) -> None:
+def _go_on(app: Flask, listening: socket.socket | None, delay: float) -> None:
+    if delay:
+        time.sleep(delay)
     while True:
-        try:
-            with app.app_context():
+        with app.app_context():
+            try:
                 time_limits.use(time_limits.REQUEST)
                 proving.keep_watch(window(), listening)
-        except SQLAlchemyError as error:
-            reason = outages.explain_error(error, app.extensions["settings"])
-            log.warning("Anslagstavlan kunde inte bevakas. %s", reason or error)
+            except SQLAlchemyError as error:
+                reason = outages.explain_error(error, app.extensions["settings"])
+                log.warning("Anslagstavlan kunde inte bevakas. %s", reason or error)
         time.sleep(EVERY.total_seconds())
 
 

@@ -6,7 +6,7 @@ import os
 import shutil
 from pathlib import Path
 
-from app.config import ROOT, data_home
+from app.config import ROOT
 from app.documents.kinds import KINDS, DocumentKind
 from app.documents.letterhead import checksums
 from app.documents.word import (
@@ -14,6 +14,7 @@ from app.documents.word import (
     validate_template,
 )
 from app.documents.word.validation import list_omitted_fields
+from app.kernel.core.settings import get_home
 from app.kernel.database.storage import fsync_directory, make_directory, write_file
 
 TEMPLATES = ROOT / "docs_templates"
@@ -21,7 +22,7 @@ TEMPLATES = ROOT / "docs_templates"
 
 
 def _folder_template_path(kind: DocumentKind) -> Path:
-    return data_home() / "docs_templates" / kind.template
+    return get_home() / "docs_templates" / kind.template
 
 
 def find_folder_template(kind: DocumentKind) -> Path | None:

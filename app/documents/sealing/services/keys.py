@@ -269,7 +269,7 @@ def load_key_file(file: Path) -> SealKey:
         raise DomainError("sealing.key_unreadable") from error
 
 
-@lru_cache(maxsize=1)
+@lru_cache(maxsize=256)
 def _parse_key_file(file: Path, _mtime_ns: int, password: str) -> SealKey:
     content = file.read_bytes()
     parse = _from_pem if b"-----BEGIN" in content else _from_p12

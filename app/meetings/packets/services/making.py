@@ -21,6 +21,7 @@ from app.documents.pdf import ConversionError, ConverterUnavailableError, to_pdf
 from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
 from app.documents.screening.services.scanning import scan_next_file
 from app.kernel.core import clock, errors
+from app.kernel.core.app_state import get_state
 from app.kernel.core.days import date_slug
 from app.kernel.core.settings import absolute_url
 from app.kernel.core.state_machine import JobState
@@ -198,13 +199,14 @@ def _give_to_letters(session: Session, packet: Packet, file: FileVersion) -> Non
 
 
 _AGAIN = 600.0  # seconds, when the machine is at fault and not the file
-_left_alone: dict[str, float] = {}  # SHA-256: until when; the file itself can be had all the while
 
 
 def copy_next() -> None:
     """Make one office file that readers wait for into PDF."""
     now = time.monotonic()
-    but = [sha256 for sha256, until in _left_alone.items() if until > now]
+    # By SHA-256. The file itself can be downloaded all the while.
+    paused_until = get_state("paused_annex_copies", dict[str, float])
+    but = [sha256 for sha256, until in paused_until.items() if until > now]
     with db.new_session(read_only=True) as session:
         found = queries.not_copied(session, OFFICE, but, clock.today())
         if found is None:
@@ -214,7 +216,7 @@ def copy_next() -> None:
     try:
         office_pdf(content, suffix)
     except ConversionError as error:
-        _left_alone[sha256] = (
+        paused_until[sha256] = (
             now + _AGAIN if isinstance(error, ConverterUnavailableError) else math.inf
         )
         log.warning("En bilaga kan inte visas bland handlingarna. %s", errors.format_error(error))

@@ -306,7 +306,7 @@ def read(found: Settings) -> Configured:
     return Configured(_from_file(found.signing_file), found.signing_token)
 
 
-@lru_cache(maxsize=16)
+@lru_cache(maxsize=256)
 def _from_file(path: Path | None) -> Offered:
     if path is None:
         return Offered()

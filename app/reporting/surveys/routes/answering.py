@@ -2,7 +2,6 @@
 
 import hmac
 import secrets
-from functools import lru_cache
 from http import HTTPStatus
 from typing import Any
 
@@ -11,6 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.funding.initiatives.queries import list_secret_names
 from app.kernel.core import clock
+from app.kernel.core.app_state import cache_per_app
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.settings import settings
 from app.kernel.database import db
@@ -48,7 +48,7 @@ def _link(session: Session, code: str) -> queries.Link:
     return db.or_404(queries.link(session, code.lower().strip().rstrip(".,)")))  # as it is copied
 
 
-@lru_cache(maxsize=256)
+@cache_per_app(maxsize=256)
 def _standing(code: str) -> tuple[str, Questionnaire]:
     """Return a link's own code and its questions, which never change once its survey has opened."""
     # Read beside the request's session: on SQLite that one may keep everybody else from writing.

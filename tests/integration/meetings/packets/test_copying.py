@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from flask import current_app
 from sqlalchemy import select
 
 from app.devtools.seed_minutes_play import one_page_pdf
@@ -56,7 +57,7 @@ def test_a_file_that_cannot_become_pdf_is_told_of_once(db_session, clock, monkey
     annexes.add_annex(db_session, actor=make.director(world), meeting=meeting, item_id=None, **file)
     make.send_summons(db_session, world, meeting)
     db_session.commit()
-    monkeypatch.setattr(making, "_left_alone", {})
+    monkeypatch.setitem(current_app.extensions, "state", {})
     monkeypatch.setenv("PATH", "")  # a machine without LibreOffice
 
     for _ in range(2):

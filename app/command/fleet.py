@@ -1,0 +1,176 @@
+"""``klubba fleet``, ``--for`` and the fleet's worker (docs/operations/fleet.md)."""
+
+# ruff: noqa: PLC0415 -- the application is imported late, so that --help answers at once
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Sequence
+from importlib import import_module
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from app import environment
+from app.command.running import fork
+from app.config import COMMAND
+
+if TYPE_CHECKING:
+    from app.fleet.register import Register, Tenant
+
+
+def _open_register() -> Register:
+    from app.fleet.register import Register
+
+    if os.environ.get(environment.FLEET_NAME):
+        raise click.UsageError("fleet gäller alla förbund, så skriv det utan --for.")
+    return Register.open(os.environ)
+
+
+def enter_association(name: str) -> None:
+    """Make the rest of this command work for one association."""
+    from app.fleet.register import enter
+
+    enter(_open_register().get_tenant(name), os.environ)
+
+
+def _run_for(tenant: Tenant, arguments: Sequence[str]) -> int:
+    """Run a command in a process of its own, and print its lines with the association's name."""
+    from app.fleet.register import enter
+
+    import_module("app.factory")  # once, instead of in every process
+    root = click.get_current_context().find_root().command
+    reader, writer = os.pipe()
+
+    def run() -> None:
+        os.dup2(writer, sys.stdout.fileno())
+        os.dup2(writer, sys.stderr.fileno())
+        enter(tenant, os.environ)
+        root.main(list(arguments), prog_name="klubba")
+
+    process = fork(run)
+    os.close(writer)
+    with os.fdopen(reader, errors="replace") as output:
+        for line in output:
+            click.echo(f"{tenant.name}: {line.rstrip()}")
+    process.join()
+    return process.exitcode or 0
+
+
+@click.group("fleet")
+def commands() -> None:
+    """Many associations at one operator (KLUBBA_FLEET)."""
+
+
+@commands.command("add")
+@click.argument("name")
+@click.option("--url", help="The association's public address.")
+@click.option(
+    "--postgresql",
+    "admin_url",
+    default="",
+    metavar="URL",
+    help="Create a role and a database as this administrator. Without it, SQLite is used.",
+)
+@click.option(
+    "--settings",
+    "settings_file",
+    type=click.Path(exists=True, dir_okay=False, path_type=Path),
+    help="A file with further variables for the association.",
+)
+@click.option(
+    "--from",
+    "source",
+    type=click.Path(exists=True, file_okay=False, path_type=Path),
+    help="Take over an association from the folder that `fleet leave` wrote.",
+)
+@click.option("--seal", default="", metavar="HOLDER", help="Create the seal now, in this name.")
+def add(
+    name: str,
+    *,
+    url: str | None,
+    admin_url: str,
+    settings_file: Path | None,
+    source: Path | None,
+    seal: str,
+) -> None:
+    """Create an association: its folder, secret, database and settings."""
+    from app.fleet import env_files, membership
+    from app.kernel.ops import startup
+
+    register = _open_register()
+    variables = env_files.read_env_file(settings_file) if settings_file else {}
+    if url is not None:
+        try:
+            variables["KLUBBA_URL"] = environment.address(url)
+        except ValueError:
+            raise click.BadParameter(f"{url} är ingen adress.", param_hint="--url") from None
+    newcomer = membership.Newcomer(name, variables, admin_url, source, seal)
+    tenant = membership.add(register, newcomer, _run_for)
+    click.echo(f"Förbundet {name} har lagts till i {tenant.file}. Starta om webben och worker.")
+    if source is None:
+        click.echo(startup.format_set_up_message(tenant.require_settings()))
+
+
+@commands.command(
+    "each", context_settings={"ignore_unknown_options": True, "allow_interspersed_args": False}
+)
+@click.argument("command", nargs=-1, required=True, type=click.UNPROCESSED)
+def each(command: tuple[str, ...]) -> None:
+    """Run COMMAND for every association; {name} in it becomes the association's name.
+
+    A failure does not stop the rest, but gives exit status 1.
+    """
+    if command[0] in {"fleet", "run", "web", "worker", "shell"}:
+        raise click.UsageError(f"{command[0]} går inte att köra för ett förbund i taget.")
+    tenants = _open_register().list_tenants()
+    failed = [
+        tenant.name
+        for tenant in tenants
+        if _run_for(tenant, [word.replace("{name}", tenant.name) for word in command])
+    ]
+    if failed:
+        raise click.ClickException(
+            f"Misslyckades för {len(failed)} av {len(tenants)} förbund: {', '.join(failed)}."
+        )
+
+
+@commands.command("list")
+@click.option("--prometheus", is_flag=True, help="Write Prometheus's text format.")
+def list_associations(*, prometheus: bool) -> None:
+    """Show each association's state. As a table, exit 1 when one cannot be served."""
+    from app.fleet import status
+
+    statuses = [status.read_status(tenant) for tenant in _open_register().list_tenants()]
+    click.echo((status.format_prometheus if prometheus else status.format_table)(statuses))
+    if not prometheus and any(row.problem for row in statuses):
+        raise SystemExit(1)
+
+
+@commands.command("leave")
+@click.argument("name")
+@click.argument("directory", type=click.Path(path_type=Path))
+def leave(name: str, directory: Path) -> None:
+    """Close an association and write all that it owns to the new DIRECTORY. Deletes nothing."""
+    from app.fleet import membership
+
+    closed_file = membership.leave(_open_register().get_tenant(name), directory, _run_for)
+    click.echo(
+        f"Förbundet {name} är stängt. Dess inställningar heter nu {closed_file}.\n"
+        f"{directory} innehåller hemligheten och nycklarna, så för över mappen krypterad. "
+        f"Mottagaren kör {COMMAND} fleet add {name} --from MAPP."
+    )
+
+
+@click.command("worker")
+@click.option("--pause", default=5.0, help="Seconds between looks at each association.")
+def worker(pause: float) -> None:
+    """Send mail and do what is due for every association, until stopped."""
+    from app.fleet.worker import FleetWorker
+    from app.kernel.http import logs
+    from app.kernel.jobs.worker import watch_stop_signals
+
+    register = _open_register()
+    logs.configure(os.environ)
+    FleetWorker(register.list_tenants(), watch_stop_signals(), pause).run()

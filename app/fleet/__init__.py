@@ -1,0 +1,1 @@
+"""Many associations in one set of processes, each a whole installation (ADR 60)."""

@@ -1,0 +1,40 @@
+"""Creates each association's application. One that cannot start is logged and left out."""
+
+import logging
+from collections.abc import Iterable
+from dataclasses import replace
+
+from flask import Flask
+
+from app.config import SettingsError
+from app.documents.files import services as files
+from app.factory import create_app
+from app.fleet.register import Tenant
+from app.kernel.ops import schema, startup
+
+log = logging.getLogger(__name__)
+
+
+def load_apps(tenants: Iterable[Tenant], *, pool_size: int, serving: bool) -> dict[str, Flask]:
+    """Return the applications by name. ``serving`` adds the checks that a web server makes."""
+    apps = {}
+    for tenant in tenants:
+        context = {"association": tenant.name}
+        try:
+            apps[tenant.name] = _load_app(tenant, pool_size=pool_size, serving=serving)
+        except (SettingsError, SystemExit) as error:
+            log.error("Förbundet är stängt. %s", error, extra=context)  # noqa: TRY400 -- it says all
+        except Exception:
+            log.exception("Förbundet är stängt, eftersom det inte gick att starta.", extra=context)
+    return apps
+
+
+def _load_app(tenant: Tenant, *, pool_size: int, serving: bool) -> Flask:
+    settings = replace(tenant.require_settings(), pool_size=pool_size)
+    app = create_app(settings)
+    with app.app_context():
+        schema.exit_on_mismatch(settings.database_url)
+        if serving:
+            startup.validate_settings(app)
+            files.exit_on_invalid_templates()
+    return app

@@ -1,0 +1,148 @@
+"""Adds an association to the fleet, and lets one leave it."""
+
+import fcntl
+import os
+import secrets
+import shutil
+import time
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from app.config import SettingsError, data_home
+from app.documents.sealing.services import keys
+from app.factory import create_app
+from app.fleet import databases, env_files, handover
+from app.fleet.register import COMMON, NAME, NAME_RULE, Register, Tenant, refuse_sharing
+from app.kernel.core import clock
+from app.kernel.core.errors import DomainError, format_error
+from app.kernel.ops import startup
+
+RunCommand = Callable[[Tenant, Sequence[str]], int]
+"""Runs a command of ``klubba`` for an association, and returns its exit status."""
+
+_DRAIN_SECONDS = 600  # how long running requests and jobs are waited for
+
+
+@dataclass(frozen=True, slots=True)
+class Newcomer:
+    name: str
+    variables: Mapping[str, str] = field(repr=False)
+    admin_url: str = field(default="", repr=False)  # without it, SQLite or a given DATABASE_URL
+    handover: Path | None = None
+    seal_holder: str = ""
+
+
+def add(register: Register, newcomer: Newcomer, run: RunCommand) -> Tenant:
+    """Create everything and write the association's file last. A failure removes what was made."""
+    name = newcomer.name
+    if not NAME.fullmatch(name) or name == COMMON:
+        raise SettingsError(f"Namnet {name} går inte att använda. {NAME_RULE}")
+    if os.path.lexists(register.get_file(name)):
+        raise SettingsError(f"Förbundet {name} finns redan: {register.get_file(name)}.")
+    if not os.access(register.folder, os.W_OK):
+        raise SettingsError(f"Programmets användare får inte skriva i {register.folder}.")
+    own = {"SECRET_KEY": secrets.token_urlsafe(48)}
+    own |= handover.read_settings(newcomer.handover) if newcomer.handover else {}
+    own |= newcomer.variables
+    if not own.get("KLUBBA_URL"):
+        raise SettingsError("Ange förbundets adress med --url https://NAMN.")
+    url = databases.build_url(newcomer.admin_url, name) if newcomer.admin_url else None
+    if url:
+        own["DATABASE_URL"] = url.render_as_string(hide_password=False)
+    tenant = _check_newcomer(register, name, own)
+    home = data_home(tenant.env)
+    own["KLUBBA_HOME"] = str(home)
+    with ExitStack() as steps:
+        steps.enter_context(_creating_folder(home))
+        if url:
+            steps.enter_context(databases.creating(newcomer.admin_url, url))
+        if newcomer.handover:
+            own |= handover.install_keys(own, newcomer.handover, home)
+        tenant = register.build_tenant(name, own)
+        _fill(tenant, newcomer, run)
+        env_files.write_env_file(tenant.file, own)
+    return tenant
+
+
+def _check_newcomer(register: Register, name: str, own: Mapping[str, str]) -> Tenant:
+    *_, tenant = refuse_sharing([*register.list_tenants(), register.build_tenant(name, own)])
+    problems = startup.find_problems(tenant.require_settings())
+    if refused := [
+        f"{problem.sentence} {problem.advice}" for problem in problems if problem.refused
+    ]:
+        raise SettingsError("\n".join(refused))
+    return tenant
+
+
+@contextmanager
+def _creating_folder(folder: Path) -> Iterator[None]:
+    """Make an empty, private folder, and remove it if the block raises."""
+    if os.path.lexists(folder) and (not folder.is_dir() or any(folder.iterdir())):
+        raise SettingsError(f"{folder} finns redan och är inte en tom mapp. Välj ett annat namn.")
+    try:
+        folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+    except OSError as error:
+        raise SettingsError(f"Mappen {folder} går inte att skapa ({error.strerror}).") from None
+    try:
+        yield
+    except BaseException:
+        shutil.rmtree(folder, ignore_errors=True)
+        raise
+
+
+def _fill(tenant: Tenant, newcomer: Newcomer, run: RunCommand) -> None:
+    command = ["db", "upgrade"]
+    if newcomer.handover:
+        command = ["restore", str(newcomer.handover / handover.BACKUP), "--verify"]
+    if run(tenant, command):
+        raise SettingsError(f"Förbundet {tenant.name} har inte lagts till.")
+    if newcomer.seal_holder:
+        with create_app(tenant.require_settings()).app_context():
+            try:
+                keys.get_seal_key(newcomer.seal_holder)
+            except DomainError as error:
+                raise SettingsError(format_error(error)) from None
+
+
+def leave(tenant: Tenant, folder: Path, run: RunCommand) -> Path:
+    """Close the association, write its handover, and return where its settings now are.
+
+    Nothing is deleted. If the handover cannot be written, the association opens again.
+    """
+    tenant.require_settings()
+    own = env_files.read_env_file(tenant.file)
+    with _creating_folder(folder), _closing(tenant.file) as closed_file:
+        if run(tenant, ["backup", str(folder / handover.BACKUP)]):
+            raise SettingsError(f"Säkerhetskopian misslyckades, så {tenant.name} är kvar.")
+        handover.write_settings(tenant, own, folder)
+    return closed_file
+
+
+@contextmanager
+def _closing(file: Path) -> Iterator[Path]:
+    """Rename the file, which stops new work, and wait for all who are in ``Tenant.hold_open``."""
+    closed_file = file.with_name(f"{file.name}.left-{clock.local_now():%Y%m%d-%H%M%S}")
+    if not os.access(file.parent, os.W_OK):
+        raise SettingsError(f"Programmets användare får inte skriva i {file.parent}.")
+    with file.open("rb") as lock:
+        file.rename(closed_file)
+        try:
+            _lock_exclusively(lock.fileno())
+            yield closed_file
+        except BaseException:
+            closed_file.rename(file)
+            raise
+
+
+def _lock_exclusively(descriptor: int) -> None:
+    deadline = time.monotonic() + _DRAIN_SECONDS
+    while time.monotonic() < deadline:
+        try:
+            return fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            time.sleep(0.1)
+    raise SettingsError(
+        "Förbundet har arbete som inte blir klart, och är kvar. Försök igen senare."
+    )

@@ -1,0 +1,189 @@
+"""The fleet's register: a folder with ``common.env`` and one ``NAME.env`` for each association."""
+
+import fcntl
+import os
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, MutableMapping
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from urllib.parse import urlsplit
+
+from sqlalchemy.engine import make_url
+from sqlalchemy.exc import ArgumentError
+
+from app import environment
+from app.config import Settings, SettingsError, data_home
+from app.fleet import env_files
+from app.kernel.ops import startup
+
+COMMON = "common"
+NAME = re.compile(r"[a-z0-9][a-z0-9-]{0,39}")
+NAME_RULE = "Ett namn har högst 40 tecken: a–z, siffror och bindestreck."
+_THIS_MACHINE = ("", "localhost", "127.0.0.1", "::1")
+
+
+class ClosedError(Exception):
+    """The association has left the fleet since the register was read."""
+
+
+@dataclass(frozen=True, slots=True)
+class Tenant:
+    """An association of the fleet. It has either ``settings`` or a ``problem``."""
+
+    name: str
+    file: Path
+    env: Mapping[str, str] = field(default_factory=dict, repr=False)
+    settings: Settings | None = field(default=None, repr=False)
+    problem: str = ""
+
+    @property
+    def host(self) -> str:
+        origin = environment.origin(self.env.get("KLUBBA_URL", ""))
+        return (urlsplit(origin).hostname or "").rstrip(".")
+
+    def require_settings(self) -> Settings:
+        if self.settings is None:
+            raise SettingsError(self.problem)
+        return self.settings
+
+    @contextmanager
+    def hold_open(self) -> Iterator[None]:
+        """Make ``fleet leave`` wait for the block. Raises ClosedError if it has begun."""
+        try:
+            descriptor = os.open(self.file, os.O_RDONLY)
+        except (FileNotFoundError, PermissionError):
+            raise ClosedError from None
+        try:
+            try:
+                fcntl.flock(descriptor, fcntl.LOCK_SH | fcntl.LOCK_NB)
+            except BlockingIOError:
+                raise ClosedError from None
+            yield
+        finally:
+            os.close(descriptor)
+
+
+@dataclass(frozen=True, slots=True)
+class Register:
+    folder: Path
+    common: Mapping[str, str] = field(repr=False)
+
+    @classmethod
+    def open(cls, env: MutableMapping[str, str]) -> "Register":
+        """Read the common settings, and give ``env`` those that concern the whole process.
+
+        Apart from these and KLUBBA_HOME, an association inherits nothing from the process.
+        """
+        environment.tidy(env)
+        if not env.get(environment.FLEET):
+            raise SettingsError(
+                "KLUBBA_FLEET saknas. Skriv KLUBBA_FLEET= och mappen med förbundens inställningar."
+            )
+        folder = Path(env[environment.FLEET]).expanduser().absolute()
+        if not os.path.isdir(folder) or not os.access(folder, os.R_OK | os.X_OK):  # noqa: PTH112 -- never raises
+            raise SettingsError(f"KLUBBA_FLEET={folder}: mappen finns inte eller får inte läsas.")
+        file = folder / f"{COMMON}.env"
+        common = env_files.tidy(env_files.read_env_file(file)) if file.exists() else {}
+        shared = environment.PROCESS_VARIABLES | {"KLUBBA_HOME"}
+        for name in shared & common.keys():
+            env.setdefault(name, common[name])
+        return cls(folder, common | {name: env[name] for name in shared if name in env})
+
+    def get_file(self, name: str) -> Path:
+        return self.folder / f"{name}.env"
+
+    def list_tenants(self) -> list[Tenant]:
+        """Return every association by name. Those that share what must be their own are refused."""
+        names = sorted(file.stem for file in self.folder.glob("[!.]*.env") if file.stem != COMMON)
+        return refuse_sharing([self._read_tenant(name) for name in names])
+
+    def get_tenant(self, name: str) -> Tenant:
+        tenants = {tenant.name: tenant for tenant in self.list_tenants()}
+        if name not in tenants:
+            known = ", ".join(tenants) or "inga"
+            raise SettingsError(f"Förbundet {name} finns inte i {self.folder}. Där finns: {known}.")
+        return tenants[name]
+
+    def _read_tenant(self, name: str) -> Tenant:
+        file = self.get_file(name)
+        if not NAME.fullmatch(name):
+            return Tenant(name, file, problem=f"Byt namn på {file}. {NAME_RULE}")
+        try:
+            return self.build_tenant(name, env_files.read_env_file(file))
+        except env_files.BadLineError as error:
+            return Tenant(name, file, error.values, problem=error.message)
+        except SettingsError as error:
+            return Tenant(name, file, problem=error.message)
+
+    def build_tenant(self, name: str, own: Mapping[str, str]) -> Tenant:
+        """Combine an association's own variables with the common ones; an empty one unsets."""
+        own = {key: value for key, value in own.items() if key not in environment.PROCESS_VARIABLES}
+        env = env_files.tidy({**self.common, "KLUBBA_HOME": "", **own})
+        env.setdefault("KLUBBA_HOME", str(data_home(self.common) / name))
+        tenant = Tenant(name, self.get_file(name), env | {environment.FLEET_NAME: name})
+        if not tenant.host:
+            problem = f"KLUBBA_URL saknas eller är ingen adress. Skriv den i {tenant.file}."
+            return replace(tenant, problem=problem)
+        try:
+            settings = startup.load_settings(tenant.env)
+            make_url(settings.database_url)
+        except SettingsError as error:
+            return replace(tenant, problem=error.message)
+        except (ArgumentError, ValueError):
+            return replace(tenant, problem="DATABASE_URL går inte att tolka som en adress.")
+        except OSError as error:
+            return replace(
+                tenant, problem=f"{error.filename} går inte att läsa ({error.strerror})."
+            )
+        return replace(tenant, settings=settings)
+
+
+def refuse_sharing(tenants: Iterable[Tenant]) -> list[Tenant]:
+    """Give a problem to all who share something, since nothing tells whose it is."""
+    by_name = {tenant.name: tenant for tenant in tenants}
+    owners = defaultdict(list)
+    for tenant in by_name.values():
+        for resource in _list_resources(tenant):
+            owners[resource].append(tenant.name)
+    for (label, _), names in owners.items():
+        for name in names if len(names) > 1 else ():
+            if by_name[name].settings:
+                problem = (
+                    f"{' och '.join(names)} har samma {label}. Varje förbund behöver sin egen."
+                )
+                by_name[name] = replace(by_name[name], settings=None, problem=problem)
+    return list(by_name.values())
+
+
+def _list_resources(tenant: Tenant) -> Iterator[tuple[str, object]]:
+    if tenant.host:
+        yield "värdadress (KLUBBA_URL)", tenant.host
+    if not (settings := tenant.settings):
+        return
+    yield "hemmapp (KLUBBA_HOME)", data_home(tenant.env).resolve()
+    yield "databas (DATABASE_URL)", _identify_database(settings.database_url)
+    yield "hemlighet (SECRET_KEY)", settings.secret_key
+    yield "filmapp (KLUBBA_FILES)", settings.storage_dir.resolve()
+    yield "sigillmapp (mappen ovanför KLUBBA_FILES)", settings.storage_dir.parent.resolve()
+    if settings.seal.key_file:
+        yield "sigillnyckel (KLUBBA_SEAL_KEY)", settings.seal.key_file.resolve()
+
+
+def _identify_database(database_url: str) -> object:
+    url = make_url(database_url)
+    if url.get_backend_name() == "sqlite":
+        return Path(url.database or "").resolve()
+    host = str(url.query.get("host") or url.host or "").lower()
+    is_local = host in _THIS_MACHINE or host.startswith("/")
+    port = str(url.query.get("port") or url.port or 5432)
+    return "" if is_local else host, port, url.query.get("dbname") or url.database or url.username
+
+
+def enter(tenant: Tenant, env: MutableMapping[str, str]) -> None:
+    """Make a process's environment that of one association."""
+    tenant.require_settings()
+    for name in list(filter(environment.is_setting, env)):
+        del env[name]
+    env.update(tenant.env)

@@ -1,0 +1,165 @@
+"""One worker for every association.
+
+Looking for each kind of work every few seconds would keep a core busy. So each association's
+thread only asks whether its database has changed, and looks for work when it has. The heartbeat is
+such a change, which makes it the clock for work that becomes due with time.
+"""
+
+import math
+import threading
+import time
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from functools import partial
+
+from flask import Flask
+
+from app.fleet import loading
+from app.fleet.register import ClosedError, Tenant
+from app.kernel.database import time_limits
+from app.kernel.database.changes import read_change_mark
+from app.kernel.health import conditions, heartbeat
+from app.kernel.http import warm_up
+from app.kernel.jobs import worker
+from app.kernel.mail import outbox
+from app.kernel.mail.transport import create_mailer
+from app.kernel.text import lemmas
+
+HEARTBEAT_INTERVAL = 240  # seconds; a worker counts as stopped after 300
+CHECK_INTERVAL = 30 * 60  # a stored health report counts for an hour
+_FALLBACK_INTERVAL = 300  # in case a change goes unnoticed
+_MAIL_INTERVAL = 60  # the shortest delay before an e-mail is tried again
+_PERIODIC_PAUSES = 6  # pauses between two rounds of the periodic tasks, however much changes
+# Associations that may do the same kind of work at once. More than one, so that one association
+# never holds up the others; few, since LibreOffice needs its memory.
+_SLOTS = 2
+# Tasks run one after another, on one connection, unless one takes longer than this.
+_HAND_OVER_SECONDS = 1.0
+
+
+@dataclass(slots=True)
+class _Task:
+    """One kind of work for one association; the gaps are seconds between its runs."""
+
+    kind: object
+    work: Callable[[], object]
+    longest_gap: float = _FALLBACK_INTERVAL
+    shortest_gap: float = 0
+    has_news: bool = False
+    started_at: float = -math.inf
+    thread: threading.Thread | None = field(default=None, repr=False)
+
+    def is_due(self) -> bool:
+        if self.thread and self.thread.is_alive():
+            return False
+        gap = self.shortest_gap if self.has_news else self.longest_gap
+        return time.monotonic() - self.started_at >= gap
+
+
+class _Loop:
+    """The background work of one association."""
+
+    def __init__(self, tenant: Tenant, app: Flask, fleet: "FleetWorker", phase: float) -> None:
+        """``phase``, from 0 to 1, spreads the associations' health checks over their interval."""
+        self._tenant, self._app, self._fleet = tenant, app, fleet
+        self._mark: object = None
+        settings = app.extensions["settings"]
+        self.mailer = create_mailer(settings)
+        send_mail = partial(worker.deliver_due_mail, settings, self.mailer, fleet.stop)
+        beat = partial(worker.run_in_transaction, heartbeat.record_worker_alive)
+        self.mail = _Task("mail", send_mail, _MAIL_INTERVAL)
+        self._checks = _Task("checks", self._run_checks)
+        self._failed_checks, self._check_gap = 0, phase * CHECK_INTERVAL
+        self.tasks = [
+            _Task("heartbeat", beat, HEARTBEAT_INTERVAL, HEARTBEAT_INTERVAL),
+            self.mail,
+            _Task("periodic", _run_periodic_tasks, shortest_gap=_PERIODIC_PAUSES * fleet.pause),
+            *(_Task(job, job) for job in worker.long_jobs),
+            self._checks,
+        ]
+
+    def run(self, delay: float) -> None:
+        stop = self._fleet.stop
+        stop.wait(delay)
+        self._call(partial(worker.run_in_transaction, outbox.resume_postponed))
+        while not stop.is_set():
+            if self._call(self._look_for_news):
+                self._start_due_tasks()
+            stop.wait(self._fleet.pause)
+
+    def _look_for_news(self) -> None:
+        if (mark := read_change_mark()) != self._mark:
+            self._mark = mark
+            for task in self.tasks:
+                task.has_news = True
+
+    def _run_checks(self) -> None:
+        """Check again soon after a failure, so that its warning goes when it has been fixed."""
+        gap, self._check_gap = self._check_gap, CHECK_INTERVAL
+        self._checks.shortest_gap = self._checks.longest_gap = gap
+        is_stopped = bool(conditions.filter_stopped(heartbeat.run_checks_and_save()))
+        self._failed_checks = self._failed_checks + 1 if is_stopped else 0
+        if is_stopped:
+            gap = 60 * heartbeat.minutes_until_next_check(self._failed_checks)
+            self._checks.shortest_gap = self._checks.longest_gap = gap
+
+    def _start_due_tasks(self) -> None:
+        for task in self.tasks:
+            if task.is_due() and not self._fleet.stop.is_set():
+                task.has_news, task.started_at = False, time.monotonic()
+                task.thread = threading.Thread(target=self._run_task, args=(task,), daemon=True)
+                task.thread.start()
+                task.thread.join(_HAND_OVER_SECONDS)
+
+    def _run_task(self, task: _Task) -> None:
+        with self._fleet.get_slots(task.kind):
+            if not self._fleet.stop.is_set():
+                self._call(task.work)
+
+    def _call(self, work: Callable[[], object]) -> bool:
+        """Return whether the work was done; a failure is logged."""
+        with suppress(ClosedError), self._tenant.hold_open(), self._app.app_context():
+            time_limits.use(time_limits.WORKER)
+            return worker.run_logging_errors(work)
+        return False
+
+
+def _run_periodic_tasks() -> None:
+    for subscriber in worker.periodic_tasks:
+        if subscriber is not heartbeat.record_worker_alive:  # or each round would cause the next
+            worker.run_logging_errors(partial(worker.run_in_transaction, subscriber))
+
+
+class FleetWorker:
+    def __init__(self, tenants: Sequence[Tenant], stop: threading.Event, pause: float) -> None:
+        self.stop, self.pause = stop, pause
+        self._slots: dict[object, threading.Semaphore] = {}
+        with warm_up.loading_for_good():
+            apps = loading.load_apps(tenants, pool_size=1, serving=False)
+            lemmas.load_dictionary()  # or it is read while a database is locked
+        self._loops = [
+            _Loop(tenant, apps[tenant.name], self, phase=number / len(tenants))
+            for number, tenant in enumerate(tenants, 1)
+            if tenant.name in apps
+        ]
+
+    def get_slots(self, kind: object) -> threading.Semaphore:
+        return self._slots.setdefault(kind, threading.Semaphore(_SLOTS))
+
+    def run(self) -> None:
+        """Work until ``stop`` is set; running work then gets a few seconds, as in one worker."""
+        for index, loop in enumerate(self._loops):
+            # An association's first round compiles its statements, so they begin one by one.
+            delay = index * self.pause / 10
+            threading.Thread(target=loop.run, args=(delay,), daemon=True).start()
+        self.stop.wait()
+        self._wait_for([task for loop in self._loops for task in loop.tasks])
+        for loop in self._loops:
+            loop.mailer.stop()
+        self._wait_for([loop.mail for loop in self._loops])
+
+    @staticmethod
+    def _wait_for(tasks: Sequence[_Task]) -> None:
+        threads = [task.thread for task in tasks if task.thread and task.thread.is_alive()]
+        worker.join_all(threads, worker.SHUTDOWN_GRACE)

@@ -1,0 +1,23 @@
+"""Tells cheaply whether a database has been written to, without reading any table."""
+
+from contextlib import suppress
+from pathlib import Path
+
+from app.kernel.database import db
+
+_ROWS_WRITTEN = """SELECT pg_stat_get_db_tuples_inserted(oid) + pg_stat_get_db_tuples_updated(oid)
+    + pg_stat_get_db_tuples_deleted(oid) FROM pg_database WHERE datname = current_database()"""
+
+
+def read_change_mark() -> object:
+    """Return a value that differs after a write. On PostgreSQL that can take ten seconds.
+
+    It is a hint: it may also differ for no reason, and never does with ``track_counts = off``.
+    """
+    if file := db.sqlite_path(db.engine()):
+        for path in (Path(f"{file}-wal"), file):
+            with suppress(FileNotFoundError):
+                return path.stat().st_mtime_ns
+        return None
+    with db.engine().connect() as connection:
+        return connection.exec_driver_sql(_ROWS_WRITTEN).scalar_one()
