@@ -49,6 +49,7 @@ lint: dev
 bench: dev  ## Measure pages and documents against their floors (docs/benchmarks.md)
 	$(BIN)/klubba bench
 	$(BIN)/python -m tests.crowd
+	$(BIN)/python -m tests.fleet_load
 
 kills: dev  ## Kill web, worker, backup and PDF making while people work, and look for losses
 	$(BIN)/python -m tests.kills

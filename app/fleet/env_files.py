@@ -14,7 +14,7 @@ _COMMENT = re.compile(r"\s+#.*")
 
 
 class BadLineError(SettingsError):
-    """Names the line but never quotes it, since it may be secret. ``values`` are the other lines'."""
+    """Never quotes the line, which may be secret. ``values`` are those of the other lines."""
 
     def __init__(self, path: Path, number: int, values: dict[str, str]) -> None:
         super().__init__(f"{path}, rad {number}: skriv raden som NAMN=värde.")

@@ -10,7 +10,7 @@ from sqlalchemy import func, select, text
 from sqlalchemy.orm import Session
 
 from app.config import SettingsError
-from app.documents.files.models import Document
+from app.documents.files.models import FileVersion
 from app.factory import create_app
 from app.fleet.register import Tenant
 from app.kernel.core import clock
@@ -85,7 +85,7 @@ def _read_database(status: Status) -> Status:
 
 
 def _measure_size(session: Session) -> int:
-    files = select(Document.sha256, Document.size).distinct().subquery()
+    files = select(FileVersion.sha256, FileVersion.size).distinct().subquery()
     size = int(session.scalar(select(func.sum(files.c.size))) or 0)
     if file := db.sqlite_path(db.engine()):
         return size + file.stat().st_size
