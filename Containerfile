@@ -1,6 +1,5 @@
 # Klubba as a container image (docs/operations/container.md).
 FROM debian:12-slim AS programs
-# hadolint ignore=DL3008
 RUN apt-get update && apt-get install -y --no-install-recommends \
     python3-venv postgresql-client bubblewrap ca-certificates tzdata fontconfig \
     libreoffice-writer-nogui libreoffice-calc-nogui libreoffice-impress-nogui \

@@ -24,6 +24,7 @@ done
 need pdftoppm poppler-utils "the tests that look at a document's pages are skipped"
 need pdfsig poppler-utils "the tests that check a seal with another program fail"
 need initdb postgresql "the integration tests on PostgreSQL are skipped"
+need bwrap bubblewrap "the tests of the fleet's sandbox are skipped"
 need nginx nginx-light "the tests of the proxy in docs/nginx.conf are skipped"
 if ! tesseract --list-langs 2>/dev/null | grep -qx swe; then
     packages="$packages tesseract-ocr tesseract-ocr-swe"

@@ -109,7 +109,9 @@ def _wait_for(port: int, server: processes.Process) -> None:
 
 
 def _peak_gb(pid: int) -> float:
-    return int(re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{pid}/status").read_text())[1]) * 1024 / 1e9
+    return (
+        int(re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{pid}/status").read_text())[1]) * 1024 / 1e9
+    )
 
 
 def _processor_seconds(pid: int) -> float:

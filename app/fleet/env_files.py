@@ -9,7 +9,8 @@ from app import environment
 from app.config import SettingsError
 
 _ASSIGNMENT = re.compile(r"(?:export\s+)?([A-Za-z_]\w*)\s*=\s*(.*)")
-_QUOTED = re.compile(r"""(["'])(.*?)\1(?:\s+#.*)?""")
+_QUOTED = re.compile(r"""(["'])(.*)\1""")
+_QUOTED_WITH_COMMENT = re.compile(r"""(["'])(.*?)\1\s+#.*""")
 _COMMENT = re.compile(r"\s+#.*")
 
 
@@ -38,7 +39,7 @@ def read_env_file(path: Path) -> dict[str, str]:
             bad_lines.append(number)
             continue
         name, value = assignment.groups()
-        quoted = _QUOTED.fullmatch(value)
+        quoted = _QUOTED.fullmatch(value) or _QUOTED_WITH_COMMENT.fullmatch(value)
         values[name] = quoted[2] if quoted else _COMMENT.sub("", value)
     if bad_lines:
         raise BadLineError(path, bad_lines[0], values)

@@ -136,12 +136,12 @@ class FleetWorker:
         self.stop, self.pause = stop, pause
         self._slots: dict[object, threading.Semaphore] = {}
         with warm_up.loading_for_good():
-            apps = loading.load_apps(tenants, pool_size=1, serving=False)
+            self.apps = loading.load_apps(tenants, pool_size=1, serving=False)
             lemmas.load_dictionary()  # or it is read while a database is locked
         self._loops = [
-            _Loop(tenant, apps[tenant.name], self, phase=number / len(tenants))
+            _Loop(tenant, self.apps[tenant.name], self, phase=number / len(tenants))
             for number, tenant in enumerate(tenants, 1)
-            if tenant.name in apps
+            if tenant.name in self.apps
         ]
 
     def get_slots(self, kind: object) -> threading.Semaphore:

@@ -16,6 +16,7 @@ from tests.support import browser, postgres
 
 PROGRAMS = {  # by marker; any one of the programs will do
     "browser": browser.LIGHT,
+    "bubblewrap": ("bwrap",),
     "libreoffice": ("soffice", "libreoffice"),
     "nginx": ("nginx",),
     "poppler": ("pdftotext", "pdftoppm", "pdfsig"),

@@ -5,6 +5,7 @@ and one working folder, and have neither network nor environment. Without a work
 they do not run at all.
 """
 
+import errno
 import os
 import shutil
 import subprocess
@@ -18,7 +19,7 @@ from app.kernel.health.conditions import CheckResult, HealthState
 COMPONENT = "Sandlåda"
 _PROBE_TIMEOUT = 10  # seconds
 _OPTIONS = (
-    *("--unshare-all", "--die-with-parent", "--new-session", "--cap-drop", "ALL", "--clearenv"),
+    *("--unshare-all", "--die-with-parent", "--new-session", "--cap-drop", "ALL"),
     *("--proc", "/proc", "--dev", "/dev", "--tmpfs", "/tmp"),  # noqa: S108 -- the sandbox's own
 )
 _VARIABLES = {
@@ -44,13 +45,15 @@ def confine(command: Sequence[str], folder: Path | None = None) -> list[str]:
     """Return the command line to run. In a fleet, the program can write only to ``folder``."""
     if not is_required():
         return list(command)
+    if not (bubblewrap := shutil.which("bwrap")):
+        raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), "bwrap")
     program = Path(shutil.which(command[0]) or command[0]).resolve()
     readable = list(_READABLE)
     if program.parent.name == "program":  # LibreOffice's own packages, under /opt
         readable.append(str(program.parents[1]))
-    arguments = ["bwrap", *_OPTIONS]
-    for name, value in _VARIABLES.items():
-        arguments += ["--setenv", name, value]
+    # Not bubblewrap's --clearenv: its own first process in the sandbox would keep the variables.
+    variables = [f"{name}={value}" for name, value in _VARIABLES.items()]
+    arguments = ["/usr/bin/env", "-i", *variables, bubblewrap, *_OPTIONS]
     for path in readable:
         arguments += ["--ro-bind-try", path, path]
     if folder:

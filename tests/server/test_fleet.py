@@ -1,0 +1,230 @@
+"""The commands of docs/operations/fleet.md, in order, with its unit files and real PostgreSQL."""
+
+import http.client
+import os
+import re
+import shlex
+import subprocess
+import time
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+from sqlalchemy import NullPool, create_engine, text
+from sqlalchemy.engine import make_url
+from sqlalchemy.exc import OperationalError
+from sqlalchemy.orm import Session
+
+from app.config import ROOT
+from app.fleet import env_files
+from app.kernel.database.db import make_engine
+from app.kernel.ops import schema
+from tests.server.test_command import free_port
+from tests.support import database, people, postgres, processes
+from tests.support.fleets import Fleet
+
+PAGE = ROOT / "docs" / "operations" / "fleet.md"
+FILES = PAGE.with_suffix("")
+NAMES = ("alvbygden", "kustlandet")
+INSTALLING = ("apt ", "useradd ", "python3 -m venv ", "/opt/klubba/bin/pip ", "install -m 755 ")
+
+pytestmark = [pytest.mark.slow, pytest.mark.postgres, pytest.mark.bubblewrap]
+
+
+def read_blocks():
+    blocks = re.findall(r"```sh\n(.*?)```", PAGE.read_text("utf-8"), re.DOTALL)
+    return [block.replace("\\\n", " ").splitlines() for block in blocks]
+
+
+def administer(statement):
+    engine = create_engine(postgres.url("postgres"), isolation_level="AUTOCOMMIT")
+    with engine.connect() as connection:
+        connection.execute(text(statement))
+    engine.dispose()
+
+
+class Machine:
+    """Runs the page's lines in a folder instead of /, with a stand-in for systemd."""
+
+    def __init__(self, root: Path, copies: Path) -> None:
+        self.root, self.port, self.running = root, free_port(), {}
+        self.register = root / "etc" / "klubba"
+        self.units = root / "etc" / "systemd" / "system"
+        self.units.mkdir(parents=True)
+        self.env = {"PATH": os.environ["PATH"], "KLUBBA_FLEET": str(self.register)}
+        self.env |= {"PYTHONPATH": str(ROOT), "WEB_WORKERS": "1"}
+        self._replacements = {
+            "/etc/": f"{root}/etc/",
+            "/var/lib/": f"{root}/var/lib/",
+            "/mnt/copies": str(copies),
+            "/opt/klubba/bin/klubba": "klubba",
+            "-o klubba ": "",
+            "127.0.0.1:5432": f"127.0.0.1:{make_url(postgres.url('postgres')).port}",
+            "PORT=8000": f"PORT={self.port}",
+            "SMTP_HOST=post.klubba.example": "",
+            **{f"{name}.example": f"{name}.localhost:{self.port}" for name in NAMES},
+        }
+        for file in FILES.iterdir():
+            (root / file.name).write_text(self._localise(file.read_text("utf-8")))
+
+    def _localise(self, line):
+        for written, here in self._replacements.items():
+            line = line.replace(written, here)
+        return line
+
+    def follow(self, block):
+        lines = [line for line in block if not line.startswith(INSTALLING)]
+        return "".join(self._run_line(self._localise(line)) for line in lines)
+
+    def klubba(self, *words):
+        return processes.run(processes.KLUBBA, *words, env=self.env, cwd=self.root)
+
+    def _run_line(self, line):
+        match shlex.split(line):
+            case ["klubba", *words]:
+                finished = self.klubba(*words)
+                assert finished.returncode == 0, finished.stdout + finished.stderr
+                return finished.stdout
+            case ["/bin/sh", "-c", script]:  # for the date in a backup's name
+                echo = script.replace("exec ", "echo ", 1)
+                return self._run_line(subprocess.check_output(["sh", "-c", echo], text=True))
+            case ["systemctl", verb, *units]:
+                for unit in units:
+                    self._control(verb, self.units / f"{unit}.service")
+            case ["runuser", "-u", "postgres", "--", "psql", "-c", statement]:
+                administer(statement)
+            case ["runuser", "-u", "postgres", "--", "createuser", *options, role]:
+                rights = [option[2:] for option in options if option != "--pwprompt"]
+                administer(f"DROP ROLE IF EXISTS {role}")
+                administer(f"CREATE ROLE {role} LOGIN {' '.join(rights)}")
+            case _:
+                subprocess.run(["sh", "-ec", line], cwd=self.root, check=True)
+        return ""
+
+    def _control(self, verb, unit):
+        if not unit.exists():  # an option, a timer or PostgreSQL
+            return
+        if verb in {"stop", "restart"}:
+            self.running[unit].terminate()
+            assert self.running.pop(unit).wait() == 0
+        if verb == "stop":
+            return
+        content = unit.read_text().replace("%%", "%").replace("$$", "$")
+        assert f"Environment=KLUBBA_FLEET={self.register}\n" in content
+        for line in re.findall(r"^ExecStart\w*=(.+)$", content, re.MULTILINE):
+            if "Type=oneshot" in content:
+                self._run_line(line)
+            else:
+                log, words = self.root / "log", line.split()[1:]
+                self.running[unit] = processes.Process(
+                    processes.KLUBBA, *words, env=self.env, cwd=self.root, stdout=log, stderr=log
+                )
+
+    def get(self, name, path="/halsa"):
+        deadline = time.monotonic() + 60
+        while True:
+            try:
+                with closing(http.client.HTTPConnection("127.0.0.1", self.port, 60)) as server:
+                    server.request("GET", path, headers={"Host": f"{name}.localhost"})
+                    response = server.getresponse()
+                    return response.status, response.read().decode()
+            except ConnectionError:
+                assert time.monotonic() < deadline, (self.root / "log").read_text()
+                time.sleep(0.1)
+
+    def read_settings(self, name):
+        return env_files.read_env_file(self.register / f"{name}.env")
+
+
+def drop_association(name):
+    database.drop_postgresql(f"klubba_{name}")
+    administer(f"DROP ROLE IF EXISTS klubba_{name}")
+
+
+@pytest.fixture
+def machines(tmp_path):
+    """Two operators. The test cluster trusts everybody except the associations' roles."""
+    postgres.url("postgres")
+    rules = Path(os.environ[postgres.RUN_DIRECTORY], "cluster", "pg_hba.conf")
+    roles = ",".join(f"klubba_{name}" for name in NAMES)
+    rules.write_text(f"host all {roles} 127.0.0.1/32 scram-sha-256\n{rules.read_text()}")
+    administer("SELECT pg_reload_conf()")
+    both = [Machine(tmp_path / name, tmp_path / "copies") for name in ("first", "second")]
+    yield both
+    for process in (process for machine in both for process in machine.running.values()):
+        process.terminate()
+        process.wait()
+    for name in NAMES:
+        drop_association(name)
+
+
+def connect(machine, name, **changes):
+    url = make_url(machine.read_settings(name)["DATABASE_URL"])
+    return create_engine(url.set("postgresql+psycopg", **changes), poolclass=NullPool)
+
+
+def test_from_an_empty_machine_to_two_associations_an_upgrade_and_a_move(machines, tmp_path):
+    first, second = machines
+    prepare, prepare_database, add, start, upgrade, leave, take_over = read_blocks()
+
+    first.follow(prepare + prepare_database)
+    printed = first.follow(add)
+    assert first.klubba("--for", "kustlandet", "set-up-code").stdout.strip() in printed
+    with pytest.raises(OperationalError, match="CONNECT"):
+        connect(first, "alvbygden", database="klubba_kustlandet").connect()
+    for name in NAMES:
+        with Session(connect(first, name)) as session, session.begin():
+            people.make_association(session).name = f"Samordningsförbundet {name.title()}"
+
+    first.follow(start)
+    for name, other in (NAMES, NAMES[::-1]):
+        status, page = first.get(name, "/logga-in")
+        assert (status, name.title() in page, other.title() in page) == (200, True, False)
+    assert first.get("okand")[0] == 404
+
+    time.sleep(1)  # backups are named by the second
+    first.follow(upgrade)
+    assert [first.get(name)[0] for name in NAMES] == [200, 200]
+    assert [len(list((tmp_path / "copies" / name).iterdir())) for name in NAMES] == [2, 2]
+
+    secret = first.read_settings("kustlandet")["SECRET_KEY"]
+    seal = first.klubba("--for", "kustlandet", "sealing", "init")
+    assert "Kustlandet" in seal.stdout
+    first.follow(leave)
+    assert [first.get(name)[0] for name in NAMES] == [200, 404]
+
+    second.follow(prepare + start[:2])
+    assert second.klubba(*shlex.split(second._localise(take_over[0]))[1:]).returncode == 1
+    assert list((second.root / "var/lib/klubba").iterdir()) == []  # the role was taken
+    drop_association("kustlandet")  # the two operators share the test's server
+    second.follow(take_over)
+    assert "Kustlandet" in second.get("kustlandet", "/logga-in")[1]
+    assert second.read_settings("kustlandet")["SECRET_KEY"] == secret
+    seals = [machine.root / "var/lib/klubba/kustlandet/seal/seal.pem" for machine in machines]
+    assert seals[0].read_bytes() == seals[1].read_bytes()
+
+
+def test_an_upgrade_of_all_goes_on_past_one_that_fails(tmp_path):
+    fleet = Fleet(tmp_path)
+    fleet.create("a").write_bytes(b"no database" * 1000)
+    engine = make_engine(f"sqlite:///{fleet.write('b')}/klubba.sqlite3")
+    fleet.create("c")
+    schema.migrate(engine, "001")
+    engine.dispose()
+
+    def klubba(*words):
+        return processes.run(
+            processes.KLUBBA, *words, env={"PATH": os.environ["PATH"], **fleet.env}
+        )
+
+    def list_up():
+        lines = klubba("fleet", "list", "--prometheus").stdout
+        return dict(re.findall(r'klubba_fleet_up\{association="(\w)"\} (\d)', lines))
+
+    assert list_up() == {"a": "0", "b": "0", "c": "1"}
+    upgraded = klubba("fleet", "each", "db", "upgrade")
+
+    assert upgraded.returncode == 1
+    assert upgraded.stderr.endswith("1 av 3 förbund: a.\n")
+    assert list_up() == {"a": "0", "b": "1", "c": "1"}
+    assert "--for" in klubba("db", "upgrade").stderr
