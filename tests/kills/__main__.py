@@ -26,7 +26,7 @@ PROCESSES = ("web", "worker", "backup")
 
 
 @click.command(help=__doc__)
-@click.option("--kills", default=40, show_default=True, help="On each database.")
+@click.option("--kills", default=100, show_default=True, help="On each database.")
 @click.option("--database", type=click.Choice(["sqlite", "postgresql", "both"]), default="both")
 @click.option("--seed", default=1, show_default=True, help="Of what is killed, and when.")
 def main(kills: int, database: str, seed: int) -> None:
@@ -62,8 +62,6 @@ def run(database: str, kills: int, seed: int) -> list[str]:
             descendants.adopt_orphans(adopt=False)
         second = Installation(folder / "second", _database(database, folder, "second"))
         found += proof.of_backup(first, second)
-    if not any(work.saved for work in works.values()):
-        found.append("nothing was saved, so nothing was tried")
     saved = ", ".join(f"{len(work.saved)} {work.name}" for work in works.values())
     click.echo(f"{database}: {dict(killed)} killed; saved: {saved}; {len(found)} findings")
     for finding in found:
@@ -94,6 +92,7 @@ def _work_and_kill(
     office = Office(installation.address, places)
     killed: Counter[str] = Counter()
     try:
+        office.wait_until_all_have_saved()
         while killed.total() < kills:
             office.work_on(chance.randint(1, 12), then=chance.uniform(0, 0.2))
             killed[installation.kill_one(chance)] += 1

@@ -9,6 +9,7 @@ import socket
 import subprocess
 import time
 import urllib.request
+from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from random import Random
@@ -20,7 +21,7 @@ from tests.support.processes import Process
 
 FLASK = ("flask", "--app", "wsgi")
 GUNICORN = ("gunicorn", "-c", "gunicorn.conf.py", "wsgi:app")
-PATIENCE = 120
+PATIENCE, LIBREOFFICE_PATIENCE = 120, 15  # seconds
 
 
 class Installation:
@@ -105,12 +106,11 @@ class Installation:
 
     def kill_one(self, random: Random) -> str:
         """Kill one process without warning, or the whole web server; return what it was."""
-        own = list(descendants.running(self.processes["worker"].pid))
-        helpers = [number for number, name in own if name.startswith(("soffice", "oosplash"))]
         kind = random.choice(["web", "web process", "worker", "backup", "pdf"])
-        if kind == "pdf" and helpers:
-            os.kill(random.choice(helpers), signal.SIGKILL)
-            return kind
+        if kind == "pdf" and (helpers := self._wait_for_libreoffice()):
+            with suppress(ProcessLookupError):  # it has just finished
+                os.kill(random.choice(helpers), signal.SIGKILL)
+                return kind
         if kind == "web process":
             children = descendants.children(self.processes["web"].pid)
             if children:
@@ -125,6 +125,16 @@ class Installation:
             process.kill()
         process.wait()
         return name
+
+    def _wait_for_libreoffice(self) -> list[int]:
+        """Return its processes as soon as the worker runs it; none if that takes too long."""
+        deadline = time.monotonic() + LIBREOFFICE_PATIENCE
+        while time.monotonic() < deadline:
+            own = descendants.running(self.processes["worker"].pid)
+            if pids := [pid for pid, name in own if name.startswith(("soffice", "oosplash"))]:
+                return pids
+            time.sleep(0.1)
+        return []
 
     def stop(self, *names: str) -> None:
         """End processes the way a service manager does."""

@@ -37,7 +37,7 @@ Task = Callable[[Browser, Places, str], Answer]
 
 
 def _write(browser: Browser, places: Places, words: str) -> Answer:
-    page = f"/sammantraden/{places.in_session}/protokoll/skriv/3"
+    page = f"/sammantraden/{places.in_session}/protokoll/skriv?oppen=3"
     return browser.send(page, "skriv/3", background=words)
 
 
@@ -104,6 +104,14 @@ class Office:
                 raise TimeoutError(f"the server did not answer {answers} times")
             time.sleep(0.01)
         time.sleep(then)
+
+    def wait_until_all_have_saved(self) -> None:
+        """A task whose form has changed would otherwise prove nothing, and nobody would notice."""
+        deadline = time.monotonic() + PATIENCE
+        while idle := [work for work in self.works.values() if not work.saved]:
+            if time.monotonic() > deadline:
+                raise TimeoutError(f"never saved: {[(work.name, work.answers) for work in idle]}")
+            time.sleep(0.05)
 
     def _answered(self) -> int:
         return sum(work.answers.total() for work in self.works.values())

@@ -1,0 +1,108 @@
+"""State in a module is shared by every association of a fleet, so each piece needs a reason.
+
+What belongs to one association goes through ``app.kernel.core.app_state``.
+"""
+
+import ast
+
+from app.config import ROOT
+
+CACHES = {"cache", "lru_cache"}
+CONTAINERS = {"dict", "list", "set", "defaultdict", "OrderedDict", "deque", "Counter"}
+CONTAINERS |= {"WeakKeyDictionary", "WeakValueDictionary"}
+
+SHARED = {
+    "made from the program alone: statements, schemas, registrations, class defaults": """
+        association/organisation/queries:_board association/register/routes:_tabs
+        association/organisation/services/features:unless_hidden kernel/jobs/worker:throttle
+        decisions/notice_board/queries:_appeal_facts decisions/notice_board/queries:_still_up
+        documents/files/services/rendering:_renderers documents/word/ooxml:_compile_xpath
+        funding/agreements/forms:granted site/search/queries/sources:parts
+        kernel/database/append_only:SEALED_TABLES kernel/database/append_only:ERASABLE_COLUMNS
+        kernel/database/counters:_next_id_statement kernel/database/exchange/__init__:fields
+        kernel/database/exchange/__init__:build_schema kernel/ops/schema:head_revision
+        kernel/database/exchange/transfer:_unique_keys kernel/health/conditions:_component_names
+        kernel/text/lemmas:_dictionary site/archive/documents:_environment
+        site/archive/services/__init__:_grammar site/imports/queries:_models
+        site/personal_data/queries:named_by site/personal_data/queries:way
+    """,
+    "a pure function: the result follows from the arguments": """
+        association/register/domain/__init__:read_others_number kernel/core/days:_holidays_in
+        documents/letterhead/__init__:apply_branding documents/pdf/libreoffice:_cached_preview
+        documents/word/prose:merge_run_props documents/word/renderer:_compile_template
+        funding/applications/domain/tailoring:sections funding/applications/forms/section:_class_of
+        kernel/ops/startup:_find_misspelt kernel/text/lemmas:_word_forms
+        kernel/text/lemmas:_last_part_forms kernel/text/lemmas:_is_first_part
+        kernel/text/number_formats:_parse_format kernel/text/swedish:format_day
+        kernel/text/word_styles:_qualify reporting/goals/domain/scb:_labels
+        site/imports/domain/heads:_bare site/search/queries/readable:_allowed
+        site/search/services/__init__:_tokenize_line
+    """,
+    "keyed by the SHA-256 of a file that the association's own rows name": """
+        meetings/reader/routes:_sizes meetings/reader/routes:_picture
+    """,
+    "keyed by the association's secret, or by a path in its settings": """
+        association/accounts/routes/__init__:_signer kernel/database/encryption:get_fernet
+        kernel/http/authz:_signed_csrf_token documents/sealing/services/keys:_parse_key_file
+        meetings/signing/services/ways:_from_file
+    """,
+    "set for the whole process, never in an association's file": "kernel/core/clock:_source",
+}
+
+
+def get_name(node):
+    while isinstance(node, ast.Call | ast.Subscript):
+        node = node.func if isinstance(node, ast.Call) else node.value
+    return getattr(node, "attr", None) or getattr(node, "id", "")
+
+
+def is_state(value):
+    """An empty container is there to be filled."""
+    if isinstance(value, ast.Call):
+        name = get_name(value)
+        return name in CACHES | {"defaultdict"} or (name in CONTAINERS and not value.args)
+    return isinstance(value, ast.Dict | ast.List) and ast.unparse(value) in {"{}", "[]"}
+
+
+def list_state(body):
+    for node in body:
+        if isinstance(node, ast.ClassDef):
+            yield from list_state(node.body)
+        elif isinstance(node, ast.FunctionDef):
+            if CACHES & set(map(get_name, node.decorator_list)):
+                yield node.name
+            for inner in ast.walk(node):
+                yield from inner.names if isinstance(inner, ast.Global) else ()
+        elif isinstance(node, ast.Assign | ast.AnnAssign) and is_state(node.value):
+            yield get_name(node.targets[0] if isinstance(node, ast.Assign) else node.target)
+
+
+def test_all_state_in_modules_is_listed_with_its_reason():
+    state = {
+        f"{path.relative_to(ROOT / 'app').with_suffix('')}:{name}"
+        for path in (ROOT / "app").rglob("*.py")
+        if "devtools" not in path.parts
+        for name in list_state(ast.parse(path.read_text("utf-8")).body)
+    }
+
+    assert state == {name for names in SHARED.values() for name in names.split()}
+
+
+def test_each_kind_of_state_is_noticed():
+    source = """
+@functools.lru_cache(maxsize=8)
+def load(code): ...
+seen: dict[str, int] = {}
+waiting = []
+groups = defaultdict(list)
+WORDS = {"a": 1}
+def start():
+    global clock
+"""
+    assert list(list_state(ast.parse(source).body)) == [
+        "load",
+        "seen",
+        "waiting",
+        "groups",
+        "clock",
+    ]
