@@ -21,10 +21,10 @@ from app.config import Settings
 from app.devtools import bench, seed_people
 from app.devtools.bench import crawl
 from app.devtools.demo import loading
-from app.fleet.worker import HEARTBEAT_INTERVAL
+from app.fleet.worker import LONGEST_REST
 from app.kernel.database import db
-from app.kernel.database.changes import read_change_mark
 from app.kernel.jobs import worker
+from app.kernel.jobs.changes import read_change_mark
 from app.kernel.mail.transport import create_mailer
 from app.kernel.ops import backup, schema
 from tests.kills import descendants
@@ -163,10 +163,9 @@ def measure(folder: Path, count: int) -> bool:
             for _ in range(SAMPLES)
         ]
         alone, together = (statistics.quantiles(ms, n=20)[-1] for ms in zip(*pairs, strict=True))
-        time.sleep(60)  # what the logins wrote is noticed
         before = _processor_seconds(background.pid)
-        time.sleep(HEARTBEAT_INTERVAL)
-        idle = 100 * (_processor_seconds(background.pid) - before) / HEARTBEAT_INTERVAL
+        time.sleep(LONGEST_REST)
+        idle = 100 * (_processor_seconds(background.pid) - before) / LONGEST_REST
         web_gb = max(map(_peak_gb, descendants.children(web.pid)))
         times = f"{together:.1f} ms against {alone:.1f} ms alone."
         verdicts = [

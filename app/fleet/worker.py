@@ -1,8 +1,8 @@
 """One worker for every association.
 
 Looking for each kind of work every few seconds would keep a core busy. So each association's
-thread only asks whether its database has changed, and looks for work when it has. The heartbeat is
-such a change, which makes it the clock for work that becomes due with time.
+thread only asks whether its database has changed, and looks for work when it has. Work that becomes
+due with time is looked for less and less often after the last change.
 """
 
 import math
@@ -18,18 +18,18 @@ from flask import Flask
 from app.fleet import loading
 from app.fleet.register import ClosedError, Tenant
 from app.kernel.database import time_limits
-from app.kernel.database.changes import read_change_mark
 from app.kernel.health import conditions, heartbeat
 from app.kernel.http import warm_up
 from app.kernel.jobs import worker
+from app.kernel.jobs.changes import read_change_mark
 from app.kernel.mail import outbox
 from app.kernel.mail.transport import create_mailer
 from app.kernel.text import lemmas
 
-HEARTBEAT_INTERVAL = 240  # seconds; a worker counts as stopped after 300
-CHECK_INTERVAL = 30 * 60  # a stored health report counts for an hour
-_FALLBACK_INTERVAL = 300  # in case a change goes unnoticed
-_MAIL_INTERVAL = 60  # the shortest delay before an e-mail is tried again
+LONGEST_REST = 600  # seconds between two looks for work, when nothing changes
+_SHORTEST_REST = 60  # the shortest delay before a job or an e-mail is tried again
+_HEARTBEAT_INTERVAL = 180  # a worker counts as stopped after 300
+_CHECK_INTERVAL = 30 * 60  # a stored health report counts for an hour
 _PERIODIC_PAUSES = 6  # pauses between two rounds of the periodic tasks, however much changes
 # Associations that may do the same kind of work at once. More than one, so that one association
 # never holds up the others; few, since LibreOffice needs its memory.
@@ -40,21 +40,25 @@ _HAND_OVER_SECONDS = 1.0
 
 @dataclass(slots=True)
 class _Task:
-    """One kind of work for one association; the gaps are seconds between its runs."""
+    """One kind of work for one association. Times are in seconds."""
 
     kind: object
     work: Callable[[], object]
-    longest_gap: float = _FALLBACK_INTERVAL
+    interval: float | None = None  # runs by the clock alone, whatever changes
     shortest_gap: float = 0
-    has_news: bool = False
     started_at: float = -math.inf
     thread: threading.Thread | None = field(default=None, repr=False)
 
-    def is_due(self) -> bool:
+    def is_due(self, now: float, changed_at: float) -> bool:
         if self.thread and self.thread.is_alive():
             return False
-        gap = self.shortest_gap if self.has_news else self.longest_gap
-        return time.monotonic() - self.started_at >= gap
+        if self.interval is not None:
+            gap = self.interval
+        elif changed_at > self.started_at:
+            gap = self.shortest_gap
+        else:
+            gap = min(max(self.started_at - changed_at, _SHORTEST_REST), LONGEST_REST)
+        return now - self.started_at >= gap
 
 
 class _Loop:
@@ -64,15 +68,16 @@ class _Loop:
         """``phase``, from 0 to 1, spreads the associations' health checks over their interval."""
         self._tenant, self._app, self._fleet = tenant, app, fleet
         self._mark: object = None
+        self._changed_at = time.monotonic()
         settings = app.extensions["settings"]
         self.mailer = create_mailer(settings)
         send_mail = partial(worker.deliver_due_mail, settings, self.mailer, fleet.stop)
         beat = partial(worker.run_in_transaction, heartbeat.record_worker_alive)
-        self.mail = _Task("mail", send_mail, _MAIL_INTERVAL)
-        self._checks = _Task("checks", self._run_checks)
-        self._failed_checks, self._check_gap = 0, phase * CHECK_INTERVAL
+        self.mail = _Task("mail", send_mail)
+        self._checks = _Task("checks", self._run_checks, interval=0)
+        self._failed_checks, self._check_gap = 0, phase * _CHECK_INTERVAL
         self.tasks = [
-            _Task("heartbeat", beat, HEARTBEAT_INTERVAL, HEARTBEAT_INTERVAL),
+            _Task("heartbeat", beat, interval=_HEARTBEAT_INTERVAL),
             self.mail,
             _Task("periodic", _run_periodic_tasks, shortest_gap=_PERIODIC_PAUSES * fleet.pause),
             *(_Task(job, job) for job in worker.long_jobs),
@@ -86,28 +91,25 @@ class _Loop:
         while not stop.is_set():
             if self._call(self._look_for_news):
                 self._start_due_tasks()
-            stop.wait(self._fleet.pause)
+            is_quiet = time.monotonic() - self._changed_at > _SHORTEST_REST
+            stop.wait(self._fleet.pause * (2 if is_quiet else 1))
 
     def _look_for_news(self) -> None:
         if (mark := read_change_mark()) != self._mark:
-            self._mark = mark
-            for task in self.tasks:
-                task.has_news = True
+            self._mark, self._changed_at = mark, time.monotonic()
 
     def _run_checks(self) -> None:
         """Check again soon after a failure, so that its warning goes when it has been fixed."""
-        gap, self._check_gap = self._check_gap, CHECK_INTERVAL
-        self._checks.shortest_gap = self._checks.longest_gap = gap
+        self._checks.interval, self._check_gap = self._check_gap, _CHECK_INTERVAL
         is_stopped = bool(conditions.filter_stopped(heartbeat.run_checks_and_save()))
         self._failed_checks = self._failed_checks + 1 if is_stopped else 0
         if is_stopped:
-            gap = 60 * heartbeat.minutes_until_next_check(self._failed_checks)
-            self._checks.shortest_gap = self._checks.longest_gap = gap
+            self._checks.interval = 60 * heartbeat.minutes_until_next_check(self._failed_checks)
 
     def _start_due_tasks(self) -> None:
         for task in self.tasks:
-            if task.is_due() and not self._fleet.stop.is_set():
-                task.has_news, task.started_at = False, time.monotonic()
+            if task.is_due(time.monotonic(), self._changed_at) and not self._fleet.stop.is_set():
+                task.started_at = time.monotonic()
                 task.thread = threading.Thread(target=self._run_task, args=(task,), daemon=True)
                 task.thread.start()
                 task.thread.join(_HAND_OVER_SECONDS)
@@ -127,7 +129,7 @@ class _Loop:
 
 def _run_periodic_tasks() -> None:
     for subscriber in worker.periodic_tasks:
-        if subscriber is not heartbeat.record_worker_alive:  # or each round would cause the next
+        if subscriber is not heartbeat.record_worker_alive:  # it has its own interval
             worker.run_logging_errors(partial(worker.run_in_transaction, subscriber))
 
 
@@ -151,7 +153,7 @@ class FleetWorker:
         """Work until ``stop`` is set; running work then gets a few seconds, as in one worker."""
         for index, loop in enumerate(self._loops):
             # An association's first round compiles its statements, so they begin one by one.
-            delay = index * self.pause / 10
+            delay = index * self.pause / 5
             threading.Thread(target=loop.run, args=(delay,), daemon=True).start()
         self.stop.wait()
         self._wait_for([task for loop in self._loops for task in loop.tasks])

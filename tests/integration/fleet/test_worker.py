@@ -6,15 +6,16 @@ import time
 from contextlib import closing, contextmanager
 
 import pytest
-from sqlalchemy import event
+from sqlalchemy import event, text
 
 from app import create_app
-from app.fleet.worker import FleetWorker
+from app.fleet.worker import FleetWorker, _Task
 from app.kernel.database import db
-from app.kernel.database.changes import read_change_mark
-from app.kernel.health import conditions
+from app.kernel.health import conditions, heartbeat
+from app.kernel.jobs.changes import read_change_mark
 from app.kernel.mail import outbox
-from tests.support import people
+from app.kernel.ops import schema
+from tests.support import database, people
 
 
 @contextmanager
@@ -86,3 +87,30 @@ def test_the_change_mark_follows_a_write(db_session):
     db_session.commit()
 
     wait_until(lambda: read_change_mark() != before)
+
+
+@pytest.mark.postgres
+def test_a_heartbeat_is_no_change_on_postgresql(make_app):
+    app = make_app(database_url=database.create_postgresql("klubba_heartbeats"), pool_size=1)
+    schema.migrate(app.extensions["engine"])
+    marks = []
+    with app.app_context():
+        for _ in range(2):
+            with db.new_transaction() as session:
+                heartbeat.record(session, heartbeat.HeartbeatSource.WORKER)
+                session.execute(text("SELECT pg_stat_force_next_flush()"))
+            marks.append(read_change_mark())
+    database.drop_postgresql("klubba_heartbeats")
+
+    assert marks[0] == marks[1] > 0
+
+
+def test_work_is_looked_for_after_a_change_and_then_ever_more_seldom():
+    task, starts = _Task("kind", print), []
+
+    for now in range(1, 3000):
+        if task.is_due(now, changed_at=2500 if now > 2500 else 0):
+            starts.append(now)
+            task.started_at = now
+
+    assert starts == [1, 61, 122, 244, 488, 976, 1576, 2176, 2501, 2561, 2622, 2744, 2988]

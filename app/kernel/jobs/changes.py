@@ -4,15 +4,18 @@ from contextlib import suppress
 from pathlib import Path
 
 from app.kernel.database import db
+from app.kernel.health.heartbeat import Heartbeat
 
 _ROWS_WRITTEN = """SELECT pg_stat_get_db_tuples_inserted(oid) + pg_stat_get_db_tuples_updated(oid)
-    + pg_stat_get_db_tuples_deleted(oid) FROM pg_database WHERE datname = current_database()"""
+    + pg_stat_get_db_tuples_deleted(oid) - pg_stat_get_tuples_updated(%(heartbeats)s::regclass)
+    FROM pg_database WHERE datname = current_database()"""
 
 
 def read_change_mark() -> object:
     """Return a value that differs after a write. On PostgreSQL that can take ten seconds.
 
     It is a hint: it may also differ for no reason, and never does with ``track_counts = off``.
+    Heartbeats do not count on PostgreSQL.
     """
     if file := db.sqlite_path(db.engine()):
         for path in (Path(f"{file}-wal"), file):
@@ -20,4 +23,6 @@ def read_change_mark() -> object:
                 return path.stat().st_mtime_ns
         return None
     with db.engine().connect() as connection:
-        return connection.exec_driver_sql(_ROWS_WRITTEN).scalar_one()
+        return connection.exec_driver_sql(
+            _ROWS_WRITTEN, {"heartbeats": Heartbeat.__tablename__}
+        ).scalar_one()
