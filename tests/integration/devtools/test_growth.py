@@ -3,17 +3,29 @@
 from datetime import timedelta
 
 import pytest
+from sqlalchemy import select
 
 from app.devtools import bench
 from app.devtools.bench import crawl, figures, years
+from app.funding.initiatives.models import Initiative
 from app.kernel.core import clock
+from app.kernel.database import db
+from app.kernel.http.authz import PUBLIC, requires
+
+
+@requires(PUBLIC)
+def planted():
+    """A page with the fault: one statement for each initiative."""
+    ids = db.session().scalars(select(Initiative.id)).all()
+    return [db.session().get_one(Initiative, initiative_id).name for initiative_id in ids]
 
 
 @pytest.mark.sqlite_only
-def test_no_page_makes_more_statements_after_more_years(tmp_path, monkeypatch):
+def test_only_the_planted_page_makes_more_statements_after_more_years(tmp_path, monkeypatch):
     monkeypatch.setattr(years, "RECORDS", years.CASES)
     monkeypatch.setattr(years, "ENTRIES", years.CASES)
     app, today = bench.app_in(tmp_path), clock.today()
+    app.add_url_rule("/planted", view_func=planted)
     with bench.filling(app) as session:
         director = bench.large_meeting(session, 2, ["godkänna förslaget"], [])
         # Two years, since some pages read the year before theirs when there is one.
@@ -28,4 +40,5 @@ def test_no_page_makes_more_statements_after_more_years(tmp_path, monkeypatch):
     old = [crawl.measure_page(app, client, cost.path, 0)[0] for cost in young]
 
     assert sum(cost.status == 200 for cost in old) > 200
-    assert crawl.list_growing(young, old) == {}
+    [before] = (cost.statements for cost in young if cost.endpoint == "planted")
+    assert crawl.list_growing(young, old) == {"planted": (before, before + 2 * 2)}
