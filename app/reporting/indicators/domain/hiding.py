@@ -3,7 +3,7 @@
 The answers lie in a grid of initiatives and genders. Only its margins are ever printed.
 """
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Collection, Mapping
 from typing import NamedTuple
 
@@ -26,15 +26,16 @@ _TOGETHER = "hidden"  # hidden margins can be worked out as one, from the whole
 def hidden(grid: Grid, least: int, already: Collection[Margin] = ()) -> set[Margin]:
     """Return the margins to hide: those that are ``already``, or hidden from the office, too."""
     grid = {cell: answers for cell, answers in grid.items() if answers}
-    return _hidden(grid, least, _hidden(grid, FEWEST, already))
+    from_office = _hidden(grid, FEWEST, already)
+    return from_office if least == FEWEST else _hidden(grid, least, from_office)
 
 
 def sum_margins(cells: Mapping[tuple[Origin, Gender], Share]) -> dict[Margin, Share]:
-    sums: defaultdict[Margin, Share] = defaultdict(Share)
+    sums: dict[Margin, Share] = {}
     for (place, gender), share in cells.items():
         for margin in (Gender.ALL, gender, place):
-            sums[margin] += share
-    return dict(sums)
+            sums[margin] = sums[margin] + share if margin in sums else share
+    return sums
 
 
 def hide_unanimous(
@@ -76,12 +77,17 @@ def hide_unanimous(
 
 
 def _hidden(grid: Grid, least: int, already: Collection[Margin]) -> set[Margin]:
-    sizes: Counter[Margin] = Counter({Gender.ALL: 0})
+    sizes: dict[Margin, int] = {Gender.ALL: sum(grid.values())}
     for (place, gender), answers in grid.items():
-        sizes.update({place: answers, gender: answers, Gender.ALL: answers})
-    sizes.update(dict.fromkeys(already, 0))
+        sizes[place] = sizes.get(place, 0) + answers
+        if gender != Gender.ALL:
+            sizes[gender] = sizes.get(gender, 0) + answers
+    for margin in already:
+        sizes.setdefault(margin, 0)
     places: list[Margin] = [one for one in sizes if isinstance(one, Origin)]
-    genders: list[Margin] = [one for one in sizes if one not in {Gender.ALL, *places}]
+    genders: list[Margin] = [
+        margin for margin in sizes if margin != Gender.ALL and not isinstance(margin, Origin)
+    ]
     sums = [(Gender.ALL, genders), (Gender.ALL, places)]
     gone = set(already)
     while True:
@@ -97,13 +103,16 @@ def _cross(grid: Grid, gone: Collection[Margin], least: int) -> bool:
 
     Where an initiative has all the women and one man, its result less theirs is his answer.
     """
-    rows: dict[Margin | str, Counter[Margin | str]] = {}
+    rows: defaultdict[Margin | str, defaultdict[Margin | str, int]] = defaultdict(
+        lambda: defaultdict(int)
+    )
     for (place, gender), answers in grid.items():
-        row = rows.setdefault(_TOGETHER if place in gone else place, Counter())
+        row = rows[_TOGETHER if place in gone else place]
         row[_TOGETHER if gender in gone else gender] += answers
     columns = {column for row in rows.values() for column in row}
+    totals = [(row, sum(row.values())) for row in rows.values()]
     # There are at most three columns, so any part of them is one column or all but one.
     return any(
-        is_small(sum(min(row[one], row.total() - row[one]) for row in rows.values()), least)
-        for one in columns
+        is_small(sum(min(row[column], total - row[column]) for row, total in totals), least)
+        for column in columns
     )

@@ -186,6 +186,9 @@ class Report:
 
     def strange_shares(self, key: str) -> list[str]:
         """Return the per cent that a comment names and that its tables do not show."""
+        named = dict.fromkeys(map(int, _PER_CENT.findall(self.comments.get(key, ""))))
+        if not named:
+            return []
         chapters = (
             Report(self.now, self.before).chapters() if key == SUMMARY else [self.chapter(key)]
         )
@@ -196,7 +199,6 @@ class Report:
             for cell in row.cells
         )
         shown = {cell.value for cell in cells if cell.unit is Unit.PER_CENT}
-        named = dict.fromkeys(map(int, _PER_CENT.findall(self.comments.get(key, ""))))
         return [entries.per_cent(one) for one in named if one not in shown]
 
     def _comment(self, key: str) -> list[str]:

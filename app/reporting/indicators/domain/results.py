@@ -1,10 +1,11 @@
 """What a year's answers come to, and whether it got better. Pure."""
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from fractions import Fraction
+from functools import cached_property
 
 from app.funding.figures.domain import Gender
 from app.funding.figures.domain.showing import is_small, is_unanimous, reveals_persons
@@ -82,7 +83,27 @@ class Results:
     @property
     def is_empty(self) -> bool:
         """Say whether the association has no answers of the year."""
-        return not (self.answered or self.turnouts)
+        return not (self.turnouts or self.answered)
+
+
+class _Figures(Mapping[Ask, KeyFigure]):
+    """Key figures that are worked out when they are first read; many pages read few or none."""
+
+    def __init__(self, asks: Iterable[Ask], compute: Callable[[Ask], KeyFigure]) -> None:
+        self._asks = {ask: ask for ask in asks}  # another year's equal one may have another key
+        self._figures: dict[Ask, KeyFigure] = {}
+        self._compute = compute
+
+    def __getitem__(self, ask: Ask) -> KeyFigure:
+        if ask not in self._figures:
+            self._figures[ask] = self._compute(self._asks[ask])
+        return self._figures[ask]
+
+    def __iter__(self) -> Iterator[Ask]:
+        return iter(self._asks)
+
+    def __len__(self) -> int:
+        return len(self._asks)
 
 
 _Cell = tuple[Origin, Gender]
@@ -97,12 +118,13 @@ class _Given:
     sheets: Counter[_Cell] = field(default_factory=Counter)  # of the question's whole group
     at_closing: Counter[_Cell] = field(default_factory=Counter)  # answers, before later bundles
     left_out: Counter[_Cell] = field(default_factory=Counter)  # answers that no longer count
-    on_paper: "_Given | None" = None  # the same from the bundles alone
+    links: list[tuple[_Cell, Answered, AskedQuestion, Gender]] = field(default_factory=list)
 
     def add(self, cell: _Cell, link: Answered, question: AskedQuestion, gender: Gender) -> None:
         row = link.answers(question, gender)
         self.cells[cell] += Share(sum(row[len(row) - question.positive :]), sum(row))
-        self.spread.update(dict(enumerate(row)))
+        for place, count in enumerate(row):
+            self.spread[place] += count
         self.sheets[cell] += link.sheets(gender)
 
     def add_link(
@@ -113,15 +135,16 @@ class _Given:
             self.left_out[cell] += sum(link.answers(question, gender))
             return
         self.add(cell, link, question, gender)
-        self.on_paper = self.on_paper or _Given()
-        self.on_paper.add(cell, link.paper_only, question, gender)
+        self.links.append((cell, link, question, gender))
 
     def without_few_on_the_web(self, least: int) -> "_Given":
         """Return only the bundles, where they would otherwise lift a small group into view."""
-        was_small = is_small(self.at_closing.total(), least)
-        if was_small and self.on_paper and self.on_paper.grid.total() >= least:
-            return self.on_paper
-        return self
+        if not is_small(self.at_closing.total(), least):
+            return self
+        on_paper = _Given()
+        for cell, link, question, gender in self.links:
+            on_paper.add(cell, link.paper_only, question, gender)
+        return on_paper if on_paper.grid.total() >= least else self
 
     def list_hidden_for_good(self, least: int) -> set[Margin]:
         """Return what a change after the closing would show as a difference."""
@@ -129,8 +152,9 @@ class _Given:
         earlier = [grid for grid in (self.at_closing, self.left_out) if grid.total()]
         return {margin for grid in earlier if has_changed for margin in hidden(grid, least)}
 
-    @property
+    @cached_property
     def grid(self) -> Counter[_Cell]:
+        """The number of answers in each cell; read it only when all are added."""
         return Counter({cell: share.whole for cell, share in self.cells.items()})
 
 
@@ -194,25 +218,22 @@ def results(
     for survey in surveys:
         heap.add_survey(survey, secret)
     riket = {one.key: {key: part for key, (part, _) in one.pairs.items()} for one in national}
-    figures = {
-        ask: _figure(
-            ask,
-            heap,
-            riket.get(ask.key, {}) if ask in ASKS.values() else {},
-            least,
-            is_exact=not fewest_persons or ask == REGISTER,
-        )
-        for ask in _in_order([*heap.given, *(ASKS[key] for key in riket if key in ASKS)], heap)
-    }
-    study = figures[REGISTER].share if REGISTER in figures else None
-    if study and reveals_persons(study.part, study.whole, fewest_persons):
-        figures[REGISTER] = replace(figures[REGISTER], genders={Gender.ALL: None})
+
+    def compute_figure(ask: Ask) -> KeyFigure:
+        in_riket = riket.get(ask.key, {}) if ask in ASKS.values() else {}
+        figure = _figure(ask, heap, in_riket, least, is_exact=not fewest_persons or ask == REGISTER)
+        study = figure.share if ask == REGISTER else None
+        if study and reveals_persons(study.part, study.whole, fewest_persons):
+            return replace(figure, genders={Gender.ALL: None})
+        return figure
+
+    asks = _in_order([*heap.given, *(ASKS[key] for key in riket if key in ASKS)], heap)
     turnouts = {
         group: _turnout(group, heap, riket.get(RESPONSES + group, {}).get(Gender.ALL), least)
         for group in heap.words
         if heap.asked[group]
     }
-    return Results(year, least, figures, turnouts)
+    return Results(year, least, _Figures(asks, compute_figure), turnouts)
 
 
 def _in_order(asks: Sequence[Ask], heap: _Heap) -> list[Ask]:

@@ -46,7 +46,9 @@ def _doubts(report: Report, only: str = "") -> list[dict[str, str]]:
             f"{heading(key)}: kommentaren nämner {join_words(shares)}, som inte står i tabellerna.",
         )
         for key in report.comments
-        if key in {SUMMARY, *report.titles} and (shares := report.strange_shares(key))
+        if only in {"", key}
+        and key in {SUMMARY, *report.titles}
+        and (shares := report.strange_shares(key))
     ]
     found = [] if only else [(one, url_for("surveys.index")) for one in results.overanswered(exact)]
     found += [

@@ -121,8 +121,9 @@ class Answered:
         return self if before is None else replace(self, counts=before)
 
     def _row(self, key: str, gender: Gender | None) -> list[int]:
-        parts = (rows for one, rows in self.counts.items() if gender in {None, one})
-        return _added(rows.get(key, []) for rows in parts)
+        if gender is None:
+            return _added(rows.get(key, []) for rows in self.counts.values())
+        return self.counts.get(gender, {}).get(key, [])
 
     def sheets(self, gender: Gender | None = None) -> int:
         """Return how many have answered, of one gender or of all."""
@@ -130,7 +131,8 @@ class Answered:
 
     def answers(self, question: AskedQuestion, gender: Gender | None = None) -> list[int]:
         """Return how many gave each answer, from the lowest to the highest."""
-        return _added([[0] * len(question.answers), self._row(question.key, gender)])
+        row = self._row(question.key, gender)
+        return row + [0] * (len(question.answers) - len(row))
 
 
 @dataclass(frozen=True, slots=True)
