@@ -18,6 +18,7 @@ from app.kernel.http.forms import (
     TextField,
     ValidationError,
 )
+from app.kernel.http.widgets import LongSelect
 
 
 class DecisionForm(ClauseForm):
@@ -45,7 +46,9 @@ class DecisionForm(ClauseForm):
     )
     background = RichTextField("Bakgrund")
     clauses = forms.clauses_field()
-    case_id = SelectField("Ärende i diariet", [Optional()], coerce=forms.coerce_id)
+    case_id = SelectField(
+        "Ärende i diariet", [Optional()], coerce=forms.coerce_id, widget=LongSelect()
+    )
 
     def offer(self, people: Iterable[PersonRow], cases: dict[str, str]) -> None:
         """Let these people and cases be chosen; what the kind asks for is not told as optional."""

@@ -24,6 +24,7 @@ from app.kernel.http.forms import (
     RichTextField,
     TextField,
 )
+from app.kernel.http.widgets import LongSelect
 
 if TYPE_CHECKING:
     from app.association.organisation.queries import SeatRow
@@ -49,7 +50,9 @@ class QuestionForm(ClauseForm, forms.InlineConflictForm):
         "Fyll i sista dag att svara.",
         description="Har inte alla svarat den dagen fattas inget beslut.",
     )
-    case_id = SelectField("Ärende i diariet", [Optional()], coerce=forms.coerce_id)
+    case_id = SelectField(
+        "Ärende i diariet", [Optional()], coerce=forms.coerce_id, widget=LongSelect()
+    )
 
     @classmethod
     def from_question(cls, found: PerCapsulamDecision) -> QuestionForm:

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from sqlalchemy import select
+from sqlalchemy import extract, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.finance.activities.domain import Activities
@@ -52,13 +52,22 @@ def list_projects(session: Session) -> list[Activity]:
     return sorted(projects, key=lambda activity: activity.sort_key)
 
 
+@db.prepared
+def _select_with_costs(*, year: int) -> db.Statement:
+    return (
+        select(Initiative)
+        .where(extract("year", Initiative.starts_on) <= year)
+        .where(extract("year", Initiative.ends_on) + _YEARS_OF_LATE_BILLS >= year)
+        .options(joinedload(Initiative.case))
+    )
+
+
 def list_granted(session: Session, year: int) -> list[Activity]:
     """Return the granted initiatives that can have costs in a year or the one before, by name."""
-    initiatives = session.scalars(select(Initiative).options(joinedload(Initiative.case)))
+    initiatives = db.execute(session, _select_with_costs(year=year)).scalars()
     signed = [
         replace(activity_of(initiative), case_number=initiative.case.number)
         for initiative in initiatives
-        if initiative.starts_on.year <= year <= initiative.ends_on.year + _YEARS_OF_LATE_BILLS
     ]
     granted = read_grants(session, [year]).list_activities(year, [Measure.GRANTED])
     unsigned = (activity for activity in granted if not activity.initiative_id)

@@ -1,8 +1,9 @@
 """The forms of the books: a file, its period, its places, an own line and a typed year."""
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
-from itertools import groupby
+from functools import cache
+from itertools import groupby, starmap
 from operator import attrgetter
 from typing import Any
 
@@ -11,7 +12,6 @@ from markupsafe import Markup, escape
 from wtforms import BooleanField, Field, RadioField, SelectField
 from wtforms.fields.choices import SelectChoice  # type: ignore[attr-defined]  # stubs are older
 from wtforms.validators import Optional, ValidationError
-from wtforms.widgets import html_params
 
 from app.finance.books.domain import CHART_WORDS, AccountChart, charts, checks
 from app.finance.books.domain.lines import (
@@ -37,6 +37,7 @@ from app.kernel.http.forms import (
     VersionForm,
     WholeNumberField,
 )
+from app.kernel.http.widgets import mark_selected, render_option
 
 _ANY = [Optional()]
 
@@ -153,23 +154,19 @@ class _PlacingSelect:
     input_type = "select"
 
     def __init__(self) -> None:
-        self._options: dict[tuple[str, str, bool], str] = {}
+        self._render_option = cache(render_option)
 
-    def __call__(self, field: Any, **attributes: Any) -> Markup:
-        html = [f"<select {html_params(name=field.name, id=field.id, **attributes)}>"]
+    def __call__(self, field: Any, **attributes: str) -> Markup:
+        html = []
         for group, choices in groupby(field.choices, attrgetter("optgroup")):
-            options = "".join(self._render(choice, field.data) for choice in choices)
+            pairs = map(attrgetter("value", "label"), choices)
+            options = "".join(starmap(self._render_option, pairs))
             html.append(
-                f"<optgroup {html_params(label=group)}>{options}</optgroup>" if group else options
+                f'<optgroup label="{escape(group)}">{options}</optgroup>' if group else options
             )
-        return Markup("".join([*html, "</select>"]))  # noqa: S704 -- every part is escaped
-
-    def _render(self, choice: SelectChoice, chosen: str | None) -> str:
-        key = value, label, is_selected = choice.value, choice.label, choice.value == chosen
-        if key not in self._options:
-            params = html_params(value=value, selected=is_selected)
-            self._options[key] = f"<option {params}>{escape(label)}</option>"
-        return self._options[key]
+        named = sorted({"name": field.name, "id": field.id, **attributes}.items())
+        params = " ".join(f'{name}="{escape(text)}"' for name, text in named)
+        return Markup(f"<select {params}>{mark_selected(''.join(html), field.data)}</select>")  # noqa: S704 -- every part is escaped
 
 
 class PlacingForm(InlineConflictForm):
@@ -216,11 +213,20 @@ def placing_form(
     fields: dict[str, Any] = {}
     widget = _PlacingSelect()
     by_value = {_value_of(activity): activity for activity in activities}
-    known = [SelectChoice(_value_of(activity), text) for activity, text in activities.items()]
+    known = {"": SelectChoice("", "Ingen")} | {
+        _value_of(activity): SelectChoice(_value_of(activity), text)
+        for activity, text in activities.items()
+    }
+    line_choices = {
+        line.key: SelectChoice(line.key, line.name, optgroup=SECTION_WORDS[line.section])
+        for line in lines.values()
+    }
     names = {as_read(activity.name) for activity in activities}
+    placed_keys = book.placed_keys
     for key in book.to_place:
         place, called = places[key], parsed.called(key)
-        choices = _line_choices(book, key, lines)
+        fitting = [line_choices[line.key] for line in charts.fitting(parsed, key, lines)]
+        choices = _line_choices(book, key, fitting, is_placed=key in placed_keys)
         fields[_field("rad", key)] = SelectField(
             f"Rad för {called}",
             [Optional()],
@@ -231,7 +237,7 @@ def placing_form(
         section = lines[place.line].section if place.line else None
         is_cost = StatementSection.COST in (section, charts.section_of(parsed, book.chart, key))
         if is_cost or place.activity:
-            offered = {"": SelectChoice("", "Ingen")} | {choice.value: choice for choice in known}
+            offered = dict(known)
             name = name_project(parsed, key)
             if new_project := _find_new_project(name, place, names):
                 value = _value_of(new_project)
@@ -270,14 +276,13 @@ def _field(kind: str, key: str) -> str:
     return f"{kind}-{''.join(signs)}"
 
 
-def _line_choices(book: Book, key: str, lines: Mapping[str, BookLine]) -> list[SelectChoice]:
-    choices = [
-        SelectChoice(line.key, line.name, optgroup=SECTION_WORDS[line.section])
-        for line in charts.fitting(book.parsed, key, lines)
-    ]
+def _line_choices(
+    book: Book, key: str, fitting: Iterable[SelectChoice], *, is_placed: bool
+) -> list[SelectChoice]:
+    choices = list(fitting)
     if dimension_of(key):
         choices.insert(0, SelectChoice("", "Samma rad som kontot"))
-    elif key not in book.placed_keys:
+    elif not is_placed:
         choices.insert(0, SelectChoice("", "Välj en rad"))
     name = book.parsed.names.get(key, "")
     if book.own_line_section(key) and name not in {one.label for one in choices}:

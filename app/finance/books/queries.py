@@ -341,6 +341,8 @@ def list_choices(session: Session, book: Book) -> list[Activity]:
 
 def suggestions(session: Session, book: Book) -> dict[str, Belonging]:
     """Return where the new accounts and objects probably belong."""
+    if not book.new:
+        return {}
     known, choices = lines(session), list_choices(session, book)
     return {key: suggest_place(book.parsed, book.chart, key, known, choices) for key in book.new}
 

@@ -18,6 +18,7 @@ from app.kernel.database.audit_log import AuditEntry
 from app.kernel.http import editor_library
 from app.kernel.http.authz import csrf_token, current_actor, url_if_allowed
 from app.kernel.http.components import ComponentsExtension
+from app.kernel.http.widgets import render_choice_rows
 from app.kernel.text.swedish import capfirst, format_day
 
 # Skips tags and the contents of textarea and select; group 1 is a date in running text.
@@ -122,6 +123,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
     "events": event_rows,
     "lines": join_lines,
     "whole_dates": nowrap_dates,
+    "choice_rows": render_choice_rows,
     "short_name": short_name,
 }
 

@@ -15,6 +15,7 @@ from wtforms.widgets import HiddenInput, URLInput
 from app.association.accounts.queries import PersonRow
 from app.documents.files.domain import ACCEPT, ALLOWED_TYPES_TEXT
 from app.kernel.http import forms
+from app.kernel.http.widgets import LongSelect
 from app.meetings.agenda.domain import ANSWER_WORDS, InviteePart, ItemDetails, ItemKind, ReplyAnswer
 from app.meetings.agenda.domain.agenda import KIND_WORDS
 from app.meetings.agenda.domain.headings import MAX_HEADING_LENGTH, MAX_HEADINGS, split_headings
@@ -23,7 +24,6 @@ from app.meetings.agenda.models import AgendaItem, Meeting
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
-    from app.association.register.models import Case
     from app.meetings.agenda.queries import ItemRow
 
 _NOBODY = 0
@@ -146,6 +146,7 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
     case_id = SelectField(
         "Ärende i diariet",
         [Optional()],
+        widget=LongSelect(),
         coerce=forms.coerce_id,
         description="Beslutet registreras i ärendet när protokollet är justerat.",
     )
@@ -160,7 +161,7 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
     def for_item(
         cls,
         item: AgendaItem | None,
-        cases: Sequence[Case],
+        cases: dict[str, str],
         *,
         subordinate: bool = False,
         **kwargs: Any,
@@ -168,9 +169,7 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
         """Return the form filled from an item, or empty for a new one."""
         stored = {"subordinate": subordinate, "version": 1} if item is None else typed(item)
         form = cls(data=stored, **kwargs)
-        form.case_id.choices = {"0": "Inget ärende i diariet"} | {
-            str(case.id): f"{case.number}  {case.heading}" for case in cases
-        }
+        form.case_id.choices = {"0": "Inget ärende i diariet"} | cases
         return form
 
     def to_values(self) -> dict[str, Any]:

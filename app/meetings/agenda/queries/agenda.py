@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 from datetime import date
 from typing import Any
 
-from sqlalchemy import ColumnElement, and_, case, func, or_, select
+from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
 from sqlalchemy.orm import Session, contains_eager, joinedload
 
 from app.association.accounts import queries as accounts
@@ -186,13 +186,17 @@ def item_of_body(session: Session, *, body_id: int, item_id: int) -> AgendaItem:
 
 def _found(session: Session, *wanted: ColumnElement[bool]) -> Sequence[AgendaItem]:
     """Return the items that are wanted with their meetings, meeting by meeting in order."""
-    return session.scalars(
+    return session.scalars(_select_items(*wanted)).all()
+
+
+def _select_items(*wanted: ColumnElement[bool]) -> Select[AgendaItem]:
+    return (
         select(AgendaItem)
         .join(AgendaItem.meeting)
         .where(*wanted)
         .order_by(Meeting.held_on, Meeting.id, AgendaItem.position, AgendaItem.id)
         .options(contains_eager(AgendaItem.meeting))
-    ).all()
+    )
 
 
 def item_of_form(session: Session, meeting: Meeting, once: str) -> AgendaItem | None:
@@ -207,19 +211,20 @@ def items(session: Session, meeting_id: int) -> Sequence[AgendaItem]:
     return _found(session, AgendaItem.meeting_id == meeting_id)
 
 
-def cases_for_items(session: Session, item: AgendaItem | None = None) -> Sequence[Case]:
+def cases_for_items(session: Session, item: AgendaItem | None = None) -> dict[str, str]:
     """Return the open cases that an item can point at, newest first, and the one it points at.
 
-    A meeting's own case holds its papers; no item is about it.
+    They are labels by id. A meeting's own case holds its papers; no item is about it.
     """
     own = select(Meeting.case_id)
     choosable = and_(Case.state == CaseState.OPEN, Case.id.not_in(own))
     pointed_at = Case.id == (item.case_id if item else None)
-    return session.scalars(
-        select(Case)
+    rows = session.execute(
+        select(Case.id, Case.number, Case.heading)
         .where(or_(choosable, pointed_at))
         .order_by(Case.opened_on.desc(), Case.id.desc())
-    ).all()
+    )
+    return {str(case_id): f"{number}  {heading}" for case_id, number, heading in rows}
 
 
 def item_events(session: Session, item: AgendaItem) -> Sequence[AuditEntry]:
@@ -357,9 +362,15 @@ def author_ids(session: Session, item_id: int) -> Sequence[int]:
 
 def items_written_by(session: Session, person_id: int, day: date) -> Sequence[AgendaItem]:
     """Return the items that a person may write for meetings from a day on, the nearest first."""
+    statement = _select_items_written_by(person_id=person_id, day=day)
+    return db.execute(session, statement).scalars().all()
+
+
+@prepared
+def _select_items_written_by(*, person_id: int, day: date) -> Statement:
     written = select(ItemAuthor.agenda_item_id).where(ItemAuthor.person_id == person_id)
     ahead = Meeting.state.in_(AGENDA_OPEN), Meeting.held_on >= day
-    return _found(session, AgendaItem.id.in_(written), *ahead)
+    return _select_items(AgendaItem.id.in_(written), *ahead)
 
 
 def meetings_to_copy_from(session: Session, meeting: Meeting) -> Sequence[Meeting]:
