@@ -66,6 +66,7 @@ class Record(Base):
         CheckConstraint("direction = 'internal' OR counterpart <> ''", name="has_counterpart"),
         CheckConstraint(_O3, name="confidentiality_whole"),  # rule O3
         Index(None, "registered_at"),
+        Index(None, "dated", "struck_at"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)

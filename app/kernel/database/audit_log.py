@@ -28,7 +28,7 @@ class AuditEntry(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     at: Mapped[datetime] = mapped_column(index=True)
-    user_id: Mapped[int | None]
+    user_id: Mapped[int | None] = mapped_column(index=True)
     actor_name: Mapped[str]
     action: Mapped[str]
     subject_type: Mapped[str]

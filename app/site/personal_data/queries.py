@@ -6,12 +6,24 @@ from contextlib import suppress
 from functools import cache
 from typing import Any
 
-from sqlalchemy import Column, ColumnElement, FromClause, String, Table, and_, func, or_, select
+from sqlalchemy import (
+    Column,
+    ColumnElement,
+    FromClause,
+    Select,
+    String,
+    Table,
+    and_,
+    func,
+    or_,
+    select,
+)
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person, User
 from app.funding.casework.queries.lists import named_in
 from app.kernel.core.money import format_kronor
+from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Base, get_table
 from app.kernel.database.text_search import contains
@@ -32,16 +44,28 @@ def about(session: Session, person: Person, *, themselves: bool) -> list[Told]:
     """Return all that names a person; what is private only when they ask ``themselves``."""
     # Another may have the same name: the office judges that, and nobody else reads it.
     contacts = _contacts(session, _emails(session, person), "" if themselves else person.name)
-    ours = {held: _names(_by(held), person) for held in _HELD if themselves or not held.private}
-    letters = next(held for held in ours if held.table == OutboxMessage.__tablename__)
-    ours[letters] = or_(ours[letters], *_to_former_addresses(session, person))
-    return list(_copy(session, ours, contacts))
+    email = person.email.lower()
+    statements: dict[Held, db.Statement | db.BoundStatement] = {
+        held: _select_of_person(held, person_id=person.id, email=email)
+        for held in _HELD
+        if themselves or not held.private
+    }
+    if former := list(_to_former_addresses(session, person)):
+        letters = next(held for held in statements if held.table == OutboxMessage.__tablename__)
+        names_person = _names(_by(letters), person.id, email)
+        statements[letters] = _select_rows(letters).where(or_(names_person, *former))
+    return list(_copy(session, statements, contacts))
+
+
+@db.prepared
+def _select_of_person(held: Held, /, *, person_id: int, email: str) -> db.Statement:
+    return _select_rows(held).where(_names(_by(held), person_id, email))
 
 
 def _to_former_addresses(session: Session, person: Person) -> Iterator[ColumnElement[bool]]:
     """Yield the letters to each address that the person has left, while it was the person's."""
     changes = select(AuditEntry.details["before"]["email"].as_string(), AuditEntry.at).where(
-        _names(get_table(AuditEntry).c.subject_id, person)
+        _names(get_table(AuditEntry).c.subject_id, person.id, person.email.lower())
     )
     since = None
     for address, until in session.execute(changes.order_by(AuditEntry.id)):
@@ -56,17 +80,21 @@ def about_others(session: Session, *, name: str, email: str) -> list[Told]:
     """Return what names somebody who is no person here, by address, or by name in applications."""
     written = email.lower()
     by_address = [held for held in _HELD if written and _is_address(_by(held))]
-    ours = {held: func.lower(_by(held)) == written for held in by_address}
-    return list(_copy(session, ours, _contacts(session, {written} - {""}, name)))
+    statements = {
+        held: _select_rows(held).where(func.lower(_by(held)) == written) for held in by_address
+    }
+    return list(_copy(session, statements, _contacts(session, {written} - {""}, name)))
 
 
 def _copy(
-    session: Session, ours: Mapping[Held, ColumnElement[bool]], contacts: Iterable[Facts]
+    session: Session,
+    statements: Mapping[Held, db.Statement | db.BoundStatement],
+    contacts: Iterable[Facts],
 ) -> Iterator[Told]:
-    """Yield, part by part, the rows that are ``ours``; the contacts stand with the applications."""
+    """Yield, part by part, the statements' rows; the contacts stand with the applications."""
     for heading, parts in domain.PARTS.items():
-        for held in (one for one in parts if one in ours):
-            yield from (Told(heading, facts) for facts in _rows(session, held, ours[held]))
+        for held in (held for held in parts if held in statements):
+            yield from (Told(heading, facts) for facts in _rows(session, held, statements[held]))
         if heading == domain.APPLICATIONS:
             yield from (Told(heading, facts) for facts in contacts)
 
@@ -91,16 +119,25 @@ def _is_address(column: Column[Any]) -> bool:
     return column.table is not _PERSON and isinstance(column.type, String)
 
 
-def _rows(session: Session, held: Held, ours: ColumnElement[bool]) -> Iterator[Facts]:
-    table, asked = Base.metadata.tables[held.table], _asked(held)
-    about_what = [table.c[name] for name in _SUBJECT if name in table.c]
-    rows = session.execute(
-        select(*(column for _, column in asked), *about_what)
+def _select_rows(held: Held) -> Select[*tuple[Any, ...]]:
+    """Select what is told of each row, and after that its subject, if the table has any."""
+    table = Base.metadata.tables[held.table]
+    subject = [table.c[name] for name in _SUBJECT if name in table.c]
+    return (
+        select(*(column for _, column in _asked(held)), *subject)
         .select_from(_joined(table, *(Base.metadata.tables[name] for name in held.about)))
-        .where(ours)
         .order_by(*table.primary_key)
-    ).all()
-    subjects = _subjects(session, {tuple(row[len(asked) :]) for row in rows}) if about_what else {}
+    )
+
+
+def _rows(
+    session: Session, held: Held, statement: db.Statement | db.BoundStatement
+) -> Iterator[Facts]:
+    rows = list(map(tuple, db.fetch_rows(session, statement).all()))
+    if not rows:
+        return
+    asked = _asked(held)
+    subjects = _subjects(session, {row[len(asked) :] for row in rows} - {()})
     for row in rows:
         told = [
             (label, _said(column, value))
@@ -111,7 +148,7 @@ def _rows(session: Session, held: Held, ours: ColumnElement[bool]) -> Iterator[F
         if told and held.alone and all(value in (None, "") for value in own):
             told[0] = (held.alone, told[0][1])
         if told:
-            yield (*told, *subjects.get(tuple(row[len(asked) :]), ()))
+            yield (*told, *subjects.get(row[len(asked) :], ()))
 
 
 def _said(column: Column[Any], value: Any) -> Any:
@@ -194,21 +231,21 @@ def _asked(held: Held) -> list[tuple[str, Column[Any]]]:
     return belongs + [(label, tables[held.table].c[name]) for name, label in held.fields.items()]
 
 
-def _names(column: Column[Any], person: Person) -> ColumnElement[bool]:
-    """Say that a column names the person, by key or by address."""
-    users = select(_USER.c.id).where(_USER.c.person_id == person.id)
+def _names(column: Column[Any], person_id: int, email: str) -> ColumnElement[bool]:
+    """Say that a column names the person, by key or by the address in lower case."""
+    users = select(_USER.c.id).where(_USER.c.person_id == person_id)
     key = pointed_at(column)
     if column.table is _PERSON or (key is not None and key.table is _PERSON):
-        return column == person.id
+        return column == person_id
     if column.name == "subject_id":
-        return and_(column.table.c.subject_type == _PERSON.name, column == person.id)
+        return and_(column.table.c.subject_type == _PERSON.name, column == person_id)
     if column.name == "user_id":
         return column.in_(users)
     if key is None:
-        own = select(func.lower(_USER.c.email)).where(_USER.c.person_id == person.id)
+        own = select(func.lower(_USER.c.email)).where(_USER.c.person_id == person_id)
         written = func.lower(column)
-        return (written != "") & or_(written == person.email.lower(), written.in_(own))
-    return column.in_(select(key).where(key.table.c.person_id == person.id))
+        return (written != "") & or_(written == email, written.in_(own))
+    return column.in_(select(key).where(key.table.c.person_id == person_id))
 
 
 def pointed_at(column: Column[Any]) -> Column[Any] | None:

@@ -16,14 +16,26 @@ from app.site.web_register.domain import PublicRow, RegisterRow, to_public_row
 
 def list_years(session: Session) -> list[int]:
     """Return the years that have records, the latest first."""
-    years = select(extract("year", Record.dated)).where(Record.struck_at.is_(None)).distinct()
-    return sorted(map(int, session.scalars(years)), reverse=True)
+    return sorted(map(int, db.fetch_rows(session, _select_years()).scalars()), reverse=True)
+
+
+@db.prepared
+def _select_years() -> db.Statement:
+    # The days first: there are fewer of them than records to take the year of.
+    days = select(Record.dated).where(Record.struck_at.is_(None)).distinct().subquery()
+    return select(extract("year", days.c.dated)).distinct()
 
 
 def list_rows(session: Session, year: int) -> list[RegisterRow]:
+    statement = _select_rows(first=date(year, 1, 1), last=date(year, 12, 31))
+    return db.fetch_all(session, RegisterRow, statement)
+
+
+@db.prepared
+def _select_rows(*, first: date, last: date) -> db.Statement:
     applicant = select(Application.organisation).where(Application.case_id == Case.id)
     is_marked = or_(Record.confidentiality_provision != "", Case.confidentiality_provision != "")
-    statement = (
+    return (
         select(
             Record.id,
             Case.number.label("case_number"),
@@ -38,12 +50,9 @@ def list_rows(session: Session, year: int) -> list[RegisterRow]:
             applicant.order_by(Application.id).limit(1).scalar_subquery().label("applicant"),
         )
         .join(Record.case)
-        .where(
-            Record.struck_at.is_(None), Record.dated.between(date(year, 1, 1), date(year, 12, 31))
-        )
+        .where(Record.struck_at.is_(None), Record.dated.between(first, last))
         .order_by(Record.dated.desc(), Record.id.desc())
     )
-    return db.fetch_all(session, RegisterRow, statement)
 
 
 def list_member_names(session: Session) -> frozenset[str]:

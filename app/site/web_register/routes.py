@@ -61,10 +61,16 @@ def review(year: int | None = None) -> ViewResponse:
     withheld = {row.id: row for row in rows if row.obstacle}
     previews = {row.id: domain.preview_row(row, members) for row in rows if row.id not in withheld}
     public_ids = [row.id for row in rows if row.is_public]
+    labels = {str(key): row.content for key, row in previews.items()}
+    notes = {
+        str(key): ", ".join(filter(None, (row.number, row.dated.isoformat(), row.counterpart)))
+        for key, row in previews.items()
+    }
+    directions = [row.direction for row in previews.values()]
     # A tick approves the words that the page showed, not those of a later correction.
-    version = editing.content_version([list(map(str, previews.values())), public_ids])
+    version = editing.content_version([labels, notes, directions, public_ids])
     form = ReviewForm(version=version, record_ids=public_ids)
-    form.record_ids.choices = {str(key): row.content for key, row in previews.items()}
+    form.record_ids.choices = labels
     ticked = set(form.record_ids.data or ())
     if form.run_on_submit(services.choose_public_records, year=year, record_ids=ticked):
         return flash_and_redirect("Urvalet är sparat.", "web_register.review", year=year)
@@ -73,10 +79,7 @@ def review(year: int | None = None) -> ViewResponse:
         year=year,
         tabs=year_tabs(years, year, "web_register.review"),
         is_on=organisation.charter(session).register_on_web,
-        notes={
-            str(key): ", ".join(filter(None, (row.number, f"{row.dated}", row.counterpart)))
-            for key, row in previews.items()
-        },
+        notes=notes,
         withheld=list(withheld.values()),
     )
 
