@@ -240,7 +240,12 @@ def session_of(session: Session, user_id: int, session_id: int) -> LoginSession:
 
 def previous_login(session: Session, user_id: int) -> datetime | None:
     """Return when the person logged in the time before the present one."""
-    return session.scalar(
+    return db.fetch_rows(session, _select_previous_login(user_id=user_id)).scalar()
+
+
+@prepared
+def _select_previous_login(*, user_id: int) -> Statement:
+    return (
         select(LoginSession.created_at)
         .where(LoginSession.user_id == user_id)
         .order_by(LoginSession.id.desc())

@@ -1,11 +1,13 @@
 """Questions about letters that did not arrive."""
 
 from collections.abc import Iterable
+from datetime import datetime
 
 from sqlalchemy import func, or_, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
+from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.mail import outbox
 from app.kernel.mail.outbox import OutboxMessage
@@ -20,8 +22,13 @@ def undelivered(session: Session, *, limit: int) -> list[OutboxMessage]:
 
 def number_undelivered(session: Session) -> int:
     """Return how many they are."""
-    statement = select(func.count()).select_from(OutboxMessage).where(*outbox.undelivered_filters())
-    return session.scalar(statement) or 0
+    statement = _select_number_undelivered(since=clock.now() - outbox.UNDELIVERED_MAX_AGE)
+    return db.fetch_rows(session, statement).scalar() or 0
+
+
+@db.prepared
+def _select_number_undelivered(*, since: datetime) -> db.Statement:
+    return select(func.count()).select_from(OutboxMessage).where(*outbox.undelivered_filters(since))
 
 
 def letter(session: Session, message_id: int) -> OutboxMessage:

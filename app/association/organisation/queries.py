@@ -256,7 +256,12 @@ def seats_in(session: Session, *, body_id: int) -> list[SeatRow]:
 
 def list_meeting_seats(session: Session, day: date) -> list[SeatRow]:
     """Return the past, present and coming seats of the board and the committees of a day."""
-    return _rows(session, Body.kind.in_(sorted(domain.MEETS)), _lasts(Body.ended_on, day))
+    return db.fetch_all(session, SeatRow, _select_meeting_seats(day=day))
+
+
+@prepared
+def _select_meeting_seats(*, day: date) -> Statement:
+    return _seats().where(Body.kind.in_(sorted(domain.MEETS)), _lasts(Body.ended_on, day))
 
 
 def list_committee_seats(session: Session, person_id: int, day: date) -> list[SeatRow]:
@@ -369,11 +374,16 @@ def has_board_duty(day: date | InstrumentedAttribute[date]) -> ColumnElement[boo
 
 def list_member_boards(session: Session, day: date) -> list[MemberBoard]:
     """Return the members that remain on a day, each with its notice board if it has one."""
+    return db.fetch_all(session, MemberBoard, _select_member_boards(day=day))
+
+
+@prepared
+def _select_member_boards(*, day: date) -> Statement:
     in_force = and_(
         NoticeBoard.member_organisation_id == MemberOrganisation.id,
         _lasts(NoticeBoard.ended_on, day),
     )
-    statement = (
+    return (
         select(
             MemberOrganisation.id.label("member_id"),
             MemberOrganisation.name.label("member_name"),
@@ -387,7 +397,6 @@ def list_member_boards(session: Session, day: date) -> list[MemberBoard]:
         .where(_lasts(MemberOrganisation.left_on, day))
         .order_by(MemberOrganisation.position, MemberOrganisation.id, NoticeBoard.id)
     )
-    return db.fetch_all(session, MemberBoard, statement)
 
 
 def last_position(session: Session) -> int:

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import date
 from typing import Any
 
-from sqlalchemy import ColumnElement, String, cast, exists, func, literal, select
+from sqlalchemy import ColumnElement, Select, String, cast, exists, func, literal, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
@@ -26,7 +26,17 @@ _STANDS: ColumnElement[bool] = Meeting.state.in_(sorted(ATTESTED)) | is_attested
 
 def commissions(session: Session, *which: ColumnElement[bool]) -> list[CommissionRow]:
     """Return every commission, or some: those not reported first, by the day that they are due."""
-    rows = session.execute(
+    return _fetch(session, _select_commissions().where(*which))
+
+
+def _fetch(session: Session, statement: db.Statement | db.BoundStatement) -> list[CommissionRow]:
+    rows = db.fetch_rows(session, statement).mappings()
+    charter = organisation.charter(session)
+    return [_row(charter, **row) for row in rows]
+
+
+def _select_commissions() -> Select[*tuple[Any, ...]]:
+    return (
         select(
             Commission.id,
             Commission.paragraph_id,
@@ -53,7 +63,6 @@ def commissions(session: Session, *which: ColumnElement[bool]) -> list[Commissio
         .join(Body, Body.id == Meeting.body_id)
         .outerjoin(Case, Case.id == Paragraph.case_id)
         .outerjoin(Person, Person.id == Commission.person_id)
-        .where(*which)
         .order_by(
             Commission.reported_on.is_not(None),
             Commission.reported_on.desc(),
@@ -61,9 +70,7 @@ def commissions(session: Session, *which: ColumnElement[bool]) -> list[Commissio
             Commission.due_on,
             Commission.id,
         )
-    ).mappings()
-    charter = organisation.charter(session)
-    return [_row(charter, **row) for row in rows]
+    )
 
 
 def _row(
@@ -86,7 +93,12 @@ def given_at(session: Session, paragraph_id: int) -> list[CommissionRow]:
 
 def unreported(session: Session) -> list[CommissionRow]:
     """Return the commissions that stand and are not reported, by the day that they are due."""
-    return commissions(session, Commission.reported_on.is_(None), _STANDS)
+    return _fetch(session, _select_unreported())
+
+
+@db.prepared
+def _select_unreported() -> db.Statement:
+    return _select_commissions().where(Commission.reported_on.is_(None), _STANDS)
 
 
 def to_bring_up(session: Session, today: date) -> list[CommissionRow]:

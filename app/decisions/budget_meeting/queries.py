@@ -9,6 +9,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.models import NoticeBoard
 from app.decisions.budget_meeting import domain
 from app.decisions.budget_meeting.models import MeetingAnnouncement
+from app.kernel.database import db
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import UNSENT, MeetingState
 from app.meetings.agenda.models import Meeting
@@ -39,6 +40,11 @@ def announcements_by_board(session: Session, meeting_id: int) -> dict[int, Meeti
 
 def list_unposted_meetings(session: Session, today: date) -> list[Meeting]:
     """Return the coming meetings whose announcement is not up on some board in force."""
+    return list(db.execute(session, _select_unposted_meetings(today=today)).scalars())
+
+
+@db.prepared
+def _select_unposted_meetings(*, today: date) -> db.Statement:
     unposted = (
         select(MeetingAnnouncement.meeting_id)
         .join(NoticeBoard, NoticeBoard.id == MeetingAnnouncement.notice_board_id)
@@ -47,8 +53,11 @@ def list_unposted_meetings(session: Session, today: date) -> list[Meeting]:
             NoticeBoard.ended_on.is_(None) | (NoticeBoard.ended_on >= today),
         )
     )
-    statement = select(Meeting).where(Meeting.id.in_(unposted), Meeting.held_on >= today)
-    return list(session.scalars(statement.order_by(Meeting.held_on, Meeting.id)))
+    return (
+        select(Meeting)
+        .where(Meeting.id.in_(unposted), Meeting.held_on >= today)
+        .order_by(Meeting.held_on, Meeting.id)
+    )
 
 
 def list_proposal_annexes(session: Session, meeting: Meeting) -> list[agenda_queries.AnnexRow]:

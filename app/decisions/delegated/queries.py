@@ -50,11 +50,16 @@ def unreported(session: Session) -> Sequence[DelegatedDecision]:
 
 def to_take_up(session: Session) -> Sequence[DelegatedDecision]:
     """Return the unreported that stand on no agenda, the oldest first."""
+    return db.execute(session, _select_to_take_up()).scalars().all()
+
+
+@db.prepared
+def _select_to_take_up() -> db.Statement:
     placed = exists().where(
         WaitingMatter.source == literal(SOURCE) + cast(DelegatedDecision.id, String),
         WaitingMatter.agenda_item_id.is_not(None),
     )
-    return session.scalars(_unreported().where(~placed)).all()
+    return _unreported().where(~placed)
 
 
 def _unreported() -> Select[DelegatedDecision]:

@@ -230,9 +230,19 @@ def waiting(session: Session) -> list[WaitingLine]:
 
     An applicant who gets a decision letter about the same § is not among them.
     """
-    found = db.fetch_all(
-        session,
-        WaitingLine,
+    found = db.fetch_all(session, WaitingLine, _select_waiting())
+    cases = {one.case_id for one in found if one.case_id is not None and one.way is None}
+    letters = decision_letters(session, cases)
+    return [
+        one
+        for one in found
+        if one.way or not applicants_letter(one.name, one.case_id, one.held_on, letters)
+    ]
+
+
+@db.prepared
+def _select_waiting() -> db.Statement:
+    return (
         select(
             DispatchRecipient.meeting_id,
             Meeting.day.label("held_on"),
@@ -245,15 +255,8 @@ def waiting(session: Session) -> list[WaitingLine]:
         .outerjoin(Dispatch, Dispatch.id == DispatchRecipient.dispatch_id)
         .outerjoin(OutboxMessage, OutboxMessage.id == Dispatch.outbox_message_id)
         .where(_to_do())
-        .order_by(Meeting.held_on, DispatchRecipient.id),
+        .order_by(Meeting.held_on, DispatchRecipient.id)
     )
-    cases = {one.case_id for one in found if one.case_id is not None and one.way is None}
-    letters = decision_letters(session, cases)
-    return [
-        one
-        for one in found
-        if one.way or not applicants_letter(one.name, one.case_id, one.held_on, letters)
-    ]
 
 
 def applicants_letter(

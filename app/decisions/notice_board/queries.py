@@ -525,6 +525,11 @@ def waiting_boards(session: Session, today: date) -> list[WaitingBoard]:
 
     A § attested at once waits from its own last signature, whatever the meeting's state (IMM).
     """
+    return db.fetch_all(session, WaitingBoard, _select_waiting_boards(today=today))
+
+
+@prepared
+def _select_waiting_boards(*, today: date) -> Statement:
     attested_on = (
         select(func.max(Attestation.attested_on))
         .where(Attestation.minutes_version_id == MinutesVersion.id)
@@ -536,7 +541,12 @@ def waiting_boards(session: Session, today: date) -> list[WaitingBoard]:
         Meeting.state != MeetingState.FINAL,
         ~_unsigned().exists(),
     )
-    statement = (
+    versions = (
+        select(MinutesVersion.id)
+        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
+        .where(or_(whole, immediate), MinutesVersion.voided_at.is_(None))
+    )
+    return (
         select(
             Meeting.day.label("held_on"),
             NoticeBoard.name.label("board_name"),
@@ -551,36 +561,45 @@ def waiting_boards(session: Session, today: date) -> list[WaitingBoard]:
         .join(NoticeBoard, _lacks_notice(today))
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
         .where(
-            or_(whole, immediate),
-            MinutesVersion.voided_at.is_(None),
+            # As a subquery, or SQLite looks for every notice on every board before it asks this.
+            MinutesVersion.id.in_(versions.correlate(None)),
         )
         .order_by(Meeting.held_on, MinutesVersion.id, NoticeBoard.id)
     )
-    return db.fetch_all(session, WaitingBoard, statement)
 
 
 def spans(session: Session, since: datetime) -> list[Span]:
     """Return when the board was seen after a moment, in order of time (rule K20)."""
-    rows = session.execute(
+    rows = db.fetch_rows(session, _select_spans(since=since))
+    return [Span(first, last, timedelta(seconds=pause)) for first, last, pause in rows]
+
+
+@prepared
+def _select_spans(*, since: datetime) -> Statement:
+    return (
         select(BoardWatch.first_seen_at, BoardWatch.last_seen_at, BoardWatch.longest_pause)
         .where(BoardWatch.last_seen_at >= since)
         .order_by(BoardWatch.first_seen_at, BoardWatch.id)
     )
-    return [Span(first, last, timedelta(seconds=pause)) for first, last, pause in rows]
 
 
 def vouched(session: Session, since: datetime) -> list[Vouched]:
     """Return when somebody answers for that the board was shown, as they answered (rule K20)."""
-    rows = session.execute(
-        select(AuditEntry.details, AuditEntry.actor_name, AuditEntry.at)
-        .where(AuditEntry.action == VOUCHED, AuditEntry.at >= since)
-        .order_by(AuditEntry.at, AuditEntry.id)  # by id alone, SQLite reads the whole log
-    )
+    rows = db.fetch_rows(session, _select_vouched(since=since))
     return [
         Vouched(datetime.fromisoformat(begins), datetime.fromisoformat(ends), name, at)
         for details, name, at in rows
         for begins, ends in details["pauses"]
     ]
+
+
+@prepared
+def _select_vouched(*, since: datetime) -> Statement:
+    return (
+        select(AuditEntry.details, AuditEntry.actor_name, AuditEntry.at)
+        .where(AuditEntry.action == VOUCHED, AuditEntry.at >= since)
+        .order_by(AuditEntry.at, AuditEntry.id)
+    )
 
 
 def last_change(session: Session) -> datetime | None:

@@ -79,14 +79,19 @@ def unanswered_by(session: Session, person_id: int) -> Sequence[PerCapsulamDecis
 
 def unfinished(session: Session) -> Sequence[PerCapsulamDecision]:
     """Return what waits for answers, and what no attested § has notified yet, the oldest first."""
+    return db.execute(session, _select_unfinished()).scalars().all()
+
+
+@db.prepared
+def _select_unfinished() -> db.Statement:
     state = PerCapsulamDecision.state
     unreported = and_(state == PcState.DECIDED, PerCapsulamDecision.notified_in.is_(None))
-    return session.scalars(
+    return (
         select(PerCapsulamDecision)
         .where(or_(state == PcState.ASKED, unreported))
         .order_by(PerCapsulamDecision.id)
         .options(selectinload(PerCapsulamDecision.voters))
-    ).all()
+    )
 
 
 def of_case(session: Session, case_id: int) -> Sequence[PerCapsulamDecision]:

@@ -378,6 +378,11 @@ def waiting(session: Session, since: date) -> list[Waiting]:
 
     Those of meetings since a day that never have been, and any that were corrected since.
     """
+    return db.fetch_all(session, Waiting, _select_waiting(since=since))
+
+
+@db.prepared
+def _select_waiting(*, since: date) -> db.Statement:
     published = (
         select(PublishedVersion.id)
         .where(PublishedVersion.minutes_version_id == MinutesVersion.id)
@@ -396,7 +401,7 @@ def waiting(session: Session, since: date) -> list[Waiting]:
         .where(Correction.meeting_id == Meeting.id, Correction.made_at > last)
         .exists()
     )
-    statement = (
+    return (
         select(Meeting.day.label("held_on"), published.label("published"))
         .join(MinutesVersion, MinutesVersion.meeting_id == Meeting.id)
         .where(
@@ -407,7 +412,6 @@ def waiting(session: Session, since: date) -> list[Waiting]:
         )
         .order_by(Meeting.held_on, Meeting.id)
     )
-    return db.fetch_all(session, Waiting, statement)
 
 
 def newest_number(session: Session, meeting_id: int) -> tuple[int, datetime | None] | None:

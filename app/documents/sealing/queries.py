@@ -55,13 +55,18 @@ def get_export_for_update(session: Session, export_id: int) -> PdfExport:
 
 def list_failed_or_blocked(session: Session) -> Sequence[PdfExport]:
     """Return the exports that failed or are blocked by a server problem, oldest first."""
+    return db.execute(session, _select_failed_or_blocked()).scalars().all()
+
+
+@db.prepared
+def _select_failed_or_blocked() -> db.Statement:
     is_blocked = (PdfExport.state == JobState.QUEUED) & PdfExport.trouble.is_not(None)
-    return session.scalars(
+    return (
         select(PdfExport)
         .where((PdfExport.state == JobState.FAILED) | is_blocked)
         .order_by(PdfExport.id)
         .options(joinedload(PdfExport.source).joinedload(FileVersion.document))
-    ).all()
+    )
 
 
 def list_finished(session: Session) -> list[FinishedPdf]:

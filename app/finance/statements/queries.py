@@ -93,6 +93,15 @@ def closing(session: Session, year: int, *, overview: bool = True) -> domain.Sta
     return replace(made, faults=(*since, *made.faults))
 
 
+def list_overtaken(session: Session, year: int) -> list[domain.FailedCheck]:
+    """Return where the books no longer say what a locked document of the year does."""
+    kinds = domain.PaperKind.ANNUAL, domain.PaperKind.INTERIM
+    if not any(any(frozen_tables(session, kind, year)) for kind in kinds):
+        return []
+    faults = closing(session, year, overview=False).faults
+    return [fault for fault in faults if fault.key == checks.OVERTAKEN]
+
+
 def of_money(
     session: Session,
     kind: domain.PaperKind,

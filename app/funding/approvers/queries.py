@@ -3,6 +3,7 @@
 from collections import defaultdict
 from collections.abc import Collection, Sequence
 from dataclasses import replace
+from datetime import date
 from typing import Any
 
 from sqlalchemy import Row, and_, func, or_, select
@@ -16,6 +17,7 @@ from app.funding.approvers.domain import Approver, is_traceable, list_confirmers
 from app.funding.approvers.models import ApproverConfirmation
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Role
+from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 
 _Row = Row[*tuple[Any, ...]]
@@ -101,9 +103,15 @@ def get_person_id(subject: object) -> int | None:
 
 
 def _list_logins(session: Session) -> list[_Row]:
+    rows = db.fetch_rows(session, _select_logins(today=clock.today()))
+    return list({row.person_id: row for row in rows}.values())  # each one's earliest seat
+
+
+@db.prepared
+def _select_logins(*, today: date) -> db.Statement:
     confirmer, earlier = aliased(Person), aliased(ApproverConfirmation)
     latest = select(func.max(earlier.id)).where(earlier.person_id == Person.id).scalar_subquery()
-    rows = session.execute(
+    return (
         select(
             Seat.person_id,
             Seat.role,
@@ -119,15 +127,19 @@ def _list_logins(session: Session) -> list[_Row]:
         .join(User, User.person_id == Person.id)
         .outerjoin(ApproverConfirmation, ApproverConfirmation.id == latest)
         .outerjoin(confirmer, confirmer.id == ApproverConfirmation.confirmed_by_id)
-        .where(_APPROVING_SEAT, or_(Seat.valid_to.is_(None), Seat.valid_to >= clock.today()))
+        .where(_APPROVING_SEAT, or_(Seat.valid_to.is_(None), Seat.valid_to >= today))
         .where(User.closed_at.is_(None), User.password_hash.is_not(None))
         .order_by(Person.sort_key, Person.id, Seat.valid_from.desc())
     )
-    return list({row.person_id: row for row in rows}.values())  # each one's earliest seat
 
 
 def _list_handling(session: Session, person_ids: Sequence[int]) -> Sequence[_Row]:
     """Return the log's entries in which somebody handled one of these people or their seats."""
+    return db.fetch_rows(session, _select_handling(person_ids=person_ids)).all()
+
+
+@db.prepared
+def _select_handling(*, person_ids: Sequence[int]) -> db.Statement:
     entries = select(
         AuditEntry.id,
         AuditEntry.at,
@@ -149,7 +161,7 @@ def _list_handling(session: Session, person_ids: Sequence[int]) -> Sequence[_Row
     set_up = entries.add_columns(User.person_id).where(
         AuditEntry.subject_type == Association.__tablename__, AuditEntry.action == _SET_UP
     )
-    return session.execute(about_people.union_all(about_seats, set_up)).all()
+    return about_people.union_all(about_seats, set_up)
 
 
 def _build_approver(login: _Row, entries: Sequence[_Row]) -> Approver:

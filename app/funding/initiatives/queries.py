@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Subquery, case, func, select, union
+from sqlalchemy import ColumnElement, Select, Subquery, case, func, select, union
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 
 from app.association.accounts.models import Person
@@ -64,8 +64,12 @@ def every(session: Session) -> Sequence[Initiative]:
 
 
 def list_with_extensions(session: Session, *where: ColumnElement[bool]) -> Sequence[Initiative]:
+    return session.scalars(select_with_extensions(*where)).unique().all()
+
+
+def select_with_extensions(*where: ColumnElement[bool]) -> Select[Initiative]:
     statement = select(Initiative).where(*where).options(joinedload(Initiative.extensions))
-    return session.scalars(statement.order_by(Initiative.id)).unique().all()
+    return statement.order_by(Initiative.id)
 
 
 def owned_by(person_id: int, *, writing: bool = False) -> ColumnElement[bool]:
@@ -356,6 +360,16 @@ class _AgreedReports(NamedTuple):
     days: list[ReportDayRow]
 
 
+@db.prepared
+def _select_agreed_reports(*, agreement_ids: list[int]) -> db.Statement:
+    return (
+        select(Agreement.id, Agreement.restates, Agreement.signed_on)
+        .add_columns(AgreementReport.due_on, AgreementReport.final)
+        .outerjoin(AgreementReport)
+        .where(Agreement.id.in_(agreement_ids))
+    )
+
+
 def list_report_days(
     session: Session, initiatives: Sequence[Initiative]
 ) -> dict[int, list[ReportDayRow]]:
@@ -363,12 +377,8 @@ def list_report_days(
     ids = {initiative.id: _list_agreement_ids(initiative) for initiative in initiatives}
     if not ids:
         return {}
-    rows = session.execute(
-        select(Agreement.id, Agreement.restates, Agreement.signed_on)
-        .add_columns(AgreementReport.due_on, AgreementReport.final)
-        .outerjoin(AgreementReport)
-        .where(Agreement.id.in_([key for keys in ids.values() for key in keys]))
-    )
+    agreement_ids = [key for keys in ids.values() for key in keys]
+    rows = db.fetch_rows(session, _select_agreed_reports(agreement_ids=agreement_ids))
     agreed: dict[int, _AgreedReports] = {}
     for row in rows:
         agreement = agreed.setdefault(row.id, _AgreedReports(row.restates, row.signed_on, []))

@@ -21,7 +21,12 @@ from app.funding.initiatives import domain, forms, queries, services
 from app.funding.initiatives.domain import InitiativeEvent, InitiativePanel, InitiativeState
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Measure
-from app.funding.ledger.queries import read_grants, read_initiative, total_granted
+from app.funding.ledger.queries import (
+    list_totals_granted,
+    read_grants,
+    read_initiative,
+    total_granted,
+)
 from app.funding.reports.routes import panels as report_panels
 from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.core import clock
@@ -59,13 +64,14 @@ def index() -> ViewResponse:
     actor = require_actor()
     everything = any(holds(actor, None) for holds in (is_office, is_board, is_auditor))
     found = queries.initiatives(db.session(), actor, everything=everything)
-    granted = read_grants(db.session()).by_initiative(Measure.GRANTED)
-    running = (initiative for initiative in found if initiative.state is not InitiativeState.ENDED)
+    running = [initiative for initiative in found if initiative.state is not InitiativeState.ENDED]
     page_count = max(1, math.ceil(len(found) / _PAGE_SIZE))
     page = min(max(1, request.args.get("sida", 1, type=int)), page_count)
+    shown = found[(page - 1) * _PAGE_SIZE : page * _PAGE_SIZE]
+    granted = list_totals_granted(db.session(), [*shown, *running])
     return render_template(
         "funding/initiatives/index.html",
-        initiatives=found[(page - 1) * _PAGE_SIZE : page * _PAGE_SIZE],
+        initiatives=shown,
         page=page,
         page_count=page_count,
         word=_word,

@@ -335,6 +335,16 @@ def total_granted(session: Session, initiative: Initiative) -> int:
     return read_initiative(session, initiative).total(Measure.GRANTED)
 
 
+def list_totals_granted(session: Session, initiatives: Collection[Initiative]) -> dict[int, int]:
+    """Return what some initiatives are granted in all their years, by id."""
+    extended = select(InitiativeExtension.application_id).where(
+        InitiativeExtension.initiative_id.in_({initiative.id for initiative in initiatives})
+    )
+    ids = {*(initiative.application_id for initiative in initiatives), *session.scalars(extended)}
+    entries = _read(session, _Scope.APPLICATIONS, sorted(ids), reports=False)
+    return Ledger.on(entries, None).by_initiative(Measure.GRANTED)
+
+
 def read_year(session: Session, year: int) -> Ledger:
     """Return a year's ledger with every measure."""
     (ledger,) = whole_ledger(session, year)

@@ -5,7 +5,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from sqlalchemy import ColumnElement, exists, func, select
+from sqlalchemy import ColumnElement, Select, exists, func, select
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 
 from app.association.accounts.models import Person, User
@@ -196,37 +196,60 @@ def unrecorded(session: Session, found: Initiative, money: Account) -> bool:
 
 def payments_missing(session: Session) -> Sequence[Initiative]:
     """Return the initiatives of which the office has yet to say what was paid before."""
+    return db.execute(session, _select_payments_missing()).scalars().all()
+
+
+@db.prepared
+def _select_payments_missing() -> db.Statement:
     history = Initiative.moved_in & Initiative.state.in_(OVER)  # its own page still says so
-    missing = select(Initiative).where(Initiative.payments_missing.is_(True), ~history)
-    return session.scalars(missing.order_by(Initiative.name, Initiative.id)).all()
+    return (
+        select(Initiative)
+        .where(Initiative.payments_missing.is_(True), ~history)
+        .order_by(Initiative.name, Initiative.id)
+    )
 
 
 def doubted(session: Session) -> Sequence[Payment]:
     """Return the entered payments that somebody wants struck."""
-    return _payments(session, Payment.doubted_by_id.is_not(None), Payment.struck_on.is_(None))
+    return db.execute(session, _select_doubted()).scalars().all()
+
+
+@db.prepared
+def _select_doubted() -> db.Statement:
+    return _select_payments(Payment.doubted_by_id.is_not(None), Payment.struck_on.is_(None))
 
 
 def lowered(session: Session, case_id: int | None = None) -> list[Initiative]:
     """Return the initiatives that a § has taken from, while its agreement is not signed."""
-    cuts = (
+    cuts = _select_cuts()
+    if case_id:
+        cuts = cuts.where(Application.case_id == case_id)
+    ids = db.fetch_rows(session, cuts).scalars()
+    found = (initiatives.initiative_of(session, one) for one in sorted(set(filter(None, ids))))
+    return list(filter(None, found))
+
+
+@db.prepared
+def _select_cuts() -> db.Statement:
+    return (
         select(Application.extends_id)
         .join(ApplicationDecision, ApplicationDecision.application_id == Application.id)
         .join(GrantLine)
         .where(Application.state == ApplicationState.DECIDED, IN_EFFECT, GrantLine.ore < 0)
     )
-    ids = session.scalars(cuts.where(Application.case_id == case_id) if case_id else cuts)
-    found = (initiatives.initiative_of(session, one) for one in sorted(set(filter(None, ids))))
-    return list(filter(None, found))
 
 
 def list_revised(session: Session) -> list[Initiative]:
     """Return the initiatives with a decision that was revised after its agreement was signed."""
+    return list(db.execute(session, _select_revised()).scalars())
+
+
+@db.prepared
+def _select_revised() -> db.Statement:
     signed = initiatives.signed_applications()
     revised = select(ApplicationDecision.application_id).where(ApplicationDecision.signed_for)
     ids = select(signed.c.initiative_id).where(signed.c.application_id.in_(revised))
-    return list(
-        session.scalars(select(Initiative).where(Initiative.id.in_(ids)).order_by(Initiative.id))
-    )
+    return select(Initiative).where(Initiative.id.in_(ids)).order_by(Initiative.id)
 
 
 def lowering(session: Session, found: Initiative) -> dict[Application, set[int]]:
@@ -339,12 +362,17 @@ def open_request(session: Session, found: Initiative) -> PaymentRequest | None:
 
 def requests_in(session: Session, states: Collection[RequestState]) -> Sequence[PaymentRequest]:
     """Return all requests in some states, the one that has waited longest first."""
-    return session.scalars(
+    return db.execute(session, _select_requests_in(states=list(states))).scalars().all()
+
+
+@db.prepared
+def _select_requests_in(*, states: list[RequestState]) -> db.Statement:
+    return (
         select(PaymentRequest)
         .where(PaymentRequest.state.in_(states))
         .order_by(PaymentRequest.sent_on, PaymentRequest.id)
         .options(joinedload(PaymentRequest.initiative), joinedload(PaymentRequest.payment))
-    ).all()
+    )
 
 
 def awaited_reports(session: Session, found: Initiative) -> list[DomainError]:
@@ -472,7 +500,11 @@ def payee(session: Session, found: Initiative, owner: str = "") -> Payee:
 
 
 def _payments(session: Session, *where: ColumnElement[bool]) -> Sequence[Payment]:
-    return session.scalars(
+    return session.scalars(_select_payments(*where)).all()
+
+
+def _select_payments(*where: ColumnElement[bool]) -> Select[Payment]:
+    return (
         select(Payment)
         .where(*where)
         .order_by(func.coalesce(Payment.paid_on, Payment.made_on), Payment.id)
@@ -482,7 +514,7 @@ def _payments(session: Session, *where: ColumnElement[bool]) -> Sequence[Payment
             joinedload(Payment.request).joinedload(PaymentRequest.approved_by),
             selectinload(Payment.parts).joinedload(PaymentPart.application),
         )
-    ).all()
+    )
 
 
 def payments(session: Session, found: Initiative) -> Sequence[Payment]:
@@ -529,11 +561,17 @@ def payment_lists(session: Session, year: int) -> Sequence[PaymentList]:
 
 def claims(session: Session, found: Initiative | None = None) -> list[models.RepaymentClaim]:
     """Return what is claimed back and has not come, of one initiative or of all."""
-    rows = (
+    statement = _select_claims()
+    if found:
+        statement = statement.where(models.RepaymentClaim.initiative_id == found.id)
+    return [claim for claim in db.execute(session, statement).scalars() if claim.outstanding]
+
+
+@db.prepared
+def _select_claims() -> db.Statement:
+    return (
         select(models.RepaymentClaim).filter_by(struck_on=None).order_by(models.RepaymentClaim.id)
     )
-    rows = rows.filter_by(initiative_id=found.id) if found else rows
-    return [one for one in session.scalars(rows) if one.outstanding]
 
 
 def strikable(session: Session, found: Initiative) -> dict[tuple[str, int], models.Strikable]:
@@ -567,9 +605,15 @@ def ending(session: Session) -> list[tuple[Initiative, int, bool]]:
 
     Each comes with that report's version, and whether it is settled.
     """
+    rows = db.execute(session, _select_ending())
+    return [(found, version, bool(done)) for found, version, done in rows]
+
+
+@db.prepared
+def _select_ending() -> db.Statement:
     later = aliased(ReportVersion)
     settled = exists().where(models.Settlement.report_version_id == ReportVersion.id)
-    rows = session.execute(
+    return (
         select(Initiative, ReportVersion.id, settled)
         .join(ProgressReport, ProgressReport.initiative_id == Initiative.id)
         .join(ReportVersion, ReportVersion.report_id == ProgressReport.id)
@@ -582,7 +626,6 @@ def ending(session: Session) -> list[tuple[Initiative, int, bool]]:
         )
         .order_by(ReportVersion.id)
     )
-    return [(found, version, bool(done)) for found, version, done in rows]
 
 
 def years(session: Session) -> list[int]:

@@ -53,7 +53,12 @@ _GOES_ON = Preparation.closed_at.is_(None) & (Application.state == ApplicationSt
 
 def open_rounds(session: Session) -> tuple[Preparation, ...]:
     """Return the rounds in which groups prepare applications now, in the order they came."""
-    return _rounds(session, _GOES_ON)
+    return tuple(db.execute(session, _select_open_rounds()).scalars())
+
+
+@db.prepared
+def _select_open_rounds() -> db.Statement:
+    return _select_rounds(_GOES_ON)
 
 
 def addable(session: Session, meeting: GroupMeeting) -> list[Preparation]:
@@ -63,14 +68,18 @@ def addable(session: Session, meeting: GroupMeeting) -> list[Preparation]:
 
 
 def _rounds(session: Session, *where: ColumnElement[bool]) -> tuple[Preparation, ...]:
+    return tuple(session.scalars(_select_rounds(*where)))
+
+
+def _select_rounds(*where: ColumnElement[bool]) -> Select[Preparation]:
     whole = (
         contains_eager(Preparation.application).joinedload(Application.case),
         joinedload(Preparation.body),
         joinedload(Preparation.meeting),
         selectinload(Preparation.opinions).joinedload(Opinion.member_organisation),
     )
-    asked = select(Preparation).join(Application).where(*where).options(*whole)
-    return tuple(session.scalars(asked.order_by(Preparation.id)))
+    statement = select(Preparation).join(Application).where(*where).options(*whole)
+    return statement.order_by(Preparation.id)
 
 
 def open_preparation(session: Session, application_id: int) -> Preparation | None:

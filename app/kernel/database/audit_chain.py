@@ -450,7 +450,12 @@ def save_report(session: Session, report: AuditReport) -> AuditCheck:
 
 def get_last_check(session: Session) -> AuditCheck | None:
     """Return the most recently saved verification, or None."""
-    return session.scalar(select(AuditCheck).order_by(AuditCheck.id.desc()).limit(1))
+    return db.execute(session, _select_last_check()).scalar()
+
+
+@db.prepared
+def _select_last_check() -> db.Statement:
+    return select(AuditCheck).order_by(AuditCheck.id.desc()).limit(1)
 
 
 def run_nightly_check() -> None:

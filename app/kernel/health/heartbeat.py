@@ -50,7 +50,13 @@ def record(session: Session, source: HeartbeatSource, **payload: Any) -> None:
 
 def get_latest(session: Session) -> dict[HeartbeatSource, Heartbeat]:
     """The latest heartbeat of every process that has recorded one."""
-    return {HeartbeatSource(beat.name): beat for beat in session.scalars(select(Heartbeat))}
+    beats = db.execute(session, _select_latest()).scalars()
+    return {HeartbeatSource(beat.name): beat for beat in beats}
+
+
+@db.prepared
+def _select_latest() -> db.Statement:
+    return select(Heartbeat)
 
 
 WORKER_COMPONENT = "Bakgrundsarbete"

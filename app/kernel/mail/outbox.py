@@ -218,10 +218,11 @@ def dismiss(message: OutboxMessage) -> bool:
     return True
 
 
-def undelivered_filters() -> tuple[ColumnElement[bool], ...]:
+def undelivered_filters(since: datetime | None = None) -> tuple[ColumnElement[bool], ...]:
     """Build filters for recently refused messages that a user still has to resend or dismiss."""
     is_dismissed = func.coalesce(OutboxMessage.last_error, "").startswith(statuses.DISMISSED_PREFIX)
-    return OutboxMessage.failed_at > clock.now() - UNDELIVERED_MAX_AGE, sa.not_(is_dismissed)
+    since = clock.now() - UNDELIVERED_MAX_AGE if since is None else since
+    return OutboxMessage.failed_at > since, sa.not_(is_dismissed)
 
 
 def change_recipient(session: Session, *, old: str, new: str) -> Sequence[OutboxMessage]:

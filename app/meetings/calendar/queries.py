@@ -62,9 +62,14 @@ def become_meetings(session: Session, day_ids: Sequence[int]) -> Sequence[date]:
 
 def first_waiting(session: Session, today: date) -> date | None:
     """Return the next day in a plan that nobody has adopted: it is no meeting until then."""
+    return db.fetch_rows(session, _select_first_waiting(today=today)).scalar()
+
+
+@db.prepared
+def _select_first_waiting(*, today: date) -> db.Statement:
     waiting = select(func.min(PlannedMeeting.held_on)).join(MeetingPlan)
     proposed = MeetingPlan.adopted_at.is_(None) & PlannedMeeting.meeting_id.is_(None)
-    return session.scalar(waiting.where(proposed, PlannedMeeting.held_on >= today))
+    return waiting.where(proposed, PlannedMeeting.held_on >= today)
 
 
 def last_planned(session: Session) -> int | None:
@@ -93,14 +98,27 @@ def last_before(session: Session, *, body_id: int, year: int) -> int | None:
 def asked(session: Session, *years: int) -> tuple[Duty, ...]:
     """Return what some years ask for, with the day and the place of what is done."""
     done: dict[int, dict[DutyKind, tuple[date, str]]] = {year: {} for year in years}
-    for row in session.scalars(select(DutyDone).where(DutyDone.year.in_(years))):
+    for row in db.fetch_rows(session, _select_duties_done(years=years)):
         done[row.year][row.kind] = row.done_on, row.reference
     return tuple(one for year in years for one in duties(year, done[year], began(session)))
 
 
+@db.prepared
+def _select_duties_done(*, years: tuple[int, ...]) -> db.Statement:
+    columns = DutyDone.year, DutyDone.kind, DutyDone.done_on, DutyDone.reference
+    return select(*columns).where(DutyDone.year.in_(years))
+
+
+@db.prepared
+def _select_first_entry() -> db.Statement:
+    return select(func.min(AuditEntry.at))
+
+
 def began(session: Session) -> date:
     """Return the day when the association began here."""
-    first = db.memoize(session, "began", lambda: session.scalar(select(func.min(AuditEntry.at))))
+    first = db.memoize(
+        session, "began", lambda: db.fetch_rows(session, _select_first_entry()).scalar()
+    )
     return clock.local_date(first) if first else date.min
 
 

@@ -166,6 +166,11 @@ def has_read(session: Session, *, version_id: int, person_id: int) -> bool:
 
 def waiting(session: Session) -> list[WaitingSigner]:
     """Return every signature that a frozen version waits for, by meeting and version."""
+    return db.fetch_all(session, WaitingSigner, _select_waiting())
+
+
+@db.prepared
+def _select_waiting() -> db.Statement:
     reminded = (
         select(func.max(models.ReviewReminder.sent_on))
         .where(
@@ -174,7 +179,7 @@ def waiting(session: Session) -> list[WaitingSigner]:
         )
         .scalar_subquery()
     )
-    statement = (
+    return (
         of_signers(
             MinutesVersion.id.label("version_id"),
             Meeting.day.label("meeting_on"),
@@ -188,12 +193,16 @@ def waiting(session: Session) -> list[WaitingSigner]:
         .where(Attestation.id.is_(None))
         .order_by(Meeting.held_on, MinutesVersion.id, Signer.id)
     )
-    return db.fetch_all(session, WaitingSigner, statement)
 
 
 def unresolved(session: Session) -> list[Commented]:
     """Return the meetings whose minutes have comments left to see to, oldest first."""
-    statement = (
+    return db.fetch_all(session, Commented, _select_unresolved())
+
+
+@db.prepared
+def _select_unresolved() -> db.Statement:
+    return (
         select(
             Meeting.day.label("held_on"),
             func.max(models.ReviewComment.minutes_version_id).label("version_id"),
@@ -208,18 +217,22 @@ def unresolved(session: Session) -> list[Commented]:
         .group_by(Meeting.id, Meeting.held_on)
         .order_by(Meeting.held_on)
     )
-    return db.fetch_all(session, Commented, statement)
 
 
 def sent_back(session: Session) -> list[SentBack]:
     """Return the minutes that are written again since a signer sent the last version back."""
+    return db.fetch_all(session, SentBack, _select_sent_back())
+
+
+@db.prepared
+def _select_sent_back() -> db.Statement:
     later = MinutesVersion.__table__.alias("later")
     newer = exists().where(
         later.c.meeting_id == MinutesVersion.meeting_id,
         later.c.paragraph_id.is_(None),
         later.c.number > MinutesVersion.number,
     )
-    statement = (
+    return (
         select(Meeting.day.label("held_on"), models.ReviewRefusal.name, models.ReviewRefusal.reason)
         .join(MinutesVersion, MinutesVersion.id == models.ReviewRefusal.minutes_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
@@ -230,7 +243,6 @@ def sent_back(session: Session) -> list[SentBack]:
         )
         .order_by(Meeting.held_on)
     )
-    return db.fetch_all(session, SentBack, statement)
 
 
 def round_of(session: Session, meeting_id: int, person_id: int = 0) -> Round | None:

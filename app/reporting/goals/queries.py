@@ -415,8 +415,13 @@ def example(session: Session, year: int, example_id: int) -> GoodExample:
 
 def waiting_examples(session: Session) -> Sequence[GoodExample]:
     """Return the examples that somebody has to read or to write again."""
+    return db.execute(session, _select_waiting_examples()).scalars().all()
+
+
+@db.prepared
+def _select_waiting_examples() -> db.Statement:
     waiting = GoodExample.state.in_([ExampleState.ASKED, ExampleState.RETURNED])
-    return session.scalars(select(GoodExample).where(waiting).order_by(GoodExample.id)).all()
+    return select(GoodExample).where(waiting).order_by(GoodExample.id)
 
 
 def readers(session: Session, found: GoodExample, *, chair: bool) -> list[organisation.SeatRow]:

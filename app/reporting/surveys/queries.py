@@ -53,8 +53,12 @@ def last_asked(session: Session, key: str, before: int) -> int | None:
 
 def overdue(session: Session) -> Sequence[Survey]:
     """Return the surveys that are open after their last day."""
-    late = select(Survey).where(Survey.state == SurveyState.OPEN, Survey.last_day < clock.today())
-    return session.scalars(late).all()
+    return db.execute(session, _select_overdue(today=clock.today())).scalars().all()
+
+
+@db.prepared
+def _select_overdue(*, today: date) -> db.Statement:
+    return select(Survey).where(Survey.state == SurveyState.OPEN, Survey.last_day < today)
 
 
 @dataclass(frozen=True, slots=True)

@@ -31,7 +31,7 @@ from app.funding.applications.models import Application
 from app.funding.initiatives.models import Initiative
 from app.funding.payments.models import PaymentRequest
 from app.funding.reports.models import ProgressReport
-from app.kernel.core.actor import BOARD_ROLES, Actor, is_auditor, is_office
+from app.kernel.core.actor import BOARD_ROLES, Actor, ComingSeat, is_auditor, is_office
 from app.kernel.core.days import MeetingDate
 from app.kernel.database import audit_log, db
 from app.kernel.database.audit_log import AuditEntry
@@ -79,16 +79,31 @@ def own_bodies(actor: Actor) -> list[int]:
 
 def coming_meetings(session: Session, actor: Actor, today: date) -> Sequence[Meeting]:
     """Return the next meetings that concern the person, today's included until it is over."""
-    concerns = true() if sees_everything(actor) else Meeting.body_id.in_(own_bodies(actor))
+    statement = _select_coming_meetings(
+        sees_everything(actor), actor.coming_seats, today=today, body_ids=own_bodies(actor)
+    )
+    return db.execute(session, statement).scalars().all()
+
+
+@db.prepared
+def _select_coming_meetings(
+    everything: bool,  # noqa: FBT001 -- its shape
+    coming_seats: frozenset[ComingSeat],
+    /,
+    *,
+    today: date,
+    body_ids: list[int],
+) -> db.Statement:
+    concerns = true() if everything else Meeting.body_id.in_(body_ids)
     within_coming_terms = (
         and_(
             Meeting.body_id == seat.body_id,
             Meeting.held_on.between(seat.valid_from, seat.valid_to or date.max),
             Meeting.state == MeetingState.SUMMONED,
         )
-        for seat in actor.coming_seats
+        for seat in coming_seats
     )
-    return session.scalars(
+    return (
         select(Meeting)
         .where(
             or_(Meeting.held_on >= today, Meeting.ends_on >= today),
@@ -98,7 +113,7 @@ def coming_meetings(session: Session, actor: Actor, today: date) -> Sequence[Mee
         .options(joinedload(Meeting.body))
         .order_by(Meeting.held_on, Meeting.starts_at, Meeting.id)
         .limit(_COMING)
-    ).all()
+    )
 
 
 class Progress(NamedTuple):
@@ -224,23 +239,37 @@ def _logged(*more: Any) -> Select[*tuple[Any, ...]]:
 
 def happenings(session: Session, actor: Actor, since: datetime) -> list[Happening]:
     """Return what others have done since a moment that this person may know of, newest first."""
-    told = (
-        AuditEntry.action.not_in(_UNTOLD)
-        if sees_everything(actor)
-        else and_(AuditEntry.action.in_(_TOLD), Meeting.body_id.in_(own_bodies(actor)))
+    statement = _select_happenings(
+        sees_everything(actor), since=since, user_id=actor.user_id, body_ids=own_bodies(actor)
     )
-    statement = (
+    return db.fetch_all(session, Happening, statement)
+
+
+@db.prepared
+def _select_happenings(
+    everything: bool,  # noqa: FBT001 -- its shape
+    /,
+    *,
+    since: datetime,
+    user_id: int,
+    body_ids: list[int],
+) -> db.Statement:
+    is_visible = (
+        AuditEntry.action.not_in(_UNTOLD)
+        if everything
+        else and_(AuditEntry.action.in_(_TOLD), Meeting.body_id.in_(body_ids))
+    )
+    return (
         _logged()
         .where(
             AuditEntry.at > since,
-            AuditEntry.user_id != actor.user_id,  # what follows by itself stands in the log alone
-            told,
+            AuditEntry.user_id != user_id,  # what follows by itself stands in the log alone
+            is_visible,
         )
         # By time, which has an index: by number, the whole log would be gone through.
         .order_by(AuditEntry.at.desc(), AuditEntry.id.desc())
         .limit(_READ)
     )
-    return db.fetch_all(session, Happening, statement)
 
 
 def log(session: Session, year: int) -> list[Happening]:

@@ -58,8 +58,12 @@ def list_requests(session: Session) -> Sequence[RecordRequest]:
 
 
 def list_waiting(session: Session) -> Sequence[RecordRequest]:
-    statement = select(RecordRequest).where(_IS_WAITING).order_by(RecordRequest.id)
-    return session.scalars(statement).all()
+    return db.execute(session, _select_waiting()).scalars().all()
+
+
+@db.prepared
+def _select_waiting() -> db.Statement:
+    return select(RecordRequest).where(_IS_WAITING).order_by(RecordRequest.id)
 
 
 def list_approval_ids(

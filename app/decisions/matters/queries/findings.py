@@ -24,10 +24,16 @@ class Pending(NamedTuple):
 
 def find_pending(session: Session) -> Pending:
     """Tell in one statement whether there are any tasks; on most days there are none."""
-    statement = select(exists().where(IS_OPEN), exists().where(SignedRuling.applied_at.is_(None)))
     return db.memoize(
-        session, "pending rulings", lambda: Pending(*session.execute(statement).one())
+        session,
+        "pending rulings",
+        lambda: Pending(*db.fetch_rows(session, _select_pending()).one()),
     )
+
+
+@db.prepared
+def _select_pending() -> db.Statement:
+    return select(exists().where(IS_OPEN), exists().where(SignedRuling.applied_at.is_(None)))
 
 
 def list_open(session: Session, *, locked: bool = False) -> Sequence[DecisionFinding]:

@@ -14,6 +14,7 @@ from app.funding.applications.models import Application
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter, RecordedDecision
 from app.funding.rulings.queries import AWAITS_RULING
 from app.kernel.core import clock
+from app.kernel.database import db
 
 _IS_REVISION = ApplicationDecision.cause != ""
 _IN_EFFECT_SINCE = case(
@@ -31,29 +32,32 @@ class WaitingAfterRow:
     recorded_on: date
 
 
-def _rows(
-    session: Session,
-    statement: Select[*tuple[Any, ...]],
-    since: ColumnElement[Any] = _IN_EFFECT_SINCE,
-) -> list[WaitingAfterRow]:
-    found = session.execute(
-        statement.with_only_columns(
-            Application.id,
-            Application.name,
-            RecordedDecision.paragraph_label,
-            since.label("recorded_at"),
-        ).order_by(RecordedDecision.id, Application.id)
-    )
+def _fetch(session: Session, statement: db.BoundStatement) -> list[WaitingAfterRow]:
     return [
         WaitingAfterRow(row.id, row.name, row.paragraph_label, clock.local_date(row.recorded_at))
-        for row in found
+        for row in db.fetch_rows(session, statement)
     ]
+
+
+def _rows(
+    statement: Select[*tuple[Any, ...]], since: ColumnElement[Any] = _IN_EFFECT_SINCE
+) -> db.Statement:
+    return statement.with_only_columns(
+        Application.id,
+        Application.name,
+        RecordedDecision.paragraph_label,
+        since.label("recorded_at"),
+    ).order_by(RecordedDecision.id, Application.id)
 
 
 def to_state(session: Session) -> list[WaitingAfterRow]:
     """Return the applications whose attested § the office has not stated the meaning of."""
+    return _fetch(session, _select_to_state())
+
+
+@db.prepared
+def _select_to_state() -> db.Statement:
     return _rows(
-        session,
         select(Application)
         .join(RecordedDecision, RecordedDecision.case_id == Application.case_id)
         .where(
@@ -70,9 +74,13 @@ def without_letter(session: Session) -> list[WaitingAfterRow]:
 
     Tabling needs no letter, unless it replaces another decision.
     """
+    return _fetch(session, _select_without_letter())
+
+
+@db.prepared
+def _select_without_letter() -> db.Statement:
     told = exists().where(DecisionLetter.decision_id == ApplicationDecision.id)
     return _rows(
-        session,
         _in_effect().where(
             (ApplicationDecision.kind != domain.DecisionKind.TABLE) | _IS_REVISION,
             Application.declined_on.is_(None),
@@ -83,11 +91,15 @@ def without_letter(session: Session) -> list[WaitingAfterRow]:
 
 def to_agree(session: Session) -> list[WaitingAfterRow]:
     """Return the granted applications whose agreement has not been sent for signature."""
+    return _fetch(session, _select_to_agree())
+
+
+@db.prepared
+def _select_to_agree() -> db.Statement:
     sent = exists().where(
         Agreement.application_id == Application.id, Agreement.state == AgreementState.OFFERED
     )
     return _rows(
-        session,
         _in_effect().where(
             Application.state == domain.ApplicationState.DECIDED,
             Application.outcome.in_(

@@ -28,12 +28,17 @@ def cases_to_register() -> Select[int | None]:
 
 def unanswered(session: Session) -> Sequence[Question]:
     """Return the questions that wait for the office, the oldest first."""
-    return session.scalars(
+    return db.execute(session, _select_unanswered()).scalars().all()
+
+
+@db.prepared
+def _select_unanswered() -> db.Statement:
+    return (
         select(Question)
         .where(Question.answered_at.is_(None))
         .options(joinedload(Question.application))
         .order_by(Question.id)
-    ).all()
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,7 +101,12 @@ def _rows() -> Select[*tuple[Any, ...]]:
 
 def waiting(session: Session) -> list[WaitingRow]:
     """Return what waits for the office, or to be completed, the oldest first."""
-    return db.fetch_all(session, WaitingRow, _rows())
+    return db.fetch_all(session, WaitingRow, _select_waiting())
+
+
+@db.prepared
+def _select_waiting() -> db.Statement:
+    return _rows()
 
 
 def waiting_of(session: Session, person_id: int) -> list[WaitingRow]:

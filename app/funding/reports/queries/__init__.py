@@ -82,12 +82,7 @@ class Schedule:
 def schedules(session: Session, initiatives: Sequence[Initiative]) -> list[Schedule]:
     """Return the reports of each initiative."""
     rows: dict[int, dict[int, ProgressReport]] = {initiative.id: {} for initiative in initiatives}
-    for row in session.scalars(
-        select(ProgressReport)
-        .where(ProgressReport.initiative_id.in_(rows))
-        .order_by(ProgressReport.number)
-        .options(joinedload(ProgressReport.versions))
-    ).unique():
+    for row in db.execute(session, _select_reports(initiative_ids=list(rows))).unique().scalars():
         rows[row.initiative_id][row.number] = row
     running = [
         initiative
@@ -99,6 +94,16 @@ def schedules(session: Session, initiatives: Sequence[Initiative]) -> list[Sched
         _schedule(initiative, rows[initiative.id], days.get(initiative.id, []))
         for initiative in initiatives
     ]
+
+
+@db.prepared
+def _select_reports(*, initiative_ids: list[int]) -> db.Statement:
+    return (
+        select(ProgressReport)
+        .where(ProgressReport.initiative_id.in_(initiative_ids))
+        .order_by(ProgressReport.number)
+        .options(joinedload(ProgressReport.versions))
+    )
 
 
 def _schedule(
@@ -126,16 +131,23 @@ def schedule(session: Session, found: Initiative) -> Schedule:
 
 def every_schedule(session: Session) -> list[Schedule]:
     """Return the reports of all initiatives, by name."""
+    return db.memoize(session, "schedules", lambda: list_schedules(session))
 
-    def load() -> list[Schedule]:
-        rows = initiatives.list_with_extensions(session)
-        return schedules(session, sorted(rows, key=lambda row: (row.name.casefold(), row.id)))
 
-    return db.memoize(session, "schedules", load)
+def list_schedules(session: Session, *where: ColumnElement[bool]) -> list[Schedule]:
+    """Return the reports of some initiatives, by name."""
+    rows = initiatives.list_with_extensions(session, *where)
+    return schedules(session, sorted(rows, key=lambda row: (row.name.casefold(), row.id)))
 
 
 def behind(session: Session, today: date) -> list[Schedule]:
     """Return the initiatives that may have a late report, without loading all the others."""
+    candidates = db.execute(session, _select_behind(today=today)).unique().scalars().all()
+    return schedules(session, candidates) if candidates else []
+
+
+@db.prepared
+def _select_behind(*, today: date) -> db.Statement:
     settled = select(ProgressReport.id).where(
         ProgressReport.initiative_id == Initiative.id,
         ProgressReport.due_on >= AgreementReport.due_on,
@@ -152,10 +164,7 @@ def behind(session: Session, today: date) -> list[Schedule]:
         )
         .where(AgreementReport.due_on < today, ~settled.exists())
     )
-    candidates = initiatives.list_with_extensions(
-        session, Initiative.id.in_(passed.correlate(None))
-    )
-    return schedules(session, candidates) if candidates else []
+    return initiatives.select_with_extensions(Initiative.id.in_(passed.correlate(None)))
 
 
 def overdue(session: Session, found: Initiative, today: date) -> list[Period]:
@@ -240,25 +249,38 @@ def list_recipients(
 
 def to_review(session: Session) -> list[tuple[ProgressReport, str]]:
     """Return what waits for the office, each with the name of its initiative."""
-    rows = select(ProgressReport, Initiative.name).join(Initiative).order_by(ProgressReport.id)
-    return [
-        (row, name)
-        for row, name in session.execute(rows.where(ProgressReport.state == ReportState.SENT))
-    ]
+    return [(row, name) for row, name in db.execute(session, _select_to_review())]
+
+
+@db.prepared
+def _select_to_review() -> db.Statement:
+    return (
+        select(ProgressReport, Initiative.name)
+        .join(Initiative)
+        .order_by(ProgressReport.id)
+        .where(ProgressReport.state == ReportState.SENT)
+    )
 
 
 def is_marked(session: Session, found: Initiative, versions: Sequence[ReportVersion]) -> bool:
     """Say whether the case, or the record of one of the versions, may be secret (rule O3)."""
+    file_ids = [version.file_version_id for version in versions]
+    statement = _select_if_marked(initiative_id=found.id, file_ids=file_ids)
+    return db.fetch_rows(session, statement).scalar() is not None
+
+
+@db.prepared
+def _select_if_marked(*, initiative_id: int, file_ids: list[int]) -> db.Statement:
     marked = (
         select(Record.id)
         .join(RecordFile)
         .where(
-            RecordFile.file_version_id.in_([one.file_version_id for one in versions]),
+            RecordFile.file_version_id.in_(file_ids),
             Record.confidentiality_provision != "",
         )
     )
     is_secret = initiatives.is_marked_case() | marked.exists()
-    return session.scalar(select(Initiative.id).filter_by(id=found.id).where(is_secret)) is not None
+    return select(Initiative.id).filter_by(id=initiative_id).where(is_secret)
 
 
 def marked() -> ColumnElement[bool]:
@@ -443,6 +465,14 @@ def so_far(
     )
 
 
+def _compute_year_table(session: Session, year: int, least: int) -> ParticipantResults:
+    def compute() -> ParticipantResults:
+        counts = reported(session, every_schedule(session), year)
+        return results(counts, figures.choices(session), year=year, least=least)
+
+    return db.memoize(session, f"participants {year} {least}", compute)
+
+
 def openly(session: Session, own: Schedule, *, least: int) -> SoFar | None:
     """Return what everybody may read of an initiative's accepted reports (rules SMALL, O3).
 
@@ -452,10 +482,9 @@ def openly(session: Session, own: Schedule, *, least: int) -> SoFar | None:
     found = so_far(session, own, own.accepted, least=least)
     if found is None or is_marked(session, own.initiative, list(own.accepted.values())):
         return None
-    every, choices = every_schedule(session), figures.choices(session)
     whole = {**found.results.whole}
     for year in (one for one in years_of(own) if _sent_about(own, one)):
-        table = results(reported(session, every, year), choices, year=year, least=least)
+        table = _compute_year_table(session, year, least)
         whole |= {key: n for key, n in table.lines.get(own.initiative.id, {}).items() if n is None}
     lines = {own.initiative.id: whole}
     shown = replace(found.results, whole=whole, lines=lines, reasons=(), referrers=())

@@ -439,6 +439,11 @@ def years(session: Session) -> tuple[int, ...]:
 
 def meetings_to_summon(session: Session, until: date) -> list[MeetingRow]:
     """Return the meetings up to a day whose summons is not sent, and all that wait to be opened."""
+    return db.fetch_all(session, MeetingRow, _select_meetings_to_summon(until=until))
+
+
+@prepared
+def _select_meetings_to_summon(*, until: date) -> Statement:
     unsent = and_(Meeting.state.in_(domain.UNSENT), Meeting.held_on <= until)
     summoned = Meeting.state == domain.MeetingState.SUMMONED
-    return db.fetch_all(session, MeetingRow, _rows().where(or_(unsent, summoned)))
+    return _rows().where(or_(unsent, summoned))

@@ -179,8 +179,13 @@ class AheadRow(NamedTuple):
 
 def replies_ahead(session: Session, today: date) -> list[AheadRow]:
     """Return the replies about meetings that have been summoned to and not been held."""
+    return db.fetch_all(session, AheadRow, _select_replies_ahead(today=today))
+
+
+@db.prepared
+def _select_replies_ahead(*, today: date) -> db.Statement:
     regular = aliased(Person)
-    statement = (
+    return (
         select(
             Meeting.id.label("meeting_id"),
             Meeting.day.label("held_on"),
@@ -203,4 +208,3 @@ def replies_ahead(session: Session, today: date) -> list[AheadRow]:
         )
         .order_by(Meeting.held_on, Meeting.id, Reply.id)
     )
-    return db.fetch_all(session, AheadRow, statement)

@@ -122,14 +122,18 @@ def _given() -> ColumnElement[bool]:
 
 def waiting_signatures(session: Session) -> list[WaitingRow]:
     """Return every signature that something frozen waits for, in one statement."""
+    return db.fetch_all(session, WaitingRow, _select_waiting_signatures())
+
+
+@prepared
+def _select_waiting_signatures() -> Statement:
     frozen = or_(MinutesVersion.paragraph_id.is_not(None), Meeting.state == MeetingState.FROZEN)
-    statement = (
+    return (
         of_signers(Meeting.day.label("held_on"), Signer.name, Meeting.body_id, Paragraph.number)
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
         .where(frozen, Attestation.id.is_(None))
         .order_by(Meeting.held_on, Signer.id)
     )
-    return db.fetch_all(session, WaitingRow, statement)
 
 
 def with_signatures() -> Select[MinutesVersion]:

@@ -37,18 +37,23 @@ def unfinished(session: Session, person_id: int | None = None) -> dict[date, dat
 
     With a person, those that he or she is to write as their secretary.
     """
+    statement = _select_unfinished(person_id is not None, person_id=person_id)
+    return {row.day: row.over_on for row in db.fetch_rows(session, statement)}
+
+
+@prepared
+def _select_unfinished(only_own: bool, /, *, person_id: int | None) -> Statement:  # noqa: FBT001 -- its shape
     statement = (
         select(Meeting.day, over_on().label("over_on"))
         .outerjoin(models.Minutes, models.Minutes.meeting_id == Meeting.id)
         .where(Meeting.state.in_(WRITING_STATES))
     )
-    if person_id is not None:
+    if only_own:
         own = select(models.Attendance.meeting_id).where(
             models.Attendance.person_id == person_id, models.Attendance.takes_minutes
         )
         statement = statement.where(Meeting.id.in_(own))
-    rows = session.execute(statement.order_by(Meeting.held_on, Meeting.id))
-    return {row.day: row.over_on for row in rows}
+    return statement.order_by(Meeting.held_on, Meeting.id)
 
 
 def invited_guests(session: Session, meeting_id: int) -> Sequence[Person]:

@@ -6,7 +6,7 @@ from datetime import date
 from typing import Any
 from zlib import crc32
 
-from sqlalchemy import select
+from sqlalchemy import and_, select
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
@@ -17,7 +17,6 @@ from app.finance.budget import queries as budget
 from app.finance.ledger.domain.outlook import Outlook
 from app.finance.ledger.queries import read_outlook
 from app.finance.statements import queries as statements
-from app.finance.statements.domain.checks import OVERTAKEN
 from app.funding.applications.domain import DIRECTION_WORDS, ApplicationKind, InitiativeDirection
 from app.funding.applications.models import Application
 from app.funding.applications.queries import list_answers
@@ -87,8 +86,8 @@ def export(session: Session, name: str, year: int) -> Export:
         lacks += _lacks_of_efforts(outlook)
     else:
         facts = exports.scb_facts(outcome, parties) if outcome else {}
-    faults = statements.closing(session, year, overview=False).faults if outcome else ()
-    lacks += [(one.text, "statements.year") for one in faults if one.key == OVERTAKEN]
+    faults = statements.list_overtaken(session, year) if outcome else ()
+    lacks += [(fault.text, "statements.year") for fault in faults]
     rows, wanted = value_rows(session, name, year), layout(session, name)
     kept = {key: exports.Kept(row.own, row.carried) for key, row in rows.items()}
     return Export(wanted, list(exports.parts(tool, wanted, facts, initiatives, kept)), lacks)
@@ -126,19 +125,23 @@ def _amounts(outlook: Outlook, outcome: BookOutcome | None, activity: Activity) 
 def _initiatives(
     session: Session, outlook: Outlook, outcome: BookOutcome | None
 ) -> Iterator[exports.InitiativeValues]:
-    year, every = outlook.year, reports.every_schedule(session)
-    reported = reports.situation(session, every, year=year, today=clock.today(), least=0)
-    exported = []
-    for found in (one.initiative for one in every):
-        amounts = _amounts(outlook, outcome, activity_of(found))
-        runs = found.starts_on.year <= year <= found.ends_on.year
-        if "outcome" in amounts or (runs and found.state is not InitiativeState.CANCELLED):
-            exported.append((found, amounts))
-    ids = [found.application_id for found, _ in exported]
+    year = outlook.year
+    booked = outlook.ledger.list_activities(year, [Measure.BOOKED]) if outcome else []
+    is_running = and_(
+        Initiative.starts_on <= date(year, 12, 31),
+        Initiative.ends_on >= date(year, 1, 1),
+        Initiative.state != InitiativeState.CANCELLED,
+    )
+    is_booked = Initiative.id.in_([row.initiative_id for row in booked if row.initiative_id])
+    schedules = reports.list_schedules(session, is_running | is_booked)
+    reported = reports.situation(session, schedules, year=year, today=clock.today(), least=0)
+    exported = [schedule.initiative for schedule in schedules]
+    ids = [initiative.application_id for initiative in exported]
     answers = list_answers(session, ids)
     is_esf = Application.kind == ApplicationKind.ESF
     esf_ids = set(session.scalars(select(Application.id).where(Application.id.in_(ids), is_esf)))
-    for found, amounts in exported:
+    for found in exported:
+        amounts = _amounts(outlook, outcome, activity_of(found))
         key = found.application_id
         facts = _described(found, answers[key], is_esf=key in esf_ids)
         facts = facts | _participants(reported, found) | amounts
