@@ -75,7 +75,8 @@ first-migration:
 
 lock: dev  ## Lock requirements/*.in with hashes
 	$(BIN)/uv pip compile $(UPGRADE) --quiet --generate-hashes --universal --python-version 3.11 --no-header --no-emit-index-url --no-emit-find-links requirements/base.in -o requirements/base.txt
-	$(BIN)/uv pip compile $(UPGRADE) --quiet --generate-hashes --universal --python-version 3.11 --no-header --no-emit-index-url --no-emit-find-links --override requirements/overrides.txt --constraint requirements/base.txt requirements/dev.in -o requirements/dev.txt
+	$(BIN)/uv pip compile $(UPGRADE) --quiet --generate-hashes --universal --python-version 3.11 --no-header --no-emit-index-url --no-emit-find-links --constraint requirements/base.txt requirements/s3.in -o requirements/s3.txt
+	$(BIN)/uv pip compile $(UPGRADE) --quiet --generate-hashes --universal --python-version 3.11 --no-header --no-emit-index-url --no-emit-find-links --override requirements/overrides.txt --constraint requirements/base.txt --constraint requirements/s3.txt requirements/dev.in -o requirements/dev.txt
 	$(BIN)/uv pip compile $(UPGRADE) --quiet --generate-hashes --universal --python-version 3.11 --no-header --no-emit-index-url --no-emit-find-links --no-deps requirements/editor.in -o requirements/editor.txt
 
 update: UPGRADE = $(if $(p),$(addprefix --upgrade-package ,$(p)),--upgrade)

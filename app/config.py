@@ -34,6 +34,17 @@ _SMTP_SECURITY = {  # as other programs spell them too
     **dict.fromkeys(("none", "ingen"), "none"),
 }
 _SECURE = "Skriv SMTP_SECURITY=starttls (oftast port 587) eller SMTP_SECURITY=tls (port 465)."
+_S3_FORMATS = {
+    "S3_BUCKET": (
+        r"[A-Za-z0-9][A-Za-z0-9._-]{2,254}",
+        "Skriv bara bucketens namn, utan s3:// och snedstreck: minst tre tecken, utan å, ä och ö.",
+    ),
+    "S3_REGION": (
+        r"[A-Za-z]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?",
+        "Skriv regionens kod, till exempel eu-north-1.",
+    ),
+    "S3_ACCESS_KEY": (r"[!-~]+", "Kopiera nyckelns id på nytt, utan mellanslag."),
+}
 _MICROSOFT = "https://login.microsoftonline.com/{tenant}/oauth2/v2.0/token"
 
 
@@ -66,6 +77,17 @@ class OAuthSettings:
 
 
 @dataclass(frozen=True, slots=True)
+class S3Settings:
+    """The bucket that holds the stored files instead of the disk."""
+
+    url: str
+    bucket: str
+    region: str
+    access_key: str
+    secret_key: str = field(repr=False)
+
+
+@dataclass(frozen=True, slots=True)
 class Settings:
     """Everything that differs between installations; secrets come only from the environment."""
 
@@ -92,6 +114,7 @@ class Settings:
     given: frozenset[str] | None = None  # names of the variables that were set; None without any
     smtp_oauth: OAuthSettings = OAuthSettings()
     metrics_token: str = field(default="", repr=False)  # without one there is no /metrics
+    s3: S3Settings | None = None
 
     @classmethod
     def from_env(cls, env: Mapping[str, str]) -> Settings:
@@ -121,6 +144,7 @@ class Settings:
             given=frozenset(name for name, value in env.items() if value.strip()),
             smtp_oauth=_oauth(env),
             metrics_token=_metrics_token(env),
+            s3=_s3(env, production=production),
         )
 
 
@@ -307,6 +331,46 @@ def _oauth(env: Mapping[str, str]) -> OAuthSettings:
             "skickas från."
         )
     return made
+
+
+def _s3(env: Mapping[str, str], *, production: bool) -> S3Settings | None:
+    values = {
+        name: env.get(name, "").strip()
+        for name in ("S3_URL", "S3_BUCKET", "S3_ACCESS_KEY", "S3_REGION")
+    } | {"S3_SECRET_KEY": _password(env, "S3_SECRET_KEY").strip()}
+    if not any(values.values()):
+        return None
+    values["S3_REGION"] = values["S3_REGION"] or "us-east-1"  # what servers without regions expect
+    if missing := [name for name, value in values.items() if not value]:
+        raise SettingsError(
+            f"Inställningarna för S3 är ofullständiga: {', '.join(missing)} saknas. Ange det som "
+            "saknas, eller ta bort alla S3_-variabler så att filerna sparas på disk."
+        )
+    for name, (pattern, advice) in _S3_FORMATS.items():
+        if not re.fullmatch(pattern, values[name]):
+            raise SettingsError(f"{name} har ett ogiltigt värde. {advice}")
+    return S3Settings(
+        url=_s3_url(values["S3_URL"], production=production),
+        bucket=values["S3_BUCKET"],
+        region=values["S3_REGION"],
+        access_key=values["S3_ACCESS_KEY"],
+        secret_key=values["S3_SECRET_KEY"],
+    )
+
+
+def _s3_url(value: str, *, production: bool) -> str:
+    url = environment.origin(value)
+    if not url or url != environment.address(value) or "_" in url:
+        raise SettingsError(  # without the value, which may hold a key
+            "S3_URL är ingen adress till en S3-server. Skriv https:// och serverns namn, utan "
+            "bucket, sökväg, nyckel och understreck."
+        )
+    if production and url.startswith("http:") and environment.is_public(url):
+        raise SettingsError(
+            f"S3_URL={url} låter andra läsa handlingarna på vägen. Skriv en adress som börjar med "
+            "https://."
+        )
+    return url
 
 
 def _metrics_token(env: Mapping[str, str]) -> str:

@@ -46,6 +46,7 @@ from app.kernel import cli
 from app.kernel.core import clock, errors, money
 from app.kernel.database import db, storage
 from app.kernel.database.db import RetryingFlask
+from app.kernel.database.storage_factory import create_storage
 from app.kernel.http import authz, base_url, health_page, logs, menu, metrics_page, ui, web
 from app.kernel.http.routing import PlainRule
 from app.kernel.ops import startup
@@ -159,7 +160,7 @@ def create_app(settings: Settings | None = None) -> Flask:
         clock.start_from(settings.clock)
     startup.init_app(app, from_environment=from_environment)
     db.init_app(app, settings.database_url)
-    storage.init_app(app, settings.storage_dir)
+    storage.init_app(app, create_storage(settings))
     authz.init_app(app)
     errors.register_messages(money.SENTENCES)
     ui.init_app(app)

@@ -11,7 +11,7 @@ from pathlib import Path
 from urllib.request import Request, urlopen
 
 REQUIREMENTS = Path(__file__).resolve().parents[1] / "requirements"
-LOCKS = ("base.txt", "editor.txt", "dev.txt")  # what production installs comes first
+LOCKS = ("base.txt", "editor.txt", "s3.txt", "dev.txt")  # what production installs comes first
 OSV = "https://api.osv.dev/v1/querybatch"
 _PIN = re.compile(r"^([\w.-]+)(?:\[.*?\])?==([^\s;\\]+)", re.MULTILINE)
 

@@ -2,6 +2,8 @@
 # Installs the programs that the tests drive, when root on Debian or Ubuntu; else says what is missing.
 set -eu
 
+sh "$(dirname "$0")/seaweedfs.sh"
+
 missing=""
 packages=""
 need() { # need PROGRAM PACKAGE WHAT-IS-SKIPPED

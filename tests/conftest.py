@@ -33,7 +33,7 @@ from app.kernel.core.actor import Actor, Role
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.mail.outbox import OutboxMessage
-from tests.support import database, kept, people, postgres, statements, tiers
+from tests.support import database, kept, people, postgres, s3, statements, tiers
 from tests.support.database import TestDatabase
 from tests.support.html_client import HtmlClient, watch_for_uncommitted
 
@@ -74,7 +74,8 @@ def pytest_collection_finish() -> None:
 
 
 def pytest_unconfigure(config: pytest.Config) -> None:
-    """Stop the PostgreSQL cluster, if any test started it."""
+    """Stop the S3 server and the PostgreSQL cluster, if any test started them."""
+    s3.stop_server()
     postgres.clear_run_directory()
 
 

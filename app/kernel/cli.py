@@ -18,6 +18,7 @@ from app.config import Settings, SettingsError, data_home, make_private
 from app.kernel.core import clock
 from app.kernel.core.settings import settings
 from app.kernel.database import audit_chain, db
+from app.kernel.database.storage import get_storage
 from app.kernel.health import checks, conditions, heartbeat
 from app.kernel.health.conditions import CheckResult, HealthState
 from app.kernel.http.ui import date_and_time
@@ -149,7 +150,7 @@ def backup_command(target: Path | None, allow_missing: bool) -> None:  # noqa: F
     if unset := _list_unset_variables(settings()):
         click.echo(
             f"VARNING: {' och '.join(unset)} saknas i miljön. Det som kopieras är databasen "
-            f"{db.engine().url!r} och filerna i {storage_dir}.",
+            f"{db.engine().url!r} och filerna i {get_storage().location}.",
             err=True,
         )
     with translate_errors(
@@ -174,7 +175,8 @@ def _list_unset_variables(config: Settings) -> list[str]:
     """
     if config.given is None or "KLUBBA_HOME" in config.given:
         return []
-    return [name for name in ("DATABASE_URL", "KLUBBA_FILES") if name not in config.given]
+    names = ("DATABASE_URL", get_storage().setting)
+    return [name for name in names if name not in config.given]
 
 
 def _nearest_existing_parent(path: Path) -> Path:
@@ -193,7 +195,7 @@ def _describe_backup(manifest: backup.Manifest) -> str:
 @click.argument("source", type=click.Path(path_type=Path, exists=True, file_okay=False))
 @click.option("--verify", is_flag=True, help="Verify log, files, signatures and secret afterwards.")
 def restore_command(source: Path, verify: bool) -> None:  # noqa: FBT001 -- click gives it so
-    """Put the backup SOURCE back, into an empty database and an empty directory of files.
+    """Put the backup SOURCE back, into an empty database and an empty directory or bucket.
 
     A backup of an older version is upgraded; one of SQLite can be put back in PostgreSQL.
     """

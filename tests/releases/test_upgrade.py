@@ -131,7 +131,7 @@ def test_the_rollback_of_the_guide_gives_back_the_original(
 
     assert dump(database) == original
     names = backup.read_manifest(release_1 / "backup-sqlite").files
-    assert [name for name in names if not storage.is_intact(storage.path_for(files, name))] == []
+    assert [name for name in names if not storage.DiskStorage(files).is_intact(name)] == []
     (set_aside,) = database.parent.glob("*.rolled-back-*/klubba.sqlite3")
     assert scalar(set_aside, "SELECT name FROM association") == "Efter uppgraderingen"
 

@@ -65,14 +65,18 @@ def url(database: str) -> str:
     return f"postgresql+psycopg://postgres@127.0.0.1:{number}/{database}"
 
 
+def owns_run_directory() -> bool:
+    owner = Path(os.environ.get(RUN_DIRECTORY, "/nonexistent")) / "owner"
+    return owner.exists() and owner.read_text() == str(os.getpid())
+
+
 def clear_run_directory() -> None:
     """Stop the cluster and remove the directory (only the process that made it does so)."""
-    folder = Path(os.environ.get(RUN_DIRECTORY, "/nonexistent"))
-    owner = folder / "owner"
-    if not owner.exists() or owner.read_text() != str(os.getpid()):
+    if not owns_run_directory():
         return
+    folder = Path(os.environ[RUN_DIRECTORY])
     if (folder / "port").exists():
-        _as_postgres(program("pg_ctl"), "-D", str(folder / "cluster"), "-m", "immediate", "stop")
+        run_as_postgres(program("pg_ctl"), "-D", str(folder / "cluster"), "-m", "immediate", "stop")
     shutil.rmtree(folder, ignore_errors=True)
     del os.environ[RUN_DIRECTORY]
 
@@ -82,7 +86,7 @@ def _start(folder: Path) -> int:
     cluster.mkdir()
     if os.geteuid() == 0:
         shutil.chown(cluster, "postgres", "postgres")
-    _as_postgres(
+    run_as_postgres(
         program("initdb"), "-D", str(cluster), "-U", "postgres", "-A", "trust",
         "-E", "UTF8", "--locale=C.UTF-8", "--no-sync",
     )  # fmt: skip
@@ -95,14 +99,14 @@ def _start(folder: Path) -> int:
         "-c autovacuum=off -c shared_buffers=64MB -c jit=off -c timezone=UTC"
     )
     log = cluster / "server.log"
-    _as_postgres(
+    run_as_postgres(
         program("pg_ctl"), "-D", str(cluster), "-l", str(log), "-w", "-t", "60", "-o", options,
         "start",
     )  # fmt: skip
     return port
 
 
-def _as_postgres(*command: str | None) -> None:
+def run_as_postgres(*command: str | None) -> None:
     # PostgreSQL refuses to run as root.
     prefix = ["runuser", "-u", "postgres", "--"] if os.geteuid() == 0 else []
     arguments = [*prefix, *(part for part in command if part)]

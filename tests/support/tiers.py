@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support import browser, postgres
+from tests.support import browser, postgres, s3
 
 PROGRAMS = {  # by marker; any one of the programs will do
     "browser": browser.LIGHT,
@@ -20,6 +20,7 @@ PROGRAMS = {  # by marker; any one of the programs will do
     "nginx": ("nginx",),
     "poppler": ("pdftotext", "pdftoppm", "pdfsig"),
     "postgres": ("initdb", "pg_ctl", "pg_dump", "pg_restore", "psql"),
+    "s3": ("weed",),
     "tesseract": ("tesseract",),
     "systemd": ("systemd-analyze",),
 }
@@ -81,6 +82,8 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 def _is_installed(marker: str) -> bool:
     if marker == "postgres":
         return postgres.available()
+    if marker == "s3":
+        return s3.find_program() is not None
     return any(map(shutil.which, PROGRAMS[marker]))
 
 

@@ -37,6 +37,10 @@ class SealCheck:
 
 SENTENCES = {
     "sealing.not_failed": "PDF:en görs redan eller är klar.",
+    "sealing.other_authority": (
+        "Den här servern saknar nyckeln som förbundets sigill görs med. Be den som sköter servern "
+        "kopiera mappen seal från den server som skapade sigillet."
+    ),
     "sealing.no_key": (
         "Dokumentet kan inte förseglas, eftersom förbundets nyckel inte är inställd på servern. "
         "Be den som sköter servern ange KLUBBA_SEAL_KEY."

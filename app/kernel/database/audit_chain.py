@@ -30,6 +30,7 @@ from app.kernel.database.append_only import ERASABLE_COLUMNS, REDACTED, SEALED_T
 from app.kernel.database.db import Base
 from app.kernel.database.encryption import EmailBody
 from app.kernel.database.erasure_log import ErasedRow
+from app.kernel.database.storage import StorageUnavailableError
 from app.kernel.text.swedish import format_datetime, pluralize
 
 
@@ -295,6 +296,8 @@ def _run_package_verifications(session: Session) -> Iterator[Verification]:
         try:
             with session.begin_nested():
                 verified = list(subscriber(session))
+        except StorageUnavailableError:
+            raise  # an outage is no finding
         except Exception as error:  # tampered data may raise anything
             place = subscriber.__module__.removeprefix("app.")
             log.warning("%s gick inte att kontrollera.", place, exc_info=error)
@@ -462,7 +465,9 @@ def run_nightly_check() -> None:
     for finding in report.findings:
         log.error("Kontrollen av loggen: %s: %s", finding.place, finding.sentence)
     with db.new_transaction() as session:
-        save_report(session, report)
+        # Another worker may have checked at the same time.
+        if db.try_lock(session, "nightly check") and _is_check_due(get_last_check(session)):
+            save_report(session, report)
 
 
 def _is_check_due(previous_check: AuditCheck | None) -> bool:

@@ -7,6 +7,7 @@ version the same order with a lock, and runs any other request again if it loses
 
 from __future__ import annotations
 
+import zlib
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
 from datetime import UTC, date, datetime
@@ -478,6 +479,21 @@ def _lock_for_versioned_form() -> None:
     if request.url_rule and any(name.endswith("version") for name in request.form):
         session().execute(select(sa.func.pg_advisory_xact_lock(_VERSIONED_FORM_LOCK)))
         session().expire_all()  # the user was loaded before the lock
+
+
+def lock_key(name: str) -> int:
+    """Return the number of the PostgreSQL advisory lock with this name."""
+    return zlib.crc32(name.encode())
+
+
+def try_lock(session: Session, name: str) -> bool:
+    """Take a named lock until the transaction ends; False if another process or node has it.
+
+    On SQLite a writing transaction already excludes all others.
+    """
+    if session.get_bind().dialect.name != "postgresql":
+        return True
+    return bool(session.scalar(select(sa.func.pg_try_advisory_xact_lock(lock_key(name)))))
 
 
 def _is_retryable(error: StaleDataError | DBAPIError) -> bool:

@@ -1,4 +1,4 @@
-"""Explain database and disk outages to users and to operators.
+"""Explain database, disk and S3 outages to users and to operators.
 
 ``storage`` classifies disk errors. This module adds database errors and the messages.
 """
@@ -55,6 +55,7 @@ WRONG_ENCODING = Outage(
     "Gör en ny databas med createdb --encoding UTF8 --template template0, och ange den i "
     "DATABASE_URL.",
 )
+STORAGE_MESSAGE = "Fillagringen går inte att använda just nu."
 _DISK_FULL_MESSAGE = "Det finns ingen plats kvar att spara på."
 _DISK_ERROR_MESSAGE = "Klubba kan inte spara på sin disk."
 
@@ -108,6 +109,8 @@ def diagnose_error(error: BaseException, settings: Settings | None) -> Outage | 
     """Return the outage behind an error, or None if the error is a bug."""
     if isinstance(error, PoolTimeoutError):
         return DATABASE_LOCKED
+    if isinstance(error, storage.StorageUnavailableError):
+        return Outage(STORAGE_MESSAGE, error.reason, error.advice)
     problem = storage.diagnose_error(error, *_sqlite_paths(settings))
     if problem is None:
         return diagnose_database_error(error) if isinstance(error, DBAPIError) else None

@@ -1,6 +1,6 @@
 """Content-addressed file storage, durable writes, disk errors and temporary directories.
 
-A file is stored under its SHA-256 and is on disk before any row refers to it.
+A file is stored under its SHA-256 and is durable before any row refers to it.
 
 A process holds a lock on its temporary directory, which the OS releases when the process ends.
 The next process removes unlocked directories and kills the programs still running in them.
@@ -11,13 +11,15 @@ import fcntl
 import hashlib
 import logging
 import os
+import re
 import shutil
 import signal
 import sqlite3
 import tempfile
 import time
+from abc import ABC, abstractmethod
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import contextmanager, suppress
 from enum import Enum
 from io import BytesIO
 from pathlib import Path
@@ -28,6 +30,7 @@ from flask import Flask, current_app
 # What network shares (CIFS) and USB sticks (FAT) return for operations they do not support.
 _UNSUPPORTED_ERRNOS = {errno.EINVAL, errno.ENOTSUP, errno.EPERM, errno.EACCES, errno.ENOSYS}
 _GROUP_WRITABLE = 0o020
+_SHA256 = re.compile(r"[0-9a-f]{64}")
 _MIN_FREE_SPACE = 1 << 20  # bytes: with less, SQLite cannot even create its journal
 
 
@@ -192,12 +195,26 @@ FILE_REFERENCE = "names_files"
 It holds a SHA-256 or a JSON list of {"sha256", "filename"}. A complete backup has all of them."""
 
 
-class Storage:
-    """Immutable files in a directory, named by their SHA-256 and written atomically."""
+class StorageUnavailableError(Exception):
+    """The bucket cannot be used now, which says nothing about the file.
 
-    def __init__(self, root: Path) -> None:
-        self._root = root
-        self._synced: set[Path] = set()  # subdirectories whose entries in the root are on disk
+    It is no OSError, so that code which gives up on a lost file never takes an outage for one.
+    """
+
+    def __init__(self, reason: str, advice: str, detail: str) -> None:
+        super().__init__(detail)
+        self.reason, self.advice = reason, advice
+
+
+class Storage(ABC):
+    """Immutable files named by their SHA-256, and notes that processes leave for each other.
+
+    A note is a small file with a name of its own, which may change and is not backed up. What is
+    missing raises FileNotFoundError. Any call may raise StorageUnavailableError.
+    """
+
+    location: str  # for messages to the operator
+    setting: str  # the variable that names the location
 
     def put(self, content: bytes) -> str:
         """Store the bytes durably and return their SHA-256 in hex. Idempotent."""
@@ -206,65 +223,136 @@ class Storage:
     def put_file(self, file: BinaryIO) -> str:
         """Like ``put``, but stream from an open file. Replaces a corrupt stored copy."""
         sha256 = hash_file(file)
-        path = path_for(self._root, sha256)
-        make_directory(path.parent)
-        if not is_intact(path):
-            write_file(path, file)
-        # Sync even if the file existed: a concurrent writer may not have synced it yet.
-        fsync_directory(path.parent)
-        if path.parent not in self._synced:
-            fsync_directory(self._root)
-            self._synced.add(path.parent)
+        if not self.is_intact(sha256):
+            self.write_unverified(sha256, file)
+        self.sync([sha256])  # even if it existed: a concurrent writer may not have synced it yet
         return sha256
 
     def get(self, sha256: str) -> bytes:
         """Return the bytes. Raises FileNotFoundError, or ValueError if the hash does not match."""
-        content = path_for(self._root, sha256).read_bytes()
+        with self.open_unverified(sha256) as file:
+            content = file.read()
         if hashlib.sha256(content).hexdigest() != sha256:
             raise ValueError(f"the stored file {sha256} has been changed")
         return content
 
     def open(self, sha256: str) -> BinaryIO:
         """Open the file, verified as in ``get``. The caller closes it."""
-        file = path_for(self._root, sha256).open("rb")
+        file = self.open_unverified(sha256)
         if hash_file(file) != sha256:
             file.close()
             raise ValueError(f"the stored file {sha256} has been changed")
         return file
 
+    def is_intact(self, sha256: str) -> bool:
+        """Check that a file exists and that its SHA-256 matches its name."""
+        try:
+            self.open(sha256).close()
+        except (FileNotFoundError, ValueError):
+            return False
+        return True
+
+    def probe(self) -> str:
+        """Try what the check of the disks does not cover, and return a remark or ""."""
+        return ""
+
+    @abstractmethod
+    def list_names(self) -> list[str]:
+        """Return the SHA-256 of every file, sorted."""
+
+    @abstractmethod
+    def open_unverified(self, sha256: str) -> BinaryIO:
+        """Open a file as it is: a backup keeps damaged ones too."""
+
+    @abstractmethod
+    def write_unverified(self, sha256: str, file: BinaryIO) -> None:
+        """Write a file atomically under this name. It is durable after ``sync``."""
+
+    @abstractmethod
+    def sync(self, names: Iterable[str]) -> None: ...
+
+    @abstractmethod
     def remove(self, sha256: str) -> None:
         """Remove a file durably, if it exists. Only for bytes that no row refers to."""
+
+    @abstractmethod
+    def read_note(self, name: str) -> bytes: ...
+
+    @abstractmethod
+    def write_note(self, name: str, content: bytes, *, durable: bool = True) -> None: ...
+
+    @abstractmethod
+    def remove_note(self, name: str) -> None: ...
+
+    @abstractmethod
+    def list_notes(self, prefix: str) -> list[str]: ...
+
+
+class DiskStorage(Storage):
+    """Files in subdirectories of a directory, and notes at its top."""
+
+    def __init__(self, root: Path) -> None:
+        self._root = root
+        self._synced: set[Path] = set()  # subdirectories whose entries in the root are on disk
+        self.location = str(root)
+        self.setting = "KLUBBA_FILES"
+
+    def list_names(self) -> list[str]:
+        """Raises PermissionError for a closed folder, which to ``glob`` would just look empty."""
+        folders = (path for path in _list_directory(self._root) if path.match("??"))
+        paths = (path for folder in folders for path in _list_directory(folder))
+        return sorted(path.name for path in paths if is_sha256(path.name))
+
+    def open_unverified(self, sha256: str) -> BinaryIO:
+        return path_for(self._root, sha256).open("rb")
+
+    def write_unverified(self, sha256: str, file: BinaryIO) -> None:
+        path = path_for(self._root, sha256)
+        make_directory(path.parent)
+        write_file(path, file)
+
+    def sync(self, names: Iterable[str]) -> None:
+        folders = {path_for(self._root, name).parent for name in names}
+        for folder in folders:
+            fsync_directory(folder)
+        if not folders <= self._synced:
+            fsync_directory(self._root)
+            self._synced |= folders
+
+    def remove(self, sha256: str) -> None:
         path = path_for(self._root, sha256)
         with suppress(FileNotFoundError):
             path.unlink()
             fsync_directory(path.parent)
 
+    def read_note(self, name: str) -> bytes:
+        return (self._root / name).read_bytes()
 
-@contextmanager
-def hold_files(root: Path) -> Iterator[None]:
-    """Keep stored files from being removed, for as long as a backup needs them."""
-    with _lock_directory(root, fcntl.LOCK_SH):
-        yield
+    def write_note(self, name: str, content: bytes, *, durable: bool = True) -> None:
+        make_directory(self._root)
+        if durable:
+            write_file(self._root / name, content)
+        else:
+            (self._root / name).write_bytes(content)
+
+    def remove_note(self, name: str) -> None:
+        (self._root / name).unlink(missing_ok=True)
+
+    def list_notes(self, prefix: str) -> list[str]:
+        return sorted(path.name for path in self._root.glob(f"{prefix}*"))
 
 
-@contextmanager
-def exclude_backups(root: Path) -> Iterator[bool]:
-    """Keep backups waiting while files are removed. Yields False if one is running."""
-    with _lock_directory(root, fcntl.LOCK_EX | fcntl.LOCK_NB) as is_free:
-        yield is_free
+def _list_directory(folder: Path) -> list[Path]:
+    try:
+        return list(folder.iterdir())
+    except PermissionError:
+        raise
+    except OSError:  # its files count as missing
+        return []
 
 
-@contextmanager
-def _lock_directory(directory: Path, operation: int) -> Iterator[bool]:
-    with ExitStack() as stack:
-        is_free = True
-        try:
-            descriptor = os.open(directory, os.O_RDONLY)
-            stack.callback(os.close, descriptor)
-            fcntl.flock(descriptor, operation)
-        except OSError as error:  # a missing directory, or a disk without locks, stops nothing
-            is_free = not isinstance(error, BlockingIOError)
-        yield is_free
+def is_sha256(name: str) -> bool:
+    return _SHA256.fullmatch(name) is not None
 
 
 def path_for(root: Path, sha256: str) -> Path:
@@ -281,17 +369,8 @@ def hash_file(file: BinaryIO) -> str:
     return digest.hexdigest()
 
 
-def is_intact(path: Path) -> bool:
-    """Check that a stored file exists and that its SHA-256 matches its name."""
-    try:
-        with path.open("rb") as file:
-            return hash_file(file) == path.name
-    except FileNotFoundError:
-        return False
-
-
-def init_app(app: Flask, root: Path) -> None:
-    app.extensions["storage"] = Storage(root)
+def init_app(app: Flask, storage: Storage) -> None:
+    app.extensions["storage"] = storage
 
 
 def get_storage() -> Storage:

@@ -77,16 +77,22 @@ _FILE_VERSION = table("file_version", column("sha256"), column("filename"), colu
 @conditions.component(FILES)
 def check_files() -> Iterator[CheckResult]:
     """Check that every file the database refers to exists in storage."""
-    folder = settings().storage_dir
-    if unreadable := _find_unreadable_folder(folder):
-        message = f"Programmet får inte läsa i {unreadable}."
-        yield CheckResult(FILES, HealthState.STOPPED, message, storage.DiskProblem.CLOSED.advice)
-        return
+    # The rows first: a file is stored before its row, so one that is added meanwhile is not missed.
     with read_only_session() as session:
         rows = session.execute(
             select(_FILE_VERSION.c.sha256, _FILE_VERSION.c.filename).order_by(_FILE_VERSION.c.id)
         ).all()
-    stored = {path.name for path in folder.glob("??/*")}
+    files = storage.get_storage()
+    try:
+        stored, remark = set(files.list_names()), files.probe()
+    except PermissionError as error:
+        message = f"Programmet får inte läsa i {error.filename}."
+        yield CheckResult(FILES, HealthState.STOPPED, message, storage.DiskProblem.CLOSED.advice)
+        return
+    except storage.StorageUnavailableError as error:
+        message = f"{error.reason} ({files.location}: {outages.first_line(error)})"
+        yield CheckResult(FILES, HealthState.STOPPED, message, error.advice)
+        return
     filenames = {row.sha256: row.filename for row in rows}
     missing = [filename for sha256, filename in filenames.items() if sha256 not in stored]
     if missing:
@@ -96,32 +102,19 @@ def check_files() -> Iterator[CheckResult]:
             if len(missing) > _MAX_LISTED_FILES
             else ""
         )
-        message = f"{len(missing)} av {len(filenames)} filer saknas i {folder}: "
-        advice = "Är mappen fel? Rätta KLUBBA_FILES. Annars: hämta filerna ur säkerhetskopian."
+        message = f"{len(missing)} av {len(filenames)} filer saknas i {files.location}: "
+        advice = (
+            f"Är {'bucketen' if settings().s3 else 'mappen'} fel? Rätta {files.setting}. "
+            "Annars: hämta filerna ur säkerhetskopian."
+        )
         yield CheckResult(FILES, HealthState.STOPPED, f"{message}{examples}{more}.", advice)
     else:
         message = (
-            f"Alla {len(filenames)} filer finns i {folder}." if filenames else "Inga filer ännu."
+            f"Alla {len(filenames)} filer finns i {files.location}."
+            if filenames
+            else "Inga filer ännu."
         )
-        yield CheckResult(FILES, HealthState.OK, message)
-
-
-def _find_unreadable_folder(folder: Path) -> Path | None:
-    """The first storage folder that this OS user may not read, if any."""
-    return (
-        folder if _is_unreadable(folder) else next(filter(_is_unreadable, folder.glob("??")), None)
-    )
-
-
-def _is_unreadable(folder: Path) -> bool:
-    """Whether listing the folder is denied. To ``glob``, such a folder just looks empty."""
-    try:
-        any(folder.iterdir())
-    except PermissionError:
-        return True
-    except OSError:  # its files are reported as missing instead
-        return False
-    return False
+        yield CheckResult(FILES, HealthState.OK, message, remark)
 
 
 @conditions.component(DISK)

@@ -149,6 +149,9 @@ class JobQueue(LeaseQueue[R]):
             raise
         except ServiceUnavailableError as error:
             self._postpone(lease, errors.format_error(error), self.blocked_by(error))
+        except storage.StorageUnavailableError as error:
+            log.warning("%s väntar. %s", name, outages.explain_error(error, None))
+            self._postpone(lease, f"{error.reason} {error.advice}", true())
         except RetryableError as error:
             self._retry_or_fail(lease, errors.format_error(error))
         except DomainError as error:

@@ -80,7 +80,9 @@ def _run_periodic_tasks() -> None:
 
 def _run_in_transaction(subscriber: Callable[[Session], None]) -> None:
     with db.new_transaction() as session:
-        subscriber(session)
+        # Two workers would both find the same reminder due, and both queue it.
+        if db.try_lock(session, f"{subscriber.__module__}.{subscriber.__qualname__}"):
+            subscriber(session)
 
 
 def _run_logging_errors(work: Callable[[], None]) -> None:

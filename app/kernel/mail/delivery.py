@@ -2,14 +2,15 @@
 
 import logging
 import time
+from datetime import timedelta
 
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
 
 from app.config import Settings
 from app.kernel.core import clock
-from app.kernel.database import db
-from app.kernel.database.storage import get_storage
+from app.kernel.database import db, outages
+from app.kernel.database.storage import StorageUnavailableError, get_storage
 from app.kernel.mail import outbox
 from app.kernel.mail.message import Mailer, build_message
 from app.kernel.mail.outbox import OutboxMessage
@@ -19,6 +20,7 @@ from app.kernel.mail.statuses import OUTAGE_PREFIX, UNCERTAIN_NOTE
 log = logging.getLogger(__name__)
 
 _COMMIT_RETRY_DELAYS = (0.1, 1, 5, 15, 60, 120, 300, 600)  # seconds; total < the lease
+_STORAGE_RETRY_DELAY = timedelta(minutes=1)
 
 
 def deliver_next(settings: Settings, mailer: Mailer) -> bool:
@@ -65,6 +67,10 @@ def _send(session: Session, settings: Settings, mailer: Mailer, message: OutboxM
             mailer.close()
             _postpone_all(session, halted)
         return halted.only_this_message
+    except StorageUnavailableError as error:
+        log.warning("Brevet %s väntar. %s", message.message_id, outages.explain_error(error, None))
+        with db.committing(session):
+            outbox.release(message, outages.STORAGE_MESSAGE, retry_after=_STORAGE_RETRY_DELAY)
     except RefusedError as error:
         return _record_failure(session, message, str(error), final=True)
     except UncertainError as error:
@@ -76,7 +82,8 @@ def _send(session: Session, settings: Settings, mailer: Mailer, message: OutboxM
         return _record_failure(session, message, str(error))
     except (OSError, ValueError) as error:
         return _record_failure(session, message, f"Brevet gick inte att sätta ihop: {error}")
-    _record_sent(session, message, saved_as_file=mailer.saves_to_file)
+    else:
+        _record_sent(session, message, saved_as_file=mailer.saves_to_file)
     return True
 
 

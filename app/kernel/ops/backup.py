@@ -1,7 +1,7 @@
 """Take a consistent backup of the database and files while users write, and restore one.
 
 The database is snapshotted first and the files are copied afterwards. Files are immutable and
-are on disk before any row refers to them, so every row in the snapshot finds its file. The
+are stored before any row refers to them, so every row in the snapshot finds its file. The
 backup is built under a temporary name and renamed when it is complete.
 """
 
@@ -27,18 +27,13 @@ from app.kernel.core.settings import settings
 from app.kernel.database import storage
 from app.kernel.database.db import Base, make_engine, sqlite_path
 from app.kernel.database.erasure_log import PendingCleanup
+from app.kernel.database.storage import DiskStorage, Storage, StorageUnavailableError, get_storage
 from app.kernel.health.conditions import CheckResult, HealthState
-from app.kernel.ops import backup_convert, backup_database, schema
+from app.kernel.ops import backup_convert, backup_database, file_lock, schema
 from app.kernel.ops.backup_database import BackupError
 from app.kernel.text.swedish import format_datetime
 
 FILES_DIR = "files"
-_SHA256_LENGTH = 64  # in hex
-
-
-def list_stored_files(folder: Path) -> list[Path]:
-    """List the files in a storage directory, except those still being written."""
-    return sorted(path for path in folder.glob("??/*") if len(path.name) == _SHA256_LENGTH)
 
 
 def find_referenced_files(connection: Connection) -> dict[str, str]:
@@ -81,20 +76,21 @@ def _read_file_references(
             yield sha256, ""
 
 
-def copy_stored_files(source: Path, target: Path, names: list[str]) -> Iterator[tuple[str, bool]]:
-    """Copy files between storage directories, yielding each name and whether the copy is intact.
+def copy_stored_files(source: Storage, target: Storage, names: list[str]) -> list[str]:
+    """Copy files as they are, and return the names of those whose copies are damaged.
 
     Intact files already in the target are skipped, so an interrupted copy can resume.
     """
+    damaged = []
     for name in names:
-        destination = storage.path_for(target, name)
-        if not (destination.exists() and storage.is_intact(destination)):
-            storage.make_directory(destination.parent)
-            with storage.path_for(source, name).open("rb") as file:
-                storage.write_file(destination, file)
-        yield name, storage.is_intact(destination)
-    for folder in {storage.path_for(target, name).parent for name in names}:
-        storage.fsync_directory(folder)
+        if target.is_intact(name):
+            continue
+        with source.open_unverified(name) as file:
+            target.write_unverified(name, file)
+        if not target.is_intact(name):
+            damaged.append(name)
+    target.sync(names)
+    return damaged
 
 
 def copy_matching_files(source: Path, target: Path, pattern: str) -> None:
@@ -140,7 +136,7 @@ MANIFEST = "manifest.json"
 KEYS_DIR, TEMPLATES_DIR = "seal", "docs_templates"
 EXTRA_FILE_PATTERNS = {KEYS_DIR: "*.pem", TEMPLATES_DIR: "*.docx"}
 FORMAT_VERSION = 1
-LAST_BACKUP_FILE = "last-backup.json"  # in the storage directory: the time and target
+LAST_BACKUP_NOTE = "last-backup.json"  # the time and target
 _STAGING_MARKER = "-ofardig-"
 _GRACE_PERIOD = 60  # seconds
 _MAX_MISSING_LISTED = 20
@@ -167,6 +163,8 @@ def create_backup(
 ) -> Manifest:
     """Create a backup in the new directory ``target`` and return its manifest.
 
+    The files come from the application's storage. The seal's keys lie beside ``storage_dir``.
+
     Raises:
         BackupError: if the target exists, a file that a row refers to is missing (unless
             ``allow_missing``), or a required program is not installed.
@@ -175,11 +173,11 @@ def create_backup(
         raise BackupError(f"{target} finns redan. Ange en plats som inte finns.")
     backup_database.ensure_exists(engine)
     storage.make_directory(target.absolute().parent)
-    with storage.hold_files(storage_dir), _staging_directory(target.absolute()) as folder:
+    with file_lock.hold_files(engine, storage_dir), _staging_directory(target.absolute()) as folder:
         manifest = _write_backup(engine, storage_dir, folder, allow_missing=allow_missing)
         storage.fsync_directory(folder)
     storage.fsync_directory(target.absolute().parent)
-    _record_last_backup(storage_dir, manifest, target.absolute())
+    _record_last_backup(manifest, target.absolute())
     return manifest
 
 
@@ -227,14 +225,14 @@ def _write_backup(
         revision = schema.current_revision(connection)
         filenames = find_referenced_files(connection)
         erased = _find_released_files(connection).difference(filenames)
-    stored_names = [path.name for path in list_stored_files(storage_dir) if path.name not in erased]
+    stored_names = [name for name in get_storage().list_names() if name not in erased]
     missing = sorted(set(filenames).difference(stored_names))
     if missing and not allow_missing:
         raise BackupError(
-            _format_missing_files(storage_dir, [(sha256, filenames[sha256]) for sha256 in missing])
+            _format_missing_files([(sha256, filenames[sha256]) for sha256 in missing])
         )
     storage.make_directory(folder / FILES_DIR)
-    copied = dict(copy_stored_files(storage_dir, folder / FILES_DIR, stored_names))
+    damaged = copy_stored_files(get_storage(), DiskStorage(folder / FILES_DIR), stored_names)
     for kind, directory in _extra_directories(storage_dir):
         copy_matching_files(directory, folder / kind, EXTRA_FILE_PATTERNS[kind])
     storage.restrict_permissions(folder / database_name)
@@ -245,8 +243,8 @@ def _write_backup(
         sha256=_digest(folder / database_name, flush=True),
         rows=row_counts,
         seal=seal,
-        files=sorted(copied),
-        damaged=sorted(file for file, is_intact in copied.items() if not is_intact),
+        files=stored_names,
+        damaged=damaged,
         missing=missing,
         schema=revision,
     )
@@ -266,7 +264,8 @@ def _extra_directories(storage_dir: Path) -> list[tuple[str, Path]]:
     return [(KEYS_DIR, storage_dir.parent / KEYS_DIR), (TEMPLATES_DIR, data_home() / TEMPLATES_DIR)]
 
 
-def _format_missing_files(storage_dir: Path, files: list[tuple[str, str]]) -> str:
+def _format_missing_files(files: list[tuple[str, str]]) -> str:
+    setting = get_storage().setting
     lines = [
         f"  {filename or 'PDF-kopia'} ({sha256})"
         for sha256, filename in files[:_MAX_MISSING_LISTED]
@@ -275,9 +274,9 @@ def _format_missing_files(storage_dir: Path, files: list[tuple[str, str]]) -> st
         lines.append(f"  och {omitted} till")
     return "\n".join(
         [
-            f"{len(files)} filer som databasen nämner finns inte i {storage_dir}:",
+            f"{len(files)} filer som databasen nämner finns inte i {get_storage().location}:",
             *lines,
-            "Är KLUBBA_FILES rätt? Är filerna förlorade: hämta dem ur en äldre säkerhetskopia.",
+            f"Är {setting} rätt? Är filerna förlorade: hämta dem ur en äldre säkerhetskopia.",
             "Kopian kan tas utan dem med --allow-missing.",
         ]
     )
@@ -289,16 +288,15 @@ def _seal(connection: Connection) -> str:
     return connection.scalar(newest) or ""
 
 
-def _record_last_backup(storage_dir: Path, manifest: Manifest, target: Path) -> None:
-    """Record the backup in the storage directory, for the health check."""
+def _record_last_backup(manifest: Manifest, target: Path) -> None:
+    """Leave a note of the backup in the storage, for the health check."""
     summary = {
         "taken_at": manifest.taken_at,
         "target": str(target),
         "missing": len(manifest.missing),
     }
-    with suppress(OSError):  # the backup itself has succeeded
-        storage.make_directory(storage_dir)
-        storage.write_file(storage_dir / LAST_BACKUP_FILE, json.dumps(summary).encode())
+    with suppress(OSError, StorageUnavailableError):  # the backup itself has succeeded
+        get_storage().write_note(LAST_BACKUP_NOTE, json.dumps(summary).encode())
 
 
 def read_manifest(source: Path) -> Manifest:
@@ -344,11 +342,11 @@ def restore(engine: Engine, storage_dir: Path, source: Path) -> Manifest:
         BackupError: if the installation is not empty, or the backup is damaged.
     """
     manifest = read_manifest(source)
-    existing = {path.name for path in list_stored_files(storage_dir)}
-    if unrelated := existing.difference(manifest.files):
+    files = get_storage()
+    if unrelated := set(files.list_names()).difference(manifest.files):
         raise BackupError(
-            f"Det finns redan filer i {storage_dir}, {len(unrelated)} som inte hör till kopian. "
-            "Ange en tom mapp."
+            f"Det finns redan filer i {files.location}, {len(unrelated)} som inte hör till "
+            f"kopian. Ange en tom {'bucket' if settings().s3 else 'mapp'}."
         )
     backup_database.ensure_empty(engine)
     if manifest.database == backup_database.DUMP_FILENAME and engine.dialect.name == "sqlite":
@@ -358,8 +356,9 @@ def restore(engine: Engine, storage_dir: Path, source: Path) -> Manifest:
         )
     if problems := find_damage(source, manifest):
         raise BackupError("\n".join(problems))
-    for _ in copy_stored_files(source / FILES_DIR, storage_dir, manifest.files):
-        pass
+    damaged = copy_stored_files(DiskStorage(source / FILES_DIR), files, manifest.files)
+    if changed := sorted(set(damaged).difference(manifest.damaged)):
+        raise BackupError(f"Filen {changed[0]} blev skadad när den sparades i {files.location}.")
     for kind, directory in _extra_directories(storage_dir):
         copy_matching_files(source / kind, directory, EXTRA_FILE_PATTERNS[kind])
     try:
@@ -428,7 +427,7 @@ _ADVICE = "Låt datorn ta en varje natt, till en annan disk (docs/backup.md)."
 
 
 def read_last_backup() -> Any:
-    return json.loads((settings().storage_dir / LAST_BACKUP_FILE).read_text("utf-8"))
+    return json.loads(get_storage().read_note(LAST_BACKUP_NOTE))
 
 
 def check_last_backup() -> Iterator[CheckResult]:
@@ -439,6 +438,10 @@ def check_last_backup() -> Iterator[CheckResult]:
     except FileNotFoundError:
         state = HealthState.WARNING if settings().production else HealthState.OK
         yield CheckResult(CHECK_NAME, state, f"Ingen har tagits med {COMMAND} backup.", _ADVICE)
+        return
+    except StorageUnavailableError as error:
+        sentence = f"Det går inte att se när den togs. {error.reason}"
+        yield CheckResult(CHECK_NAME, HealthState.WARNING, sentence, error.advice)
         return
     except OSError as error:
         problem = storage.diagnose_error(error) or storage.DiskProblem.BROKEN

@@ -33,6 +33,8 @@ def translate_errors(prefix: str, *paths: Path) -> Iterator[None]:
     """
     try:
         yield
+    except storage.StorageUnavailableError as error:
+        raise BackupError(f"{prefix}. {outages.explain_error(error, None)}") from error
     except (OSError, sqlite3.Error, DBAPIError, subprocess.TimeoutExpired) as error:
         filename = getattr(error, "filename", None)
         where = f" ({filename})" if filename else ""

@@ -6,6 +6,7 @@ from sqlalchemy.orm import Session
 from app.kernel.core.settings import settings
 from app.kernel.database import db, storage
 from app.kernel.database.erasure_log import PendingCleanup
+from app.kernel.ops import file_lock
 from app.kernel.ops.backup import find_referenced_files
 
 _WAIT_FOR_READERS_MS = 200  # writers wait as long, and the nightly check reads for much longer
@@ -17,7 +18,7 @@ def run_pending_cleanups() -> None:
         pending = {row.id: row.sha256 for row in session.scalars(select(PendingCleanup))}
     if not pending:
         return
-    with storage.exclude_backups(settings().storage_dir) as is_excluded:
+    with file_lock.exclude_backups(db.engine(), settings().storage_dir) as is_excluded:
         if not is_excluded:
             return
         with db.new_transaction() as session:

@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 
 from app import __version__
 from app.kernel.core import clock
+from app.kernel.database.storage import StorageUnavailableError
 from app.kernel.health import checks, heartbeat
 from app.kernel.health.conditions import HealthState
 from app.kernel.health.request_counts import BUCKETS, Totals
@@ -59,7 +60,7 @@ def _file_metrics() -> Iterator[str]:
     with suppress(OSError):
         free_bytes, _ = checks.find_least_free_space()
         yield from _gauge("disk_free_bytes", free_bytes, "Room on the fullest disk written to.")
-    with suppress(OSError, ValueError, KeyError, TypeError):
+    with suppress(OSError, StorageUnavailableError, ValueError, KeyError, TypeError):
         age = _age(datetime.fromisoformat(backup.read_last_backup()["taken_at"]))
         yield from _gauge("backup_age_seconds", age, "Time since the latest backup.")
 

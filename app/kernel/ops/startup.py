@@ -96,7 +96,7 @@ def _check_data_locations(config: Settings) -> Iterator[SettingProblem]:
         sentence = f"DATABASE_URL saknas: databasen är {path}, som ingen har valt."
         advice = f"Skriv DATABASE_URL= och var den ska ligga, {alternative}"
         yield SettingProblem("DATABASE_URL", sentence, advice)
-    if _is_unset(config, "KLUBBA_FILES"):
+    if _is_unset(config, "KLUBBA_FILES") and config.s3 is None:
         path = str(config.storage_dir)
         sentence = f"KLUBBA_FILES saknas: handlingarna ligger i {path}, som ingen har valt."
         advice = f"Skriv KLUBBA_FILES= och en mapp, {alternative}"

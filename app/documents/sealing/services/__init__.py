@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from datetime import datetime, timedelta
 from io import BytesIO
 from pathlib import Path
@@ -25,6 +26,7 @@ from app.kernel.core.settings import absolute_url, settings
 from app.kernel.core.state_machine import JobState, reset_attempts
 from app.kernel.database import audit_log
 from app.kernel.database.audit_chain import Finding, Verification
+from app.kernel.database.storage import StorageUnavailableError
 from app.kernel.health import checks, conditions
 from app.kernel.health.conditions import CheckResult, HealthState
 
@@ -134,9 +136,19 @@ def check_health() -> Iterator[CheckResult]:
         message = "Ingen nyckel är inställd: det som ska förseglas blir ingen PDF."
         yield CheckResult(HEALTH_COMPONENT, HealthState.STOPPED, message, "Ange KLUBBA_SEAL_KEY.")
     else:
-        yield CheckResult(HEALTH_COMPONENT, HealthState.OK, "Förbundets egen nyckel används.")
+        yield _check_self_issued_key()
     if config.timestamp_url:
         yield from _check_timestamp_authority(config.timestamp_url)
+
+
+def _check_self_issued_key() -> CheckResult:
+    from app.documents.sealing.services import keys  # noqa: PLC0415 -- keeps web processes small
+
+    with suppress(StorageUnavailableError):  # reported by the check of the files
+        if keys.has_other_authority():
+            message = format_error(DomainError("sealing.other_authority"))
+            return CheckResult(HEALTH_COMPONENT, HealthState.STOPPED, message)
+    return CheckResult(HEALTH_COMPONENT, HealthState.OK, "Förbundets egen nyckel används.")
 
 
 def _check_key_file(file: Path) -> CheckResult:

@@ -27,6 +27,7 @@ _CA_VALID_FROM, _CA_VALID_UNTIL = datetime(2000, 1, 1, tzinfo=UTC), datetime(208
 _MAX_NAME_BYTES = 64  # for an organisation name or common name (X.520)
 _CA_FILENAME = "authority.pem"
 _SEAL_FILENAME = "seal.pem"
+_AUTHORITY_NOTE = "seal-authority.crt"  # only the certificate: no key leaves the nodes
 _KeyPair = tuple[ec.EllipticCurvePrivateKey, x509.Certificate]
 
 
@@ -254,7 +255,29 @@ def _self_issued_key(name: str) -> SealKey:
     config = settings()
     if config.production and not config.seal.self_made:
         raise DomainError("sealing.no_key")
-    return ensure_self_issued_key(_key_dir(), name, clock.now(), RENEWAL_MARGIN)
+    if has_other_authority():
+        raise DomainError("sealing.other_authority")
+    key = ensure_self_issued_key(_key_dir(), name, clock.now(), RENEWAL_MARGIN)
+    if config.s3 and _read_shared_authority() is None:
+        certificate = key.others[0].public_bytes(serialization.Encoding.PEM)
+        storage.get_storage().write_note(_AUTHORITY_NOTE, certificate)
+    return key
+
+
+def has_other_authority() -> bool:
+    """Say whether this node lacks the self-issued CA that the nodes of its bucket seal with.
+
+    It would otherwise make one of its own, and the nodes would reject each other's seals.
+    """
+    shared = _read_shared_authority() if settings().s3 else None
+    return shared is not None and shared != load_ca_certificate(_key_dir())
+
+
+def _read_shared_authority() -> x509.Certificate | None:
+    try:
+        return x509.load_pem_x509_certificate(storage.get_storage().read_note(_AUTHORITY_NOTE))
+    except FileNotFoundError:
+        return None
 
 
 def _key_dir() -> Path:

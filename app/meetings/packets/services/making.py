@@ -24,7 +24,7 @@ from app.kernel.core import clock, errors
 from app.kernel.core.days import date_slug
 from app.kernel.core.settings import absolute_url
 from app.kernel.core.state_machine import JobState
-from app.kernel.database import db
+from app.kernel.database import db, erasure
 from app.kernel.database.storage import get_storage
 from app.kernel.database.storage import temp_directory as folder_for
 from app.kernel.jobs.job_queue import JobQueue, Lease
@@ -123,6 +123,7 @@ def office_pdf(content: bytes, suffix: str) -> bytes:
 
 def _keep(source: str, made: str) -> None:
     with suppress(IntegrityError), db.new_transaction() as session:  # another worker may be first
+        erasure.release_file_on_rollback(session, made)  # or no erasure would ever find this copy
         session.add(PdfCopy(source_sha256=source, pdf_sha256=made))
 
 

@@ -1,56 +1,58 @@
-"""How far the saving of an import has come. It is kept in a file, since its transaction is open."""
+"""How far the saving of an import has come: a note in the storage, as its transaction is open."""
 
 import time
 from contextlib import suppress
-from pathlib import Path
 
 from sqlalchemy import event
 from sqlalchemy.orm import Session
 
-from app.kernel.core.settings import settings
-from app.kernel.database import storage
+from app.kernel.database.storage import StorageUnavailableError, get_storage
 
 _PREFIX = ".move-"
 _WRITTEN_EVERY = 25  # rows
-_STALE_AFTER = 120  # seconds; a process that is killed leaves its file
+_STALE_AFTER = 120  # seconds; a process that is killed leaves its note
+_STORAGE_ERRORS = (OSError, StorageUnavailableError)
 
 
 class Progress:
-    """Counts rows, and removes its file when the session's transaction ends."""
+    """Counts rows, and removes its note when the session's transaction ends."""
 
     def __init__(self, session: Session, move_id: int, total: int) -> None:
-        self.done, self._total, self._path = 0, total, _get_path(move_id)
+        self.done, self._total, self._name = 0, total, f"{_PREFIX}{move_id}"
+        self._storage = get_storage()
+        self._can_write = True
         event.listen(session, "after_commit", self._remove)
         event.listen(session, "after_rollback", self._remove)
 
     def advance(self) -> int:
         self.done += 1
-        if self.done % _WRITTEN_EVERY == 0:
-            with suppress(OSError):
-                storage.make_directory(self._path.parent)  # a new installation has none
-                self._path.write_text(f"{self.done} {self._total}")
+        if self._can_write and self.done % _WRITTEN_EVERY == 0:
+            content = f"{self.done} {self._total} {time.time():.0f}".encode()
+            try:
+                self._storage.write_note(self._name, content, durable=False)
+            except _STORAGE_ERRORS:
+                self._can_write = False  # each new attempt could wait for a timeout
         return self.done
 
     def _remove(self, _session: Session) -> None:
-        with suppress(OSError):
-            self._path.unlink()
-
-
-def _get_path(move_id: int) -> Path:
-    return settings().storage_dir / f"{_PREFIX}{move_id}"
+        if self.done >= _WRITTEN_EVERY:
+            with suppress(*_STORAGE_ERRORS):
+                self._storage.remove_note(self._name)
 
 
 def count_done(move_id: int) -> int:
-    with suppress(OSError, ValueError):
-        return int(_get_path(move_id).read_text().partition(" ")[0])
+    with suppress(*_STORAGE_ERRORS, ValueError):
+        return int(get_storage().read_note(f"{_PREFIX}{move_id}").partition(b" ")[0])
     return 0
 
 
 def describe_running() -> str:
     """Name the import that is being saved, if any. Anybody may read it, so no file is named."""
-    for path in settings().storage_dir.glob(f"{_PREFIX}*"):
-        with suppress(OSError, ValueError):
-            done, total = (f"{int(n):_}".replace("_", " ") for n in path.read_text().split())
-            if time.time() - path.stat().st_mtime < _STALE_AFTER:
-                return f"En import sparas just nu och har kommit till rad {done} av {total}."
+    with suppress(*_STORAGE_ERRORS):
+        for name in get_storage().list_notes(_PREFIX):
+            with suppress(OSError, ValueError):
+                *rows, written_at = map(int, get_storage().read_note(name).split())
+                done, total = (f"{count:_}".replace("_", " ") for count in rows)
+                if time.time() - written_at < _STALE_AFTER:
+                    return f"En import sparas just nu och har kommit till rad {done} av {total}."
     return ""

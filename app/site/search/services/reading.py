@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 from app.documents.pdf import ocr
 from app.kernel.core import clock
 from app.kernel.database import db
-from app.kernel.database.storage import get_storage
+from app.kernel.database.storage import StorageUnavailableError, get_storage
 from app.site.search import documents
 from app.site.search.domain import FileState
 from app.site.search.models import SearchFile
@@ -103,6 +103,10 @@ def _load_content(claim: _Claim) -> bytes | None:
         return get_storage().get(claim.sha256)
     except (OSError, ValueError):
         return None
+    except StorageUnavailableError:
+        with suppress(_SupersededError), _lock_for_writing(claim):
+            pass  # resets the attempts: an outage must not make us give up on the file
+        raise
 
 
 def _claim_next(state: FileState) -> _Claim | None:

@@ -147,7 +147,7 @@ def test_files_half_written_are_left_out(kept, tmp_path):
         (folder / "ab" / "tmp123").write_bytes(b"halv")
         get_storage().put(b"hel")
 
-        names = [path.name for path in backup.list_stored_files(folder)]
+        names = get_storage().list_names()
 
     assert len(names) == 11
     assert "tmp123" not in names

@@ -78,7 +78,7 @@ def test_a_restoring_that_was_cut_off_can_be_run_again(kept, tmp_path, database_
             half = run(other, "restore", tmp_path / "kopia")
         assert half.exit_code == 1
         assert "inte lika många rader" in half.output
-        assert len(backup.list_stored_files(tmp_path / "restored" / "files")) == 10
+        assert len(other.extensions["storage"].list_names()) == 10
 
         done = run(other, "restore", tmp_path / "kopia", "--verify")
         assert done.exit_code == 0, done.output

@@ -16,9 +16,9 @@ from app.documents.files import services as files
 from app.documents.files.domain import ERASED_CONTENT
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import settings
-from app.kernel.database import audit_chain, audit_log, db, storage
+from app.kernel.database import audit_chain, audit_log, db
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
-from app.kernel.ops import cleanup
+from app.kernel.ops import cleanup, file_lock
 from app.site.erasure import queries, services
 from app.site.erasure.domain import Protection
 from tests.factories import cycle
@@ -125,7 +125,7 @@ def test_bytes_stay_while_another_record_or_a_running_backup_needs_them(
     cleanup.run_pending_cleanups()
     assert (files.read_content(file), files.read_content(twin)) == (ERASED_CONTENT, CERTIFICATE)
     erase(db_session, director, separate)
-    with storage.hold_files(settings().storage_dir):
+    with file_lock.hold_files(db.engine(), settings().storage_dir):
         cleanup.run_pending_cleanups()
     assert path.exists()
     traces.assert_erased(NAME, DIAGNOSIS)

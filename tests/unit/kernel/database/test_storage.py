@@ -11,11 +11,11 @@ from pathlib import Path
 
 import pytest
 
-from app.kernel.database.storage import Storage
+from app.kernel.database.storage import DiskStorage
 
 
 def test_bytes_come_back_under_their_hash(tmp_path):
-    storage = Storage(tmp_path)
+    storage = DiskStorage(tmp_path)
 
     sha256 = storage.put("Åäö".encode())
 
@@ -24,14 +24,14 @@ def test_bytes_come_back_under_their_hash(tmp_path):
 
 
 def test_the_same_bytes_are_kept_once(tmp_path):
-    storage = Storage(tmp_path)
+    storage = DiskStorage(tmp_path)
 
     assert storage.put(b"x") == storage.put(b"x")
     assert len([p for p in tmp_path.rglob("*") if p.is_file()]) == 1
 
 
 def test_a_damaged_file_is_whole_again_when_the_same_bytes_come(tmp_path):
-    storage = Storage(tmp_path)
+    storage = DiskStorage(tmp_path)
     sha256 = storage.put(b"justerat")
     (tmp_path / sha256[:2] / sha256).write_bytes(b"juster")
 
@@ -49,7 +49,7 @@ def test_file_and_names_have_reached_the_disk_before_the_name_is_told(tmp_path, 
 
     monkeypatch.setattr(os, "fsync", watched)
 
-    sha256 = Storage(tmp_path / "files").put(b"justerat")
+    sha256 = DiskStorage(tmp_path / "files").put(b"justerat")
 
     kept = tmp_path / "files" / sha256[:2]
     assert flushed[-2:] == [kept, tmp_path / "files"]
@@ -59,11 +59,11 @@ def test_file_and_names_have_reached_the_disk_before_the_name_is_told(tmp_path, 
 
 def test_a_missing_file_is_told(tmp_path):
     with pytest.raises(FileNotFoundError):
-        Storage(tmp_path).get("0" * 64)
+        DiskStorage(tmp_path).get("0" * 64)
 
 
 def test_tampering_is_noticed(tmp_path):
-    storage = Storage(tmp_path)
+    storage = DiskStorage(tmp_path)
     sha256 = storage.put(b"justerat")
     (tmp_path / sha256[:2] / sha256).write_bytes(b"justerad")
 
@@ -78,7 +78,7 @@ def test_a_failed_write_leaves_nothing_behind(tmp_path, monkeypatch):
     monkeypatch.setattr(os, "fsync", full)
 
     with pytest.raises(OSError, match="No space"):
-        Storage(tmp_path).put(b"x")
+        DiskStorage(tmp_path).put(b"x")
 
     assert [p for p in tmp_path.rglob("*") if p.is_file()] == []
 
@@ -86,8 +86,9 @@ def test_a_failed_write_leaves_nothing_behind(tmp_path, monkeypatch):
 @pytest.mark.slow
 def test_a_process_killed_while_writing_leaves_no_half_file(tmp_path):
     program = (
-        "import sys; from pathlib import Path; from app.kernel.database.storage import Storage\n"
-        "storage = Storage(Path(sys.argv[1])); print('started', flush=True)\n"
+        "import sys; from pathlib import Path\n"
+        "from app.kernel.database.storage import DiskStorage\n"
+        "storage = DiskStorage(Path(sys.argv[1])); print('started', flush=True)\n"
         "for number in range(10**6): storage.put(str(number).encode() * 100_000)\n"
     )
     writing = subprocess.Popen(
@@ -106,7 +107,7 @@ def test_a_process_killed_while_writing_leaves_no_half_file(tmp_path):
 
 
 def test_a_large_file_is_kept_and_read_a_little_at_a_time(tmp_path):
-    storage = Storage(tmp_path)
+    storage = DiskStorage(tmp_path)
     with (tmp_path / "stor.pdf").open("w+b") as file:
         file.write(b"%PDF-1.7\n" + b"x" * 3_000_000)
         sha256 = storage.put_file(file)
@@ -117,7 +118,7 @@ def test_a_large_file_is_kept_and_read_a_little_at_a_time(tmp_path):
 
 
 def test_a_file_that_has_been_changed_is_not_opened(tmp_path):
-    storage = Storage(tmp_path)
+    storage = DiskStorage(tmp_path)
     sha256 = storage.put(b"%PDF-1.7 hel")
     (tmp_path / sha256[:2] / sha256).write_bytes(b"%PDF-1.7 halv")
 
