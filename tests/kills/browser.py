@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from io import BytesIO
 from typing import Any
 from urllib.error import HTTPError
 from urllib.parse import urlencode, urljoin
-from urllib.request import HTTPCookieProcessor, HTTPRedirectHandler, build_opener
+from urllib.request import HTTPCookieProcessor, HTTPRedirectHandler, Request, build_opener
 
 from lxml import html
+from werkzeug.datastructures import FileStorage, MultiDict
+from werkzeug.test import encode_multipart
 
 
 class UnclearError(Exception):
@@ -34,25 +37,38 @@ class _Stay(HTTPRedirectHandler):
 
 
 class Browser:
-    """One person's browser, with cookies."""
+    """One person's browser, with cookies. ``post_to`` is another node that gets its forms."""
 
-    def __init__(self, address: str) -> None:
-        self.address = address
+    def __init__(self, address: str, *, post_to: str = "") -> None:
+        self.address, self.post_to = address, post_to or address
         self.opener = build_opener(HTTPCookieProcessor(), _Stay())
 
-    def send(self, path: str, action: str = "", **fields: str) -> Answer:
+    def send(self, path: str, action: str = "", file: bytes = b"", **fields: str) -> Answer:
         """Open a page, fill in the form whose address holds ``action``, and send it."""
-        page = html.fromstring(self._ask(path).text or "<p></p>")
-        for form in page.forms:
-            target = urljoin(self.address + path, form.action or path)
+        opened = self.ask(path)
+        for form in html.fromstring(opened.text or "<p></p>").forms:
+            target = urljoin(self.post_to + path, form.action or path)
             if form.method == "POST" and action in target and not target.endswith("/logga-ut"):
                 kept = [pair for pair in form.form_values() if pair[0] not in fields]
-                return self._ask(target, urlencode([*kept, *fields.items()]).encode())
-        return Answer(404, f"no form {action} on {path}")
+                values = [*kept, *fields.items()]
+                if not file:
+                    return self.ask(target, urlencode(values).encode())
+                upload = ("file", FileStorage(BytesIO(file), "bilaga.bin"))
+                boundary, body = encode_multipart(MultiDict([*values, upload]))
+                headers = {"Content-Type": f'multipart/form-data; boundary="{boundary}"'}
+                return self.ask(target, body, headers)
+        return Answer(max(opened.status, 404), f"no form {action} on {path}")
 
-    def _ask(self, address: str, data: bytes | None = None) -> Answer:
+    def download(self, path: str) -> bytes:
+        with self.opener.open(urljoin(self.address, path), timeout=60) as answer:
+            return answer.read()
+
+    def ask(
+        self, address: str, data: bytes | None = None, headers: dict[str, str] | None = None
+    ) -> Answer:
+        request = Request(urljoin(self.address, address), data, headers or {})
         try:
-            with self.opener.open(urljoin(self.address, address), data, timeout=60) as answer:
+            with self.opener.open(request, timeout=60) as answer:
                 return Answer(answer.status, answer.read().decode())
         except HTTPError as error:
             return Answer(error.code, error.read().decode())

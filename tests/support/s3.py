@@ -42,8 +42,8 @@ def create_bucket(*, versioned: bool = False) -> S3Settings:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not (folder / "url").exists():
             _start(folder)
-        name = f"forbund-{len(list(folder.glob('forbund-*')))}"
-        (folder / name).touch()
+        name = f"forbund-{len(list(folder.glob('*.taken')))}"
+        (folder / f"{name}.taken").touch()
     admin().create_bucket(Bucket=name)
     if versioned:
         admin().put_bucket_versioning(Bucket=name, VersioningConfiguration={"Status": "Enabled"})
@@ -125,6 +125,9 @@ def _start(folder: Path) -> None:
         assert time.monotonic() < deadline, (folder / "log").read_text()
         time.sleep(0.05)
     (folder / "url").write_text(f"http://127.0.0.1:{ports['s3.port']}")
+    admin().create_bucket(Bucket="warm-up")
+    for key in "ab":  # the second write waits until the server has run for fifteen seconds
+        admin().put_object(Bucket="warm-up", Key=key, Body=b"x")
 
 
 def _is_listening(port: int) -> bool:

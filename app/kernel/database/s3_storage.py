@@ -153,10 +153,13 @@ class S3Storage(Storage):
             code = error.response.get("Error", {}).get("Code")
             if code == "NoSuchKey":  # not any 404: a wrong bucket or proxy has lost no file
                 raise FileNotFoundError(f"no such object in {self.location}") from None
-            raise StorageUnavailableError(*_CAUSES.get(code, _REFUSED), str(error)) from error
+            detail = f"{self.location}: {error}"
+            raise StorageUnavailableError(*_CAUSES.get(code, _REFUSED), detail) from error
         except BotoCoreError as error:
             cause = _UNTRUSTED if isinstance(error, SSLError) else _UNREACHABLE
-            raise StorageUnavailableError(*cause, str(error)) from error
+            # Not its text, which names the object: the worker logs each different text anew.
+            detail = f"{self.location}: {type(error).__name__}"
+            raise StorageUnavailableError(*cause, detail) from error
 
 
 def _key_for(sha256: str) -> str:

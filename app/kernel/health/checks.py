@@ -90,7 +90,7 @@ def check_files() -> Iterator[CheckResult]:
         yield CheckResult(FILES, HealthState.STOPPED, message, storage.DiskProblem.CLOSED.advice)
         return
     except storage.StorageUnavailableError as error:
-        message = f"{error.reason} ({files.location}: {outages.first_line(error)})"
+        message = f"{error.reason} ({outages.first_line(error)})"
         yield CheckResult(FILES, HealthState.STOPPED, message, error.advice)
         return
     filenames = {row.sha256: row.filename for row in rows}

@@ -17,6 +17,7 @@ from app.kernel.database import db
 from app.kernel.database.storage import get_storage
 from app.kernel.jobs import worker
 from app.kernel.jobs.job_queue import LEASE_DURATION
+from app.kernel.ops import cleanup
 from app.meetings.agenda.services.annexes import add_annex
 from app.meetings.packets import queries, services
 from app.meetings.packets.models import Packet, PdfCopy
@@ -192,9 +193,12 @@ def test_an_office_file_is_made_once_and_kept_for_the_next_packet(
 
 
 def test_two_who_make_the_same_copy_at_once_keep_one(db_session, app):
-    making._keep("a" * 64, "b" * 64)
-    making._keep("a" * 64, "b" * 64)
+    first = get_storage().put(b"first")
+    for content in (b"first", b"first", b"second"):
+        making._keep("a" * 64, get_storage().put(content))
+    cleanup.run_pending_cleanups()
 
+    assert get_storage().list_names() == [first]
     assert db_session.scalar(select(func.count()).select_from(PdfCopy)) == 1
 
 

@@ -1,0 +1,209 @@
+"""Two nodes on PostgreSQL and S3 lose processes and the primary, and nothing that was saved.
+
+NODE_KILLS=40 kills a node that many more times, at random moments.
+"""
+
+from __future__ import annotations
+
+import os
+import random
+import shutil
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+from sqlalchemy import create_engine, text
+
+from app.association.accounts.domain import code_counter
+from app.association.accounts.services.strong import code_at
+from app.kernel.database.s3_storage import S3Storage
+from app.kernel.ops import backup
+from tests.factories import cycle
+from tests.factories.people import PASSWORD, create_world
+from tests.kills.browser import Browser, UnclearError
+from tests.kills.nodes import Node, Uploads, log_in, wait_until
+from tests.support import s3, second_factor, standby
+from tests.support.installations import run
+
+pytestmark = [pytest.mark.slow, pytest.mark.s3, pytest.mark.postgres, pytest.mark.libreoffice]
+
+RANDOM_KILLS = int(os.environ.get("NODE_KILLS", "0"))
+
+
+class Cluster:
+    def __init__(self, folder, pair):
+        self.pair, self.bucket = pair, s3.create_bucket(versioned=True)
+        self.a, self.b = (Node(folder / name, pair.url, self.bucket) for name in "ab")
+        self.engine = create_engine(pair.url, pool_pre_ping=True)
+
+    def query(self, sql, **values):
+        with self.engine.begin() as connection:
+            return connection.execute(text(sql), values).all()
+
+    def kill_at_write_to(self, node, table, send):
+        """Kill a node in the midst of a request: its files are stored, its rows not committed."""
+        waiting = (
+            "SELECT 1 FROM pg_locks JOIN pg_stat_activity USING (pid) WHERE NOT granted "
+            "AND application_name = :node AND relation = cast(:table AS regclass)"
+        )
+        with ThreadPoolExecutor() as pool, self.engine.begin() as connection:
+            connection.execute(text(f"LOCK TABLE {table} IN SHARE MODE"))
+            request = pool.submit(send)
+            wait_until(lambda: self.query(waiting, node=node.name, table=table), "the request")
+            node.kill()
+        return request
+
+
+def start(node, *names):
+    for name in names:
+        node.start(name)
+    if "web" in names:
+        node.wait_for_web()
+
+
+@pytest.fixture
+def signers(app, db_session, clock, tmp_path):
+    """Back up an association on SQLite and disk, and return who must sign its minutes."""
+    world = create_world(db_session)
+    clock.stop(cycle.AFTERNOON)
+    cycle.frozen(db_session, world)
+    for user in cycle.signers(world):
+        second_factor.enrol(db_session, user)
+    db_session.commit()
+    assert run(app, "backup", tmp_path / "backup").exit_code == 0
+    return [user.email for user in cycle.signers(world)]
+
+
+@pytest.fixture
+def cluster(signers, tmp_path):
+    with standby.running_pair() as pair:
+        cluster = Cluster(tmp_path, pair)
+        try:
+            for words in (("restore", str(tmp_path / "backup")), ("sealing", "init")):
+                done = cluster.a.command(*words)
+                assert done.returncode == 0, done.stderr
+            shutil.copytree(cluster.a.home / "seal", cluster.b.home / "seal")
+            yield cluster
+        finally:
+            for node in (cluster.a, cluster.b):
+                node.kill()
+            cluster.engine.dispose()
+
+
+def kill_during_uploads(cluster, uploads, browser):
+    with uploads.running():
+        uploads.wait_for_saves(4)
+    saved = list(uploads.saved)
+    cluster.kill_at_write_to(cluster.a, "record", lambda: uploads.upload(browser)).result()
+    assert uploads.saved == saved
+    start(cluster.a, "web")
+
+
+def kill_at_random(cluster, uploads):
+    with uploads.running():
+        for _ in range(RANDOM_KILLS):
+            for node in (cluster.a, cluster.b):
+                start(node, "worker", "web")
+            uploads.wait_for_saves(random.randint(1, 6))
+            time.sleep(random.uniform(0, 0.2))
+            random.choice([cluster.a, cluster.b]).kill()
+    for node in (cluster.a, cluster.b):
+        start(node, "web")
+
+
+def kill_during_signing(cluster, signers):
+    a, b = cluster.a, cluster.b
+    *others, last = signers
+
+    def sign(browser):
+        code = code_at(second_factor.SECRET, code_counter(b.now()))
+        page = f"/sammantraden/{cycle.HELD}/justering"
+        return browser.send(page, "justering", password=PASSWORD, code=code)
+
+    for email in others:
+        assert sign(log_in(email, form_from=b, sent_to=a)).saved
+    browser = log_in(last, form_from=b, sent_to=a)
+    request = cluster.kill_at_write_to(a, "pdf_export", lambda: sign(browser))
+    assert isinstance(request.exception(), UnclearError)
+    assert len(cluster.query("SELECT id FROM attestation")) == len(others)
+    browser.post_to = b.address
+    assert sign(browser).saved
+
+
+def kill_and_stall_the_sealing(cluster):
+    a, b = cluster.a, cluster.b
+
+    def wait_for(state, tries):
+        sql = "SELECT state, tries FROM pdf_export WHERE sealed"
+        wait_until(lambda: cluster.query(sql) == [(state, tries)], f"{state} {tries}")
+
+    def end_lease():
+        cluster.query("UPDATE pdf_export SET claimed_until = asked_at WHERE sealed RETURNING id")
+
+    with a.stalled_conversions():
+        start(a, "worker")
+        wait_for("running", 1)
+        a.kill()
+        end_lease()
+        start(a, "worker")
+        wait_for("running", 2)
+        end_lease()
+        start(b, "worker")
+        wait_for("done", 3)
+        b.stop("worker")
+    wait_until(lambda: "har en annan worker tagit över" in a.log.read_text(), "the stalled worker")
+    start(a, "web")
+
+
+def promote_during_uploads(cluster, uploads):
+    assert cluster.query("SELECT sync_state FROM pg_stat_replication") == [("sync",)]
+    with uploads.running():
+        uploads.wait_for_saves(4)
+        cluster.pair.lose_primary()
+        assert Browser(cluster.b.address).ask("/halsa").status == 503
+        cluster.pair.promote_standby()
+        uploads.wait_for_saves(4)
+
+
+def assert_stored_once(cluster, uploads, browser):
+    rows = cluster.query(
+        "SELECT content, serial, file_version_id FROM record "
+        "LEFT JOIN record_file ON record_id = record.id WHERE content LIKE 'uppladdning %'"
+    )
+    titles = [row.content for row in rows]
+    assert len(set(titles)) == len(titles)
+    assert set(uploads.saved) <= set(titles)
+    for row in rows:  # also those whose answer never came
+        path = f"/diarium/1/handling/{row.serial}/fil/{row.file_version_id}"
+        assert browser.download(path) == uploads.sent[row.content]
+
+
+def test_nothing_saved_is_lost_or_doubled_when_nodes_and_the_primary_fall(
+    cluster, signers, tmp_path, record_property
+):
+    a, b = cluster.a, cluster.b
+    a.start("web")
+    start(b, "web")
+    a.wait_for_web()
+    _, director, _ = signers
+    to_a, to_b = log_in(director, form_from=b, sent_to=a), log_in(director, form_from=a, sent_to=b)
+    uploads = Uploads([to_a, to_b])
+
+    kill_during_uploads(cluster, uploads, to_a)
+    kill_during_signing(cluster, signers)
+    kill_and_stall_the_sealing(cluster)
+    kill_at_random(cluster, uploads)
+    promote_during_uploads(cluster, uploads)
+    b.kill()
+
+    record_property("uploads", f"{len(uploads.saved)} of {len(uploads.sent)} answered as saved")
+    assert 500 not in uploads.statuses
+    assert_stored_once(cluster, uploads, to_b)
+    assert len(cluster.query("SELECT id FROM attestation")) == len(signers)
+    (sealed,) = cluster.query("SELECT sha256 FROM file_version WHERE data ->> 'sealed_by' <> ''")
+    assert S3Storage(cluster.bucket).get(sealed.sha256).startswith(b"%PDF")
+    for words in (("audit", "verify"), ("backup", str(tmp_path / "after"))):
+        done = a.command(*words)  # verifies the seal that b made, too
+        assert done.returncode == 0, done.stdout + done.stderr
+    assert sealed.sha256 in backup.read_manifest(tmp_path / "after").files
+    assert [path for node in (a, b) for path in node.files.glob("*")] == []

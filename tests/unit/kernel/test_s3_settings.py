@@ -1,0 +1,87 @@
+"""The S3_ variables give a whole bucket or stop the start. Nothing here contacts a server."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+
+import pytest
+
+from app import environment
+from app.config import S3Settings, Settings, SettingsError
+from app.kernel.database.storage_factory import create_storage
+from app.kernel.ops.startup import find_problems
+
+BASE = {"SECRET_KEY": "x" * 32, "DATABASE_URL": "postgresql://klubba@/klubba"}
+WHOLE = BASE | {
+    "S3_URL": "https://s3.drift.example",
+    "S3_BUCKET": "alvbygden",
+    "S3_REGION": "se-sto-1",
+    "S3_ACCESS_KEY": "ID123",
+    "S3_SECRET_KEY": "hemlig/nyckel+",
+}
+
+
+def test_without_the_variables_files_lie_on_disk():
+    assert Settings.from_env(BASE).s3 is None
+
+
+def test_values_are_read_as_they_are_meant(tmp_path):
+    (tmp_path / "key").write_text("ur filen\n")
+    env = WHOLE | {"S3_URL": "S3.Drift.example/\r", "S3_BUCKET": ' "alvbygden"', "S3_REGION": ""}
+    env["S3_SECRET_KEY_FILE"] = str(tmp_path / "key")
+    environment.tidy(env)
+
+    bucket = Settings.from_env(env).s3
+
+    url = "https://s3.drift.example"
+    assert bucket == S3Settings(url, "alvbygden", "us-east-1", "ID123", "ur filen")
+    assert "ur filen" not in repr(bucket)
+
+
+@pytest.mark.parametrize(
+    ("changes", "message"),
+    [
+        ({"S3_URL": ""}, "ofullständiga: S3_URL saknas"),
+        ({"S3_BUCKET": "", "S3_SECRET_KEY": " "}, "S3_BUCKET, S3_SECRET_KEY saknas"),
+        ({"S3_URL": "s3://alvbygden"}, "S3_URL är ingen adress"),
+        ({"S3_URL": "https://s3.drift.example/alvbygden"}, "S3_URL är ingen adress"),
+        ({"S3_URL": "https://id:hemlig@s3.drift.example"}, "S3_URL är ingen adress"),
+        ({"S3_URL": "https://s3.drift.example:port"}, "S3_URL är ingen adress"),
+        ({"S3_URL": "http://s3.drift.example", "KLUBBA_ENV": "production"}, "låter andra läsa"),
+        ({"S3_BUCKET": "s3://alvbygden"}, "S3_BUCKET har ett ogiltigt värde"),
+        ({"S3_BUCKET": "älvbygden"}, "S3_BUCKET har ett ogiltigt värde"),
+        ({"S3_REGION": "Europe (Stockholm)"}, "S3_REGION har ett ogiltigt värde"),
+        ({"S3_ACCESS_KEY": "ID 123"}, "S3_ACCESS_KEY har ett ogiltigt värde"),
+    ],
+)
+def test_half_or_bad_settings_are_refused(changes, message):
+    with pytest.raises(SettingsError, match=message) as refusal:
+        Settings.from_env(WHOLE | changes)
+    assert "hemlig" not in refusal.value.message
+
+
+def test_production_with_a_bucket_needs_no_folder_of_files():
+    def list_problems(env):
+        config = Settings.from_env(env | {"KLUBBA_ENV": "production"})
+        return {problem.name for problem in find_problems(config)}
+
+    assert list_problems(BASE) - list_problems(WHOLE) == {"KLUBBA_FILES"}
+    assert list_problems(WHOLE) <= list_problems(BASE)
+
+
+def test_a_bucket_without_boto3_says_what_to_install(monkeypatch):
+    monkeypatch.setitem(sys.modules, "boto3", None)
+    monkeypatch.delitem(sys.modules, "app.kernel.database.s3_storage", raising=False)
+
+    with pytest.raises(SettingsError, match=r"boto3 saknas.*requirements/s3\.txt"):
+        create_storage(Settings.from_env(WHOLE))
+
+
+def test_the_disk_needs_no_boto3():
+    program = (
+        "import sys; from app.config import Settings\n"
+        "from app.kernel.database.storage_factory import create_storage\n"
+        f"create_storage(Settings.from_env({BASE})); sys.exit('botocore' in sys.modules)"
+    )
+    assert subprocess.run([sys.executable, "-c", program], check=False).returncode == 0
