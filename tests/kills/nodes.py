@@ -17,7 +17,6 @@ from threading import Event, Thread
 
 from app.config import S3Settings
 from tests.factories.cycle import AFTERNOON
-from tests.factories.people import PASSWORD
 from tests.kills.browser import Browser, UnclearError
 from tests.kills.installation import PATIENCE, Installation
 from tests.support import s3
@@ -70,12 +69,6 @@ class Node(Installation):
             process.wait()
 
 
-def log_in(email: str, *, form_from: Node, sent_to: Node) -> Browser:
-    browser = Browser(form_from.address, post_to=sent_to.address)
-    assert browser.send("/logga-in", email=email, password=PASSWORD).saved
-    return browser
-
-
 class Uploads:
     """Records with a file each. Every form comes from one node and is sent to the other."""
 
@@ -99,7 +92,12 @@ class Uploads:
 
     def wait_for_saves(self, number: int) -> None:
         goal = len(self.saved) + number
-        wait_until(lambda: len(self.saved) >= goal, "uploads")
+        wait_until(lambda: len(self.saved) >= goal or self.list_faults(), "uploads")
+        assert self.list_faults() == []
+
+    def list_faults(self) -> list[int]:
+        """Return the statuses that meant neither "saved" nor "try again"."""
+        return sorted(self.statuses.keys() - {302, 303, 503})
 
     @contextmanager
     def running(self) -> Iterator[None]:

@@ -12,16 +12,18 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from alembic import command
 from sqlalchemy import create_engine, text
 
 from app.association.accounts.domain import code_counter
 from app.association.accounts.services.strong import code_at
 from app.kernel.database.s3_storage import S3Storage
 from app.kernel.ops import backup
+from app.kernel.ops.schema import alembic_config
 from tests.factories import cycle
 from tests.factories.people import PASSWORD, create_world
 from tests.kills.browser import Browser, UnclearError
-from tests.kills.nodes import Node, Uploads, log_in, wait_until
+from tests.kills.nodes import Node, Uploads, wait_until
 from tests.support import s3, second_factor, standby
 from tests.support.installations import run
 
@@ -39,6 +41,17 @@ class Cluster:
     def query(self, sql, **values):
         with self.engine.begin() as connection:
             return connection.execute(text(sql), values).all()
+
+    def make_code(self):
+        """Return an authenticator code that is accepted although one was just used."""
+        self.query("UPDATE totp SET last_counter = 0 RETURNING user_id")
+        return code_at(second_factor.SECRET, code_counter(self.b.now()))
+
+    def log_in(self, email, *, form_from, sent_to):
+        browser = Browser(form_from.address, post_to=sent_to.address)
+        assert browser.send("/logga-in", email=email, password=PASSWORD).saved
+        assert browser.send("/logga-in/andra-steget", code=self.make_code()).saved
+        return browser
 
     def kill_at_write_to(self, node, table, send):
         """Kill a node in the midst of a request: its files are stored, its rows not committed."""
@@ -64,12 +77,13 @@ def start(node, *names):
 @pytest.fixture
 def signers(app, db_session, clock, tmp_path):
     """Back up an association on SQLite and disk, and return who must sign its minutes."""
-    world = create_world(db_session)
     clock.stop(cycle.AFTERNOON)
+    world = create_world(db_session)
     cycle.frozen(db_session, world)
     for user in cycle.signers(world):
         second_factor.enrol(db_session, user)
     db_session.commit()
+    command.stamp(alembic_config(app.extensions["settings"].database_url), "head")
     assert run(app, "backup", tmp_path / "backup").exit_code == 0
     return [user.email for user in cycle.signers(world)]
 
@@ -116,13 +130,12 @@ def kill_during_signing(cluster, signers):
     *others, last = signers
 
     def sign(browser):
-        code = code_at(second_factor.SECRET, code_counter(b.now()))
         page = f"/sammantraden/{cycle.HELD}/justering"
-        return browser.send(page, "justering", password=PASSWORD, code=code)
+        return browser.send(page, "justering", password=PASSWORD, code=cluster.make_code())
 
     for email in others:
-        assert sign(log_in(email, form_from=b, sent_to=a)).saved
-    browser = log_in(last, form_from=b, sent_to=a)
+        assert sign(cluster.log_in(email, form_from=b, sent_to=a)).saved
+    browser = cluster.log_in(last, form_from=b, sent_to=a)
     request = cluster.kill_at_write_to(a, "pdf_export", lambda: sign(browser))
     assert isinstance(request.exception(), UnclearError)
     assert len(cluster.query("SELECT id FROM attestation")) == len(others)
@@ -186,7 +199,10 @@ def test_nothing_saved_is_lost_or_doubled_when_nodes_and_the_primary_fall(
     start(b, "web")
     a.wait_for_web()
     _, director, _ = signers
-    to_a, to_b = log_in(director, form_from=b, sent_to=a), log_in(director, form_from=a, sent_to=b)
+    to_a, to_b = (
+        cluster.log_in(director, form_from=b, sent_to=a),
+        cluster.log_in(director, form_from=a, sent_to=b),
+    )
     uploads = Uploads([to_a, to_b])
 
     kill_during_uploads(cluster, uploads, to_a)
@@ -197,7 +213,7 @@ def test_nothing_saved_is_lost_or_doubled_when_nodes_and_the_primary_fall(
     b.kill()
 
     record_property("uploads", f"{len(uploads.saved)} of {len(uploads.sent)} answered as saved")
-    assert 500 not in uploads.statuses
+    assert uploads.list_faults() == []
     assert_stored_once(cluster, uploads, to_b)
     assert len(cluster.query("SELECT id FROM attestation")) == len(signers)
     (sealed,) = cluster.query("SELECT sha256 FROM file_version WHERE data ->> 'sealed_by' <> ''")

@@ -252,9 +252,9 @@ class Storage(ABC):
             return False
         return True
 
+    @abstractmethod
     def probe(self) -> str:
-        """Try what the check of the disks does not cover, and return a remark or ""."""
-        return ""
+        """Raise if the storage cannot be used, or return a remark to the operator, or ""."""
 
     @abstractmethod
     def list_names(self) -> list[str]:
@@ -296,6 +296,10 @@ class DiskStorage(Storage):
         self._synced: set[Path] = set()  # subdirectories whose entries in the root are on disk
         self.location = str(root)
         self.setting = "KLUBBA_FILES"
+
+    def probe(self) -> str:
+        self.list_names()  # writing is tried by the check of the disks
+        return ""
 
     def list_names(self) -> list[str]:
         """Raises PermissionError for a closed folder, which to ``glob`` would just look empty."""

@@ -77,14 +77,11 @@ _FILE_VERSION = table("file_version", column("sha256"), column("filename"), colu
 @conditions.component(FILES)
 def check_files() -> Iterator[CheckResult]:
     """Check that every file the database refers to exists in storage."""
-    # The rows first: a file is stored before its row, so one that is added meanwhile is not missed.
-    with read_only_session() as session:
-        rows = session.execute(
-            select(_FILE_VERSION.c.sha256, _FILE_VERSION.c.filename).order_by(_FILE_VERSION.c.id)
-        ).all()
     files = storage.get_storage()
     try:
-        stored, remark = set(files.list_names()), files.probe()
+        remark = files.probe()
+        filenames = _read_filenames()  # before the listing: a file is stored before its row
+        stored = set(files.list_names())
     except PermissionError as error:
         message = f"Programmet får inte läsa i {error.filename}."
         yield CheckResult(FILES, HealthState.STOPPED, message, storage.DiskProblem.CLOSED.advice)
@@ -93,7 +90,6 @@ def check_files() -> Iterator[CheckResult]:
         message = f"{error.reason} ({outages.first_line(error)})"
         yield CheckResult(FILES, HealthState.STOPPED, message, error.advice)
         return
-    filenames = {row.sha256: row.filename for row in rows}
     missing = [filename for sha256, filename in filenames.items() if sha256 not in stored]
     if missing:
         examples = ", ".join(missing[:_MAX_LISTED_FILES])
@@ -115,6 +111,14 @@ def check_files() -> Iterator[CheckResult]:
             else "Inga filer ännu."
         )
         yield CheckResult(FILES, HealthState.OK, message, remark)
+
+
+def _read_filenames() -> dict[str, str]:
+    with read_only_session() as session:
+        rows = session.execute(
+            select(_FILE_VERSION.c.sha256, _FILE_VERSION.c.filename).order_by(_FILE_VERSION.c.id)
+        )
+        return {row.sha256: row.filename for row in rows}
 
 
 @conditions.component(DISK)
