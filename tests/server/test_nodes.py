@@ -199,10 +199,8 @@ def test_nothing_saved_is_lost_or_doubled_when_nodes_and_the_primary_fall(
     start(b, "web")
     a.wait_for_web()
     _, director, _ = signers
-    to_a, to_b = (
-        cluster.log_in(director, form_from=b, sent_to=a),
-        cluster.log_in(director, form_from=a, sent_to=b),
-    )
+    to_a = cluster.log_in(director, form_from=b, sent_to=a)
+    to_b = cluster.log_in(director, form_from=a, sent_to=b)
     uploads = Uploads([to_a, to_b])
 
     kill_during_uploads(cluster, uploads, to_a)
