@@ -26,6 +26,8 @@ PATIENCE = 120
 class Installation:
     """Web server, worker and backup on one database, in a folder of their own."""
 
+    worker_pause = "0.2"
+
     def __init__(self, folder: Path, database_url: str) -> None:
         with socket.socket() as probe:
             probe.bind(("127.0.0.1", 0))
@@ -71,7 +73,7 @@ class Installation:
             self._keep_last_backup(process)
         command = {
             "web": GUNICORN,
-            "worker": (*FLASK, "worker", "--pause", "0.2"),
+            "worker": (*FLASK, "worker", "--pause", self.worker_pause),
             "backup": (*FLASK, "backup", str(self.backups / str(time.monotonic_ns()))),
         }[name]
         self.processes[name] = Process(

@@ -32,6 +32,8 @@ def wait_until(condition: Callable[[], object], what: str) -> None:
 class Node(Installation):
     """PostgreSQL shows a node's connections under its name."""
 
+    worker_pause = "5"
+
     def __init__(self, folder: Path, database_url: str, bucket: S3Settings) -> None:
         self.name, self.home = folder.name, folder
         super().__init__(folder, f"{database_url}&application_name={self.name}")

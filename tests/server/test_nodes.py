@@ -53,18 +53,22 @@ class Cluster:
         assert browser.send("/logga-in/andra-steget", code=self.make_code()).saved
         return browser
 
-    def kill_at_write_to(self, node, table, send):
-        """Kill a node in the midst of a request: its files are stored, its rows not committed."""
+    def sign(self, browser):
+        page = f"/sammantraden/{cycle.HELD}/justering"
+        return browser.send(page, "justering", password=PASSWORD, code=self.make_code())
+
+    def kill_during(self, node, *requests):
+        """Kill a node when its requests have stored their files, but not committed their rows."""
         waiting = (
-            "SELECT 1 FROM pg_locks JOIN pg_stat_activity USING (pid) WHERE NOT granted "
-            "AND application_name = :node AND relation = cast(:table AS regclass)"
+            "SELECT DISTINCT pid FROM pg_locks JOIN pg_stat_activity USING (pid) "
+            "WHERE NOT granted AND application_name = :node"
         )
         with ThreadPoolExecutor() as pool, self.engine.begin() as connection:
-            connection.execute(text(f"LOCK TABLE {table} IN SHARE MODE"))
-            request = pool.submit(send)
-            wait_until(lambda: self.query(waiting, node=node.name, table=table), "the request")
+            connection.execute(text("LOCK TABLE record, pdf_export IN SHARE MODE"))
+            futures = [pool.submit(request) for request in requests]
+            wait_until(lambda: len(self.query(waiting, node=node.name)) == len(futures), "requests")
             node.kill()
-        return request
+        return futures
 
 
 def start(node, *names):
@@ -104,43 +108,38 @@ def cluster(signers, tmp_path):
             cluster.engine.dispose()
 
 
-def kill_during_uploads(cluster, uploads, browser):
-    with uploads.running():
-        uploads.wait_for_saves(4)
-    saved = list(uploads.saved)
-    cluster.kill_at_write_to(cluster.a, "record", lambda: uploads.upload(browser)).result()
-    assert uploads.saved == saved
-    start(cluster.a, "web")
-
-
 def kill_at_random(cluster, uploads):
+    nodes = [cluster.a, cluster.b]
     with uploads.running():
         for _ in range(RANDOM_KILLS):
-            for node in (cluster.a, cluster.b):
-                start(node, "worker", "web")
+            for node in nodes:
+                node.start("worker")
             uploads.wait_for_saves(random.randint(1, 6))
             time.sleep(random.uniform(0, 0.2))
-            random.choice([cluster.a, cluster.b]).kill()
-    for node in (cluster.a, cluster.b):
-        start(node, "web")
+            victim = random.choice(nodes)
+            victim.kill()
+            start(victim, "web")
+    for node in nodes:
+        if "worker" in node.processes:
+            node.stop("worker")
 
 
-def kill_during_signing(cluster, signers):
-    a, b = cluster.a, cluster.b
-    *others, last = signers
+def kill_during_upload_and_signing(cluster, uploads, uploader, signer):
+    saved, signatures = list(uploads.saved), cluster.query("SELECT id FROM attestation ORDER BY id")
+    files = S3Storage(cluster.bucket)
+    stored = len(files.list_names())
 
-    def sign(browser):
-        page = f"/sammantraden/{cycle.HELD}/justering"
-        return browser.send(page, "justering", password=PASSWORD, code=cluster.make_code())
+    upload, signing = cluster.kill_during(
+        cluster.a, lambda: uploads.upload(uploader), lambda: cluster.sign(signer)
+    )
 
-    for email in others:
-        assert sign(cluster.log_in(email, form_from=b, sent_to=a)).saved
-    browser = cluster.log_in(last, form_from=b, sent_to=a)
-    request = cluster.kill_at_write_to(a, "pdf_export", lambda: sign(browser))
-    assert isinstance(request.exception(), UnclearError)
-    assert len(cluster.query("SELECT id FROM attestation")) == len(others)
-    browser.post_to = b.address
-    assert sign(browser).saved
+    upload.result()
+    assert isinstance(signing.exception(), UnclearError)
+    assert len(files.list_names()) > stored
+    assert uploads.saved == saved
+    assert cluster.query("SELECT id FROM attestation ORDER BY id") == signatures
+    signer.post_to = cluster.b.address
+    assert cluster.sign(signer).saved
 
 
 def kill_and_stall_the_sealing(cluster):
@@ -165,7 +164,7 @@ def kill_and_stall_the_sealing(cluster):
         wait_for("done", 3)
         b.stop("worker")
     wait_until(lambda: "har en annan worker tagit över" in a.log.read_text(), "the stalled worker")
-    start(a, "web")
+    a.stop("worker")
 
 
 def promote_during_uploads(cluster, uploads):
@@ -202,17 +201,20 @@ def test_nothing_saved_is_lost_or_doubled_when_nodes_and_the_primary_fall(
     to_a = cluster.log_in(director, form_from=b, sent_to=a)
     to_b = cluster.log_in(director, form_from=a, sent_to=b)
     uploads = Uploads([to_a, to_b])
+    *first_signers, last_signer = (
+        cluster.log_in(email, form_from=b, sent_to=a) for email in signers
+    )
+    for signer in first_signers:
+        assert cluster.sign(signer).saved
 
-    kill_during_uploads(cluster, uploads, to_a)
-    kill_during_signing(cluster, signers)
-    kill_and_stall_the_sealing(cluster)
     kill_at_random(cluster, uploads)
     promote_during_uploads(cluster, uploads)
-    b.kill()
+    kill_during_upload_and_signing(cluster, uploads, to_a, last_signer)
+    kill_and_stall_the_sealing(cluster)
 
     record_property("uploads", f"{len(uploads.saved)} of {len(uploads.sent)} answered as saved")
     assert uploads.list_faults() == []
-    assert_stored_once(cluster, uploads, to_b)
+    assert_stored_once(cluster, uploads, to_a)  # its pages come from b
     assert len(cluster.query("SELECT id FROM attestation")) == len(signers)
     (sealed,) = cluster.query("SELECT sha256 FROM file_version WHERE data ->> 'sealed_by' <> ''")
     assert S3Storage(cluster.bucket).get(sealed.sha256).startswith(b"%PDF")

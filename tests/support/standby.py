@@ -22,6 +22,7 @@ fsync = off  # no test cuts the power
 autovacuum = off
 shared_buffers = 32MB
 jit = off
+lock_timeout = 120s  # a test keeps requests waiting
 timezone = UTC
 """
 
