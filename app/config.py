@@ -92,6 +92,7 @@ class Settings:
     given: frozenset[str] | None = None  # names of the variables that were set; None without any
     smtp_oauth: OAuthSettings = OAuthSettings()
     metrics_token: str = field(default="", repr=False)  # without one there is no /metrics
+    login_file: Path | None = None  # TOML: the identity providers
 
     @classmethod
     def from_env(cls, env: Mapping[str, str]) -> Settings:
@@ -121,6 +122,7 @@ class Settings:
             given=frozenset(name for name, value in env.items() if value.strip()),
             smtp_oauth=_oauth(env),
             metrics_token=_metrics_token(env),
+            login_file=_existing(env, "KLUBBA_LOGIN"),
         )
 
 

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Installs the programs that the tests drive, when root on Debian or Ubuntu; else says what is missing.
 set -eu
+trap 'sh "$(dirname "$0")/oidc_provider.sh"' EXIT # last, since it needs npm
 
 missing=""
 packages=""
@@ -25,6 +26,7 @@ need pdftoppm poppler-utils "the tests that look at a document's pages are skipp
 need pdfsig poppler-utils "the tests that check a seal with another program fail"
 need initdb postgresql "the integration tests on PostgreSQL are skipped"
 need nginx nginx-light "the tests of the proxy in docs/nginx.conf are skipped"
+need npm npm "the tests of OpenID Connect are skipped"
 if ! tesseract --list-langs 2>/dev/null | grep -qx swe; then
     packages="$packages tesseract-ocr tesseract-ocr-swe"
     missing="$missing

@@ -33,7 +33,7 @@ from app.kernel.core.actor import Actor, Role
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.mail.outbox import OutboxMessage
-from tests.support import database, kept, people, postgres, statements, tiers
+from tests.support import database, kept, oidc_provider, people, postgres, statements, tiers
 from tests.support.database import TestDatabase
 from tests.support.html_client import HtmlClient, watch_for_uncommitted
 
@@ -330,6 +330,19 @@ def outbox(db_session: Session) -> Callable[[], list[OutboxMessage]]:
         return list(db_session.scalars(select(OutboxMessage).order_by(OutboxMessage.id)))
 
     return read
+
+
+@pytest.fixture(scope="session")
+def oidc_process(tmp_path_factory: pytest.TempPathFactory) -> Iterator[oidc_provider.Provider]:
+    with oidc_provider.running(tmp_path_factory.mktemp("oidc")) as running:
+        yield running
+
+
+@pytest.fixture
+def provider(app: Flask, oidc_process: oidc_provider.Provider) -> Iterator[oidc_provider.Provider]:
+    """Real identity providers, offered by the application. The test needs the marker ``oidc``."""
+    with oidc_provider.configured(app, oidc_process):
+        yield oidc_process
 
 
 @contextmanager

@@ -29,6 +29,7 @@ const wanted = [
   ["[data-password]", "./password.js"],
   ["[data-day]", "./day.js"],
   ["[data-passkey]", "./passkey.js"],
+  ["form[data-press]", "./press.js"],
   ["[data-untouched]", "./untouched.js"],
   ["[data-forget]", "./forget.js"],
   ["[data-ballot]", "./ballot.js"],

@@ -40,6 +40,11 @@ def _passkeys(session: Session) -> Iterator[Values]:
 
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
     "accounts.remove_passkey": _passkeys,
+    # The demonstration has no providers; association/test_outside_logins.py looks at these.
+    **{
+        f"accounts.{name}": lambda _session: []
+        for name in ("outside_answer", "outside_keys", "review_identity", "unbind_identity")
+    },
     "per_capsulam.edit": _questions,
     "per_capsulam.papers": _questions,
     "per_capsulam.paper": _papers,

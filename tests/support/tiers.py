@@ -12,12 +12,13 @@ from pathlib import Path
 
 import pytest
 
-from tests.support import browser, postgres
+from tests.support import browser, oidc_provider, postgres
 
 PROGRAMS = {  # by marker; any one of the programs will do
     "browser": browser.LIGHT,
     "libreoffice": ("soffice", "libreoffice"),
     "nginx": ("nginx",),
+    "oidc": ("node",),
     "poppler": ("pdftotext", "pdftoppm", "pdfsig"),
     "postgres": ("initdb", "pg_ctl", "pg_dump", "pg_restore", "psql"),
     "tesseract": ("tesseract",),
@@ -81,6 +82,8 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 def _is_installed(marker: str) -> bool:
     if marker == "postgres":
         return postgres.available()
+    if marker == "oidc" and not oidc_provider.is_installed():
+        return False
     return any(map(shutil.which, PROGRAMS[marker]))
 
 

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from wtforms import SelectMultipleField, StringField
+from wtforms import RadioField, SelectMultipleField, StringField
 from wtforms.validators import InputRequired
 from wtforms.widgets import EmailInput, HiddenInput, TelInput
 
@@ -61,6 +61,16 @@ class PasskeyForm(AppPasswordForm):
         description="Till exempel Telefonen eller Säkerhetsnyckeln på kontoret.",
     )
     credential = StringField(widget=HiddenInput())
+
+
+class FactorForm(forms.ReauthForm):
+    """The password and a second factor, before the ways to log in change. An e-ID will not do."""
+
+    eid_choice = eid_reference = None  # type: ignore[assignment]  # how WTForms drops a field
+
+
+class BindForm(FactorForm):
+    provider_id = RadioField("Tjänst", [InputRequired("Välj en tjänst.")])
 
 
 class InvitationForm(forms.Form):

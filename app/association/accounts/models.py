@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index, func
+from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index, exists, func, text
 from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.domain import Purpose
+from app.association.accounts.domain.outside import AttemptPurpose
+from app.association.accounts.domain.providers import ProviderKind
 from app.kernel.database.counters import prevent_id_reuse
 from app.kernel.database.db import Base, enum_check
 
@@ -55,11 +57,37 @@ class User(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), unique=True)
     email: Mapped[str] = mapped_column(unique=True)  # what one logs in with
-    password_hash: Mapped[str | None]  # argon2; None until the invitation is used
+    password_hash: Mapped[str | None]  # argon2; None for the invited, and maybe with a binding
     closed_at: Mapped[datetime | None]
     created_at: Mapped[datetime]
 
     person: Mapped[Person] = relationship(back_populates="user")
+    identities: Mapped[list[OutsideIdentity]] = relationship(
+        back_populates="user", order_by="OutsideIdentity.id", passive_deletes="all"
+    )
+
+    @property
+    def bindings(self) -> list[OutsideIdentity]:
+        """The outside identities that have not ended, also those that wait for the office."""
+        return [identity for identity in self.identities if identity.ended_at is None]
+
+    @property
+    def bound_issuers(self) -> set[str]:
+        return {binding.issuer for binding in self.bindings if binding.accepted_at}
+
+    @hybrid_property
+    def is_activated(self) -> bool:
+        """Whether there is a way in: a password or an outside identity."""
+        return self.password_hash is not None or bool(self.bound_issuers)
+
+    @is_activated.inplace.expression
+    @classmethod
+    def _is_activated(cls) -> ColumnElement[bool]:
+        return cls.password_hash.is_not(None) | exists().where(
+            OutsideIdentity.user_id == cls.id,
+            OutsideIdentity.accepted_at.is_not(None),
+            OutsideIdentity.ended_at.is_(None),
+        ).correlate_except(OutsideIdentity)
 
 
 class Invitation(Base):
@@ -97,6 +125,7 @@ class LoginSession(Base):
     """One signed-in browser; revoked at logout, at a new password, or by the person elsewhere."""
 
     __tablename__ = "login_session"
+    __table_args__ = (enum_check("opened_with", ProviderKind),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
     user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True)
@@ -107,6 +136,7 @@ class LoginSession(Base):
     user_agent: Mapped[str]
     # Opened without the second factor that the rules ask of the office: may only add one.
     limited: Mapped[bool] = mapped_column(default=False)
+    opened_with: Mapped[ProviderKind | None]  # None: a password
 
     user: Mapped[User] = relationship()
 
@@ -126,12 +156,14 @@ class PendingLogin(Base):
     """A right password that waits for its second factor; it is no session."""
 
     __tablename__ = "pending_login"
+    __table_args__ = (enum_check("opened_with", ProviderKind),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
     user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True)
     token_hash: Mapped[str] = mapped_column(unique=True)
     created_at: Mapped[datetime]
     consumed_at: Mapped[datetime | None]
+    opened_with: Mapped[ProviderKind | None]  # None: a password
 
     user: Mapped[User] = relationship()
 
@@ -197,6 +229,66 @@ class RecoveryCode(Base):
     user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"))
     code_hash: Mapped[str] = mapped_column(unique=True)
     created_at: Mapped[datetime]
+    used_at: Mapped[datetime | None]
+
+
+class OutsideIdentity(Base):
+    """An e-ID or an employer's account that is, or was, bound to a login."""
+
+    __tablename__ = "outside_identity"
+    __table_args__ = (
+        enum_check("kind", ProviderKind),
+        enum_check("origin", AttemptPurpose),
+        Index(
+            None,
+            "issuer",
+            "subject",
+            unique=True,
+            sqlite_where=text("ended_at IS NULL"),
+            postgresql_where=text("ended_at IS NULL"),
+        ),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True)
+    kind: Mapped[ProviderKind]
+    provider_name: Mapped[str]  # as it was, since the provider may be taken out of the settings
+    issuer: Mapped[str]
+    subject: Mapped[str]
+    name: Mapped[str]  # as the provider gave it
+    origin: Mapped[AttemptPurpose]
+    created_at: Mapped[datetime]
+    accepted_at: Mapped[datetime | None]  # None while the office has the names to compare
+    ended_at: Mapped[datetime | None]
+
+    user: Mapped[User] = relationship(back_populates="identities")
+
+
+class OutsideAttempt(Base):
+    """A visit to an identity provider: once, for one purpose, about one document at most."""
+
+    __tablename__ = "outside_attempt"
+    __table_args__ = (
+        enum_check("purpose", AttemptPurpose),
+        CheckConstraint(
+            "(purpose = 'sign') = (length(bound_to) = 64)", name="signing_is_about_bytes"
+        ),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    reference_hash: Mapped[str] = mapped_column(unique=True)  # of ``state`` and a browser's secret
+    provider: Mapped[str]
+    purpose: Mapped[AttemptPurpose]
+    user_id: Mapped[int | None] = mapped_column(ForeignKey("user_account.id"), index=True)
+    bound_to: Mapped[str]  # SHA-256 in hex of what is signed; empty when nothing is
+    statement: Mapped[str]  # what the signer is asked to confirm
+    salt: Mapped[str]  # hex; the nonce is SHA-256(salt + bound_to)
+    verifier: Mapped[str]  # PKCE
+    continuation: Mapped[str]  # encrypted; emptied when the attempt is used
+    pending_evidence: Mapped[str] = mapped_column(default="")  # the same, from answer to signature
+    evidence_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"), index=True)
+    created_at: Mapped[datetime]
+    answered_at: Mapped[datetime | None]
     used_at: Mapped[datetime | None]
 
 

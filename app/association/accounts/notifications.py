@@ -5,7 +5,7 @@ import re
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries
-from app.association.accounts.models import Invitation, User
+from app.association.accounts.models import Invitation, OutsideIdentity, User
 from app.kernel.core import clock
 from app.kernel.core.settings import absolute_url
 from app.kernel.mail import outbox
@@ -127,3 +127,53 @@ def send_moved(session: Session, user: User, *, to: str, by: str) -> None:
         address=user.email,
         by=by,
     )
+
+
+_CLOSING = """
+
+Känner du inte till det här? Kontakta genast förbundets kansli.
+
+Med vänlig hälsning
+{association}
+"""
+_BOUND = """Hej {name}
+
+{provider} ({shown_name}) är nu kopplat till ditt konto hos {association} och kan användas för att \
+logga in."""
+_NAME_DIFFERS = """Hej {name}
+
+Någon vill koppla {provider} till ditt konto hos {association}. Namnet i e-legitimationen är \
+{shown_name}. Kopplingen kan användas först när kansliet har jämfört namnen."""
+_UNBOUND = """Hej {name}
+
+{by} har tagit bort kopplingen mellan {provider} ({shown_name}) och ditt konto hos {association}. \
+Har du inget annat sätt att logga in behöver du en ny inbjudan från kansliet."""
+_BOUND_ONLY = """Hej {name}
+
+Någon har bett om ett nytt lösenord till ditt konto hos {association}. Kontot har inget lösenord: \
+du loggar in med {providers}. Går inte det kan kansliet skicka en ny inbjudan."""
+
+
+def _send_about_binding(
+    session: Session, binding: OutsideIdentity, heading: str, text: str, by: str = ""
+) -> None:
+    words = {"provider": binding.provider_name, "shown_name": binding.name or "namn saknas"}
+    _send(session, binding.user, heading, text + _CLOSING, by=by, **words)
+
+
+def send_bound(session: Session, binding: OutsideIdentity) -> None:
+    _send_about_binding(session, binding, "{provider} är kopplat till ditt konto", _BOUND)
+
+
+def send_name_differs(session: Session, binding: OutsideIdentity) -> None:
+    heading = "Kopplingen till {provider} väntar på kansliet"
+    _send_about_binding(session, binding, heading, _NAME_DIFFERS)
+
+
+def send_unbound(session: Session, binding: OutsideIdentity, *, by: str) -> None:
+    _send_about_binding(session, binding, "Kopplingen till {provider} är borttagen", _UNBOUND, by)
+
+
+def send_no_password(session: Session, user: User, providers: list[str]) -> None:
+    heading = "Du loggar in utan lösenord"
+    _send(session, user, heading, _BOUND_ONLY + _CLOSING, providers=" eller ".join(providers))

@@ -5,15 +5,17 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import StrEnum
-from typing import Any
+from typing import Any, cast
 
 from sqlalchemy import ColumnElement, Select, func, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.accounts import domain, models
+from app.association.accounts.domain.providers import Provider, ProviderKind
 from app.association.accounts.models import (
     Invitation,
     LoginSession,
+    OutsideIdentity,
     Passkey,
     PendingLogin,
     Person,
@@ -21,6 +23,8 @@ from app.association.accounts.models import (
     User,
 )
 from app.association.organisation import queries as organisation
+from app.kernel.core.errors import DomainError
+from app.kernel.core.settings import get_extension
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Statement, prepared
@@ -50,7 +54,7 @@ class PersonRow:
     version: int
     user_id: int | None
     login_email: str | None
-    password_hash: str | None
+    is_activated: bool
     closed_at: datetime | None
     self_registered: bool
     has_namesake: bool = False  # set in lists only
@@ -87,7 +91,7 @@ class PersonRow:
             return LoginState.NONE
         if self.closed_at is not None:
             return LoginState.CLOSED
-        return LoginState.ACTIVE if self.password_hash else LoginState.INVITED
+        return LoginState.ACTIVE if self.is_activated else LoginState.INVITED
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,6 +106,15 @@ class OpenSession:
     created_at: datetime
     last_seen_at: datetime
     limited: bool = False
+    opened_with: ProviderKind | None = None  # None: a password
+
+    def is_fresh(self, now: datetime) -> bool:
+        return now - self.created_at <= domain.FRESH_LOGIN
+
+    def refuse_after_eid(self) -> None:
+        """BankID's terms forbid using it to issue another means of login ("ID-växling")."""
+        if self.opened_with is ProviderKind.EID:
+            raise DomainError("outside.opened_with_eid")
 
 
 def _people() -> Select[*tuple[Any, ...]]:
@@ -118,7 +131,7 @@ def _people() -> Select[*tuple[Any, ...]]:
             Person.version_id.label("version"),
             User.id.label("user_id"),
             User.email.label("login_email"),
-            User.password_hash,
+            User.is_activated.label("is_activated"),
             User.closed_at,
             Person.self_registered,
         )
@@ -198,6 +211,7 @@ def _behind(*, token_hash: str, opened: datetime, seen: datetime) -> Statement:
             LoginSession.created_at,
             LoginSession.last_seen_at,
             LoginSession.limited,
+            LoginSession.opened_with,
         )
         .join(User, User.id == LoginSession.user_id)
         .join(Person, Person.id == User.person_id)
@@ -287,6 +301,12 @@ class SecondFactors:
     totp: Totp | None  # confirmed or not
     passkeys: Sequence[Passkey]
     recovery_codes: int  # that have not been used
+    eids: Sequence[Provider] = ()  # where the person has an e-ID that can confirm a signature
+    is_eid_only: bool = False  # there is such an e-ID, and no password or no second factor
+
+    @property
+    def can_sign(self) -> bool:
+        return self.enrolled or bool(self.eids)
 
     @property
     def app_ready(self) -> bool:
@@ -295,7 +315,7 @@ class SecondFactors:
 
     @property
     def enrolled(self) -> bool:
-        """Say whether there is anything that can sign."""
+        """Say whether there is an authenticator app or a passkey."""
         return self.app_ready or bool(self.passkeys)
 
 
@@ -308,7 +328,10 @@ def second_factors(session: Session, user_id: int) -> SecondFactors:
     left = select(func.count(models.RecoveryCode.id)).where(
         models.RecoveryCode.user_id == user_id, models.RecoveryCode.used_at.is_(None)
     )
-    return SecondFactors(totp, passkeys, session.scalar(left) or 0)
+    factors = SecondFactors(totp, passkeys, session.scalar(left) or 0, list_eids(session, user_id))
+    if factors.eids and not (factors.enrolled and user(session, user_id).password_hash):
+        return replace(factors, is_eid_only=True)
+    return factors
 
 
 def has_second_factor(session: Session, user_id: int) -> bool:
@@ -359,3 +382,45 @@ def pending_login(session: Session, token: str, *, now: datetime) -> PendingLogi
         )
         .options(joinedload(PendingLogin.user).joinedload(User.person))
     )
+
+
+def list_providers() -> Sequence[Provider]:
+    return cast("Sequence[Provider]", get_extension("login_providers"))
+
+
+def list_eids(session: Session, user_id: int) -> list[Provider]:
+    """List the e-ID providers at which the login has an identity that counts."""
+    providers = [provider for provider in list_providers() if provider.is_eid]
+    issuers = user(session, user_id).bound_issuers if providers else ()
+    return [provider for provider in providers if provider.issuer in issuers]
+
+
+def _select_bindings() -> Select[OutsideIdentity]:
+    return (
+        select(OutsideIdentity)
+        .filter_by(ended_at=None)
+        .options(joinedload(OutsideIdentity.user).joinedload(User.person))
+        .order_by(OutsideIdentity.id)
+    )
+
+
+def find_binding(session: Session, issuer: str, subject: str) -> OutsideIdentity | None:
+    return session.scalar(_select_bindings().filter_by(issuer=issuer, subject=subject))
+
+
+def get_binding(session: Session, person_id: int, binding_id: int) -> OutsideIdentity:
+    of_person = OutsideIdentity.user.has(person_id=person_id)
+    return db.or_404(session.scalar(_select_bindings().filter_by(id=binding_id).where(of_person)))
+
+
+def list_waiting_bindings(session: Session) -> Sequence[OutsideIdentity]:
+    """List the e-IDs whose names the office has to compare."""
+    if not list_providers():
+        return ()
+    return session.scalars(_select_bindings().filter_by(accepted_at=None)).all()
+
+
+def list_log_entries(session: Session, action: str) -> Sequence[AuditEntry]:
+    return session.scalars(
+        select(AuditEntry).filter_by(action=action).order_by(AuditEntry.id)
+    ).all()

@@ -3,11 +3,12 @@
 from flask import Flask
 from flask_login import LoginManager
 
-from app.association.accounts import cli, routes, services
-from app.association.accounts.domain import OWN_ACCOUNT, SENTENCES
-from app.association.accounts.routes import account, entry_links, people
-from app.association.accounts.services import sessions, strong
-from app.kernel.core import errors
+from app.association.accounts import cli, queries, routes, services
+from app.association.accounts.domain import OWN_ACCOUNT, SENTENCES, outside
+from app.association.accounts.routes import account, answers, bindings, entry_links, people, visits
+from app.association.accounts.services import attempts, confirmations, providers, sessions, strong
+from app.kernel.core import errors, hooks
+from app.kernel.database import audit_chain
 from app.kernel.health import conditions
 from app.kernel.http import menu
 from app.kernel.jobs import worker
@@ -28,6 +29,7 @@ def init_app(app: Flask) -> None:
     worker.periodic_tasks.subscribe(sessions.tidy)
     conditions.health_checks.subscribe(strong.authenticator_apps)
     secret_check.checks.subscribe(strong.authenticator_apps)
+    _init_outside_logins(app)
     menu.add_item(
         app,
         menu.USER_MENU,
@@ -37,3 +39,22 @@ def init_app(app: Flask) -> None:
         permission=OWN_ACCOUNT,
         covers=("accounts.",),
     )
+
+
+def load_providers(app: Flask) -> None:
+    """Read the application's providers; a fault in their file stops the start."""
+    clients = providers.load_clients(app.extensions["settings"])
+    app.extensions["login_clients"] = clients
+    app.extensions["login_providers"] = tuple(client.provider for client in clients.values())
+
+
+def _init_outside_logins(app: Flask) -> None:
+    load_providers(app)
+    errors.register_messages(outside.SENTENCES)
+    app.jinja_env.globals.update(login_providers=queries.list_providers)
+    app.before_request(routes.refuse_issuing_after_eid)
+    app.register_error_handler(outside.ConfirmationNeeded, visits.leave_to_confirm)
+    hooks.tasks.subscribe(bindings.list_comparison_tasks)
+    worker.periodic_tasks.subscribe(attempts.delete_old)
+    conditions.health_checks.subscribe(providers.check_providers)
+    audit_chain.verifications.subscribe(confirmations.verify_evidence)

@@ -249,7 +249,8 @@ def answer(
     if form is FormAnswer.YES and matter is None:
         raise DomainError("per_capsulam.no_matter", field="matter")
     sha256 = found.frozen_sha256 or ""
-    assurance = confirm_strongly(session, actor=actor, bound_to=sha256, **strong)
+    wording = f"Jag lämnar mitt svar på fråga {found.id} per capsulam"
+    assurance = confirm_strongly(session, actor=actor, bound_to=sha256, statement=wording, **strong)
     session.add(
         models.PerCapsulamAnswer(
             decision_id=found.id,

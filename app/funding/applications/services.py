@@ -238,7 +238,7 @@ def let_in(
     """
     person = find_or_create_colleague(session, actor, colleague, self_service=self_service)
     ensure_applicant_seat(session, actor, person.id)
-    if person.user is None or person.user.password_hash is None:
+    if person.user is None or not person.user.is_activated:
         people.invite(
             session, actor=actor, person_id=person.id, email=colleague.email, link_of=link_of
         )

@@ -120,7 +120,7 @@ def _list_logins(session: Session) -> list[_Row]:
         .outerjoin(ApproverConfirmation, ApproverConfirmation.id == latest)
         .outerjoin(confirmer, confirmer.id == ApproverConfirmation.confirmed_by_id)
         .where(_APPROVING_SEAT, or_(Seat.valid_to.is_(None), Seat.valid_to >= clock.today()))
-        .where(User.closed_at.is_(None), User.password_hash.is_not(None))
+        .where(User.closed_at.is_(None), User.is_activated)
         .order_by(Person.sort_key, Person.id, Seat.valid_from.desc())
     )
     return list({row.person_id: row for row in rows}.values())  # each one's earliest seat

@@ -1,5 +1,7 @@
 """The list of approvers, and the page that confirms one."""
 
+import hashlib
+
 from flask import Blueprint, abort, render_template
 from sqlalchemy.orm import Session
 
@@ -7,6 +9,7 @@ from app.association.accounts import queries as accounts
 from app.association.accounts.services.strong import confirm_strongly
 from app.association.organisation.domain import ROLE_WORDS
 from app.funding.approvers import notifications, queries, services
+from app.funding.approvers.domain import Approver
 from app.funding.approvers.forms import ConfirmationForm
 from app.kernel.core import clock
 from app.kernel.core.actor import Role, has_role, is_auditor, is_board, is_office, permission
@@ -52,18 +55,31 @@ def confirm(person_id: int) -> ViewResponse:
     if all(row.person_id != actor.person_id for row in confirmers):
         abort(403)
     form = ConfirmationForm(data={"version": candidate.last_entry_id})
-    if form.validate_on_submit() and form.run_service(_confirm, form, person_id):
+    if form.validate_on_submit() and form.run_service(_confirm, form, candidate):
         return flash_and_redirect(f"{candidate.name} är bekräftad.", ".index")
     form.version.data = candidate.last_entry_id
     return form.render(
         "funding/approvers/confirm.html",
         candidate=candidate,
         role=ROLE_WORDS[candidate.role],
+        sha256=_hash_candidate(candidate),
         factors=accounts.second_factors(session, actor.user_id),
     )
 
 
-def _confirm(session: Session, form: ConfirmationForm, person_id: int) -> None:
-    actor = require_actor()
-    confirm_strongly(session, actor=actor, **form.credentials)
+def _hash_candidate(candidate: Approver) -> str:
+    """Return what a passkey or an e-ID confirms."""
+    return hashlib.sha256(f"attestant {candidate.person_id}".encode()).hexdigest()
+
+
+def _confirm(session: Session, form: ConfirmationForm, candidate: Approver) -> None:
+    actor, person_id = require_actor(), candidate.person_id
+    statement = "Jag bekräftar en attestants inloggning"
+    confirm_strongly(
+        session,
+        actor=actor,
+        bound_to=_hash_candidate(candidate),
+        statement=statement,
+        **form.credentials,
+    )
     services.confirm(session, actor=actor, person_id=person_id, last_entry_id=form.expected_version)

@@ -20,3 +20,8 @@ def absolute_url(path: str) -> str:
 def has_public_address() -> bool:
     """Say whether the public pages can be reached from outside this machine and its network."""
     return environment.is_public(settings().base_url)
+
+
+def get_extension(name: str) -> object:
+    """Return what a package's ``init_app`` has stored for the current application."""
+    return current_app.extensions[name]

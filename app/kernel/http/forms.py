@@ -66,6 +66,7 @@ _ROW_ACTIONS = ("remove:", "up:", "down:")  # prefixes of the row buttons' value
 _MAX_LABELS = 4  # labels listed in one message
 _MAX_CLAUSE_LENGTH = 4000  # characters of one att-sats
 _MAX_CODE_LENGTH = 60  # characters
+_EID_FIELDS = ("eid_choice", "eid_reference")
 _STALE_MESSAGE = (
     "Inget är gjort, eftersom uppgifterna har ändrats sedan du öppnade sidan. Här står det som "
     "gäller nu. Läs det och försök igen."
@@ -352,16 +353,21 @@ class ReauthForm(Form):
         filters=[clean_text],
     )
     assertion = StringField(validators=[Optional()], widget=HiddenInput())  # from a passkey
+    # An e-ID replaces the three: the first leads to the provider, the second comes back from there.
+    eid_choice = StringField(validators=[Optional(), no_control_characters], widget=HiddenInput())
+    eid_reference = StringField(validators=[Optional()], widget=HiddenInput())
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.code.flags.optional = False  # required unless a passkey is used
+        if any(self.credentials.get(name) for name in _EID_FIELDS):
+            self.password.validators = ()
 
     @property
     def credentials(self) -> dict[str, str]:
-        """The password, code and passkey assertion, as keyword arguments for re-authentication."""
-        fields = {"password": self.password, "code": self.code, "assertion": self.assertion}
-        return {name: field.data or "" for name, field in fields.items()}
+        """What shows who the person is, as keyword arguments for re-authentication."""
+        names = ("password", "code", "assertion", *_EID_FIELDS)
+        return {name: self[name].data or "" for name in names if name in self}
 
 
 class _VersionTokenField(VersionField):

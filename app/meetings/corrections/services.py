@@ -22,6 +22,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db
 from app.kernel.database.audit_chain import Finding, Verification
+from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.corrections import queries
 from app.meetings.corrections.documents import (
@@ -163,7 +164,10 @@ def correct(
     made = prepare(session, actor=actor, meeting=meeting, number=number, wanted=wanted)
     if made.sha256 != sha256:
         raise DomainError("correction.changed")
-    assurance = confirm_strongly(session, actor=actor, bound_to=sha256, **strong)
+    statement = f"Jag undertecknar rättelsen av § {number} från den {format_day(meeting.held_on)}"
+    assurance = confirm_strongly(
+        session, actor=actor, bound_to=sha256, statement=statement, **strong
+    )
     file_version = files.store(
         session,
         actor=actor,

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import unicodedata
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
@@ -12,7 +11,7 @@ from itertools import groupby
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar
 from urllib.parse import urlsplit
 
-from app.association.accounts.domain import assurance_words
+from app.association.accounts.domain import assurance_words, same_person
 from app.kernel.core.clock import STOCKHOLM
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import join_words
@@ -41,23 +40,6 @@ OPEN = (SigningState.STARTED, SigningState.WAITING)
 def again_after(tries: int) -> timedelta:
     """Return how long to wait before a service is asked again: a minute, at last an hour."""
     return timedelta(minutes=_PAUSES[min(tries, len(_PAUSES) - 1)])
-
-
-def same_person(name: str, certified: str) -> bool:
-    """Say whether a certificate is about the person whom the minutes name (rule ATT).
-
-    A certificate holds every given name: all words of the shorter name must stand in the longer
-    one, in their order, the first and the last among them.
-    """
-    wanted, found = _words(name), _words(certified)
-    if not wanted or not found or wanted[-1] != found[-1]:
-        return False
-    rest = iter(found)
-    return all(word in rest for word in wanted)
-
-
-def _words(name: str) -> list[str]:
-    return re.findall(r"[\w'-]+", unicodedata.normalize("NFC", name).casefold())
 
 
 _GROUP = 8  # letters of a SHA-256 that are read together

@@ -109,6 +109,22 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
             "user_id",
             {"name": "Passnyckel", "created_at": "Tillagd", "last_used_at": "Använd senast"},
         ),
+        Held(
+            "outside_identity",
+            "user_id",
+            {
+                "provider_name": "Extern inloggning",
+                "name": "Namn hos tjänsten",
+                "subject": "Identitet hos tjänsten",
+                "created_at": "Kopplad",
+                "ended_at": "Borttagen",
+            },
+        ),
+        Held(
+            "outside_attempt",
+            "user_id",
+            {"created_at": "Legitimering påbörjad", "statement": "Gällde", "used_at": "Använd"},
+        ),
         Held("recovery_code", "user_id", {"created_at": "Reservkod", "used_at": "Använd"}),
         Held(
             "login_session",

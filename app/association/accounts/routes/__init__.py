@@ -78,7 +78,7 @@ HOME = "/oversikt"
 _REFUSED = 422
 _LAPSED = 410
 _TOO_MANY = 429
-_KEPT = "kept-"
+KEPT_PREFIX = "kept-"
 _PENDING = "pending-login"  # in the cookie, between the password and the second factor
 # What a login that lacks the second factor that the rules ask for may still do.
 _OPEN = {"static", "health"} | {
@@ -92,6 +92,23 @@ _OPEN = {"static", "health"} | {
         "login",
         "logout",
         "account",
+        "add_password",
+        "begin_outside_login",
+        "outside_answer",
+    )
+}
+# What makes another way to log in, and so is closed to a login that was opened with an e-ID.
+_ISSUING = {
+    f"accounts.{name}"
+    for name in (
+        "change_password",
+        "add_password",
+        "begin_totp",
+        "confirm_totp",
+        "add_passkey",
+        "ask_new_passkey",
+        "renew_recovery_codes",
+        "bind_identity",
     )
 }
 
@@ -117,6 +134,11 @@ def ask_for_second_factor() -> ViewResponse | None:
     if request.endpoint is None or request.endpoint in _OPEN or current_actor() is None:
         return None
     return redirect_to("accounts.second_factors") if flask.g.get("limited_login") else None
+
+
+def refuse_issuing_after_eid() -> None:
+    if request.endpoint in _ISSUING:
+        flask.g.login.refuse_after_eid()
 
 
 @contextmanager
@@ -193,10 +215,10 @@ def second_step() -> ViewResponse:
         flask.session.pop(_PENDING, None)
         flash(format_error(error), "warning")
         return redirect_to("accounts.login")
-    return _second_page(SecondStepForm())
+    return render_second_step(SecondStepForm())
 
 
-def _second_page(form: SecondStepForm, status: int = 200, **values: object) -> ViewResponse:
+def render_second_step(form: SecondStepForm, status: int = 200, **values: object) -> ViewResponse:
     waiting = sessions.waiting_login(db.session(), flask.session.get(_PENDING, ""))
     has = queries.second_factors(db.session(), waiting.user_id)
     return render_template(
@@ -212,7 +234,7 @@ def second_step_post() -> ViewResponse:
     code = _try_second_step(form)
     if code == _LAPSED:
         return redirect_to("accounts.login")
-    return _second_page(form, code) if code else go(request.args.get("next"))
+    return render_second_step(form, code) if code else go(request.args.get("next"))
 
 
 def _try_second_step(form: SecondStepForm) -> int:
@@ -299,9 +321,9 @@ def logout() -> ViewResponse:
 def login_again() -> ViewResponse:
     """Sign in again in the middle of writing, and give back everything that was written."""
     kept = [
-        (name.removeprefix(_KEPT), value)
+        (name.removeprefix(KEPT_PREFIX), value)
         for name, value in request.form.items(multi=True)
-        if name.startswith(_KEPT)
+        if name.startswith(KEPT_PREFIX)
     ]
     target = local_target(request.form.get("again-target"), "")
     writer = queries.user_behind(db.session(), flask.session.get("_user_id", ""))
@@ -309,6 +331,10 @@ def login_again() -> ViewResponse:
         return page
     if not target:
         return go(HOME)
+    return render_resend(kept, target, writer)
+
+
+def render_resend(kept: list[tuple[str, str]], target: str, writer: int | None) -> ViewResponse:
     actor = current_actor()
     other = writer is not None and actor is not None and writer != actor.user_id
     return render_template(
@@ -318,7 +344,7 @@ def login_again() -> ViewResponse:
 
 def _again_page(kept: list[tuple[str, str]], target: str) -> ViewResponse | None:
     """Try to sign in again, in one step or two; returns the page to show until that is done."""
-    values = {"kept": kept, "target": target, "prefix": _KEPT}
+    values = {"kept": kept, "target": target, "prefix": KEPT_PREFIX}
     second, form = SecondStepForm(prefix="second"), LoginForm(prefix="again")
     if second.step.data and _PENDING in flask.session:
         code = _try_second_step(second)
@@ -332,7 +358,7 @@ def _again_page(kept: list[tuple[str, str]], target: str) -> ViewResponse | None
             return render_template(
                 "association/accounts/login_again.html", form=form, **values
             ), code
-    return _second_page(second, code or 200, **values) if _PENDING in flask.session else None
+    return render_second_step(second, code or 200, **values) if _PENDING in flask.session else None
 
 
 @pages.get("/inbjudan/<token>")
@@ -370,6 +396,7 @@ def _invitation_page(token: str, form: InvitationForm) -> ViewResponse:
             "association/accounts/invitation_lapsed.html", reason=format_error(error)
         ), 410
     user = invitation.user
+    link = {"kind": "invitation", "token": token, "next": request.args.get("next")}
     return form.render(
-        "association/accounts/invitation.html", name=user.person.name, email=user.email
+        "association/accounts/invitation.html", name=user.person.name, email=user.email, link=link
     )

@@ -7,7 +7,14 @@ from flask import abort, flash, g, render_template, request, url_for
 
 from app.association.accounts import domain, queries
 from app.association.accounts.domain import Purpose
-from app.association.accounts.forms import AppCodeForm, AppPasswordForm, PasskeyForm, PasswordForm
+from app.association.accounts.domain.providers import ProviderKind
+from app.association.accounts.forms import (
+    AppCodeForm,
+    AppPasswordForm,
+    FactorForm,
+    PasskeyForm,
+    PasswordForm,
+)
 from app.association.accounts.routes import as_json, go, pages
 from app.association.accounts.services import factors, passkeys, sessions
 from app.association.organisation import queries as organisation
@@ -15,7 +22,7 @@ from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.forms import Form, ReauthForm
+from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 
 
@@ -76,6 +83,8 @@ def _page(form: PasswordForm) -> ViewResponse:
         opened=opened,
         assignments=organisation.assignments(session, clock.today()).get(actor.person_id, []),
         enrolled=queries.has_second_factor(session, user.id),
+        can_sign_by_eid=bool(queries.list_eids(session, user.id)),
+        is_eid_login=g.login.opened_with is ProviderKind.EID,
     )
 
 
@@ -146,7 +155,7 @@ def _added(told: str, codes: list[str]) -> ViewResponse:
 @requires(domain.OWN_ACCOUNT)
 def remove_totp() -> ViewResponse:
     """Ask for password and a factor, and remove the authenticator app."""
-    form = ReauthForm()
+    form = FactorForm()
     if form.run_on_submit(factors.remove_totp):
         return flash_and_redirect("Kodappen är borttagen.", "accounts.second_factors")
     return _factor_page(form, "totp")
@@ -157,7 +166,7 @@ def remove_totp() -> ViewResponse:
 def remove_passkey(passkey_id: int) -> ViewResponse:
     """Ask for password and a factor, and remove one of one's passkeys."""
     found = factors.own_passkey(db.session(), require_actor(), passkey_id)
-    name, form = found.name, ReauthForm()
+    name, form = found.name, FactorForm()
     if form.run_on_submit(factors.remove_passkey, passkey_id=passkey_id):
         return flash_and_redirect(f"Passnyckeln {name} är borttagen.", "accounts.second_factors")
     return _factor_page(form, "passkey", name)
@@ -167,7 +176,7 @@ def remove_passkey(passkey_id: int) -> ViewResponse:
 @requires(domain.OWN_ACCOUNT)
 def renew_recovery_codes() -> ViewResponse:
     """Ask for password and a factor, and show new recovery codes, this once."""
-    form = ReauthForm()
+    form = FactorForm()
     if form.validate_on_submit() and (
         codes := form.run_for_result(
             factors.renew_recovery_codes, actor=require_actor(), **form.credentials
@@ -177,7 +186,7 @@ def renew_recovery_codes() -> ViewResponse:
     return _factor_page(form, "codes")
 
 
-def _factor_page(form: ReauthForm, what: str, name: str = "") -> ViewResponse:
+def _factor_page(form: FactorForm, what: str, name: str = "") -> ViewResponse:
     has = queries.second_factors(db.session(), require_actor().user_id)
     if not has.enrolled:
         return redirect_to("accounts.second_factors")

@@ -26,7 +26,7 @@ def _keep_address_private(response: Response) -> Response:
 def enter(token: str) -> ViewResponse:
     """A GET changes nothing, since mail scanners follow links."""
     link = entry_links.find_link(db.session(), token)
-    if link is not None and link.person.user is not None and link.person.user.password_hash:
+    if link is not None and link.person.user is not None and link.person.user.is_activated:
         return go(link.target)  # which asks for the login like any other address
     try:
         link = entry_links.get_usable_link(db.session(), token)
@@ -45,4 +45,9 @@ def enter(token: str) -> ViewResponse:
         start_session(login)
         return continue_login(target)
     email = person.user.email if person.user else link.email
-    return form.render("association/accounts/invitation.html", name=person.name, email=email)
+    return form.render(
+        "association/accounts/invitation.html",
+        name=person.name,
+        email=email,
+        link={"kind": "entry_link", "token": token, "next": target},
+    )

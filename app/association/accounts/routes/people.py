@@ -48,6 +48,7 @@ def person(person_id: int) -> ViewResponse:
         assignments=organisation.assignments(session, clock.today()).get(person_id, []),
         entries=audit_log.list_entries(session, entity),
         may_manage=require_actor().may(domain.MANAGE_PEOPLE),
+        bindings=entity.user.bindings if entity.user else [],
         has_factor=bool(found.user_id and queries.has_second_factor(session, found.user_id)),
     )
 

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import domain, notifications, queries
 from app.association.accounts.models import EntryLink, Invitation, Person, User
-from app.association.accounts.services import quotas, strong
+from app.association.accounts.services import identities, quotas, strong
 from app.association.accounts.services.sessions import (
     SecondStep,
     SignedInAs,
@@ -121,7 +121,7 @@ def _give_address(session: Session, actor: Actor | None, user: User, email: str)
     if before in {"", user.email}:
         return
     void_links(session, user)  # they lie in the mailbox that is left
-    if user.password_hash is None:
+    if not user.is_activated:
         return
     by = actor.name if actor else audit_log.SYSTEM_NAME
     notifications.send_moved(session, user, to=before, by=by)
@@ -146,7 +146,7 @@ def invite(
         DomainError: the address is empty or another's login (field ``email``).
     """
     person = queries.person_entity(session, person_id)
-    again = person.user is not None and person.user.password_hash is not None
+    again = person.user is not None and (person.user.is_activated or bool(person.user.identities))
     user = _login_for(session, person, email, actor)
     token, invitation = _new_invitation(session, user)
     link = link_of(token)
@@ -204,6 +204,11 @@ def forgotten(session: Session, *, email: str, network: str = "") -> None:
         return
     if not quotas.try_spend(session, domain.RESETS_PER_LOGIN, user.id):
         return
+    providers = queries.list_providers() if user.password_hash is None else ()
+    if names := [provider.name for provider in providers if provider.issuer in user.bound_issuers]:
+        # A link would let whoever reads the mailbox past the e-ID.
+        notifications.send_no_password(session, user, names)
+        return
     token, invitation = _new_invitation(session, user, domain.NEW_PASSWORD_LIFE)
     notifications.send_forgotten(session, invitation, token)
     sentence = f"skickade {user.person.name} en länk till ett nytt lösenord"
@@ -257,6 +262,7 @@ def use_invitation(
     """
     invitation = usable_invitation(session, token)
     user = invitation.user
+    identities.refuse_closed_password(user)
     user.password_hash = strong.hash_new(password, user.person, user.email)
     invitation.consumed_at = clock.now()
     revoke_all(session, user.id)
@@ -274,9 +280,13 @@ def create_first_login(session: Session, *, facts: PersonFacts, password: str) -
     return set_first_password(session, create_person(session, actor=None, facts=facts), password)
 
 
+def ensure_login(session: Session, person: Person) -> User:
+    return person.user or _login_for(session, person, person.email, None)
+
+
 def set_first_password(session: Session, person: Person, password: str) -> User:
     """Give a person who has no password a login with this one; waiting invitations end."""
-    user = person.user or _login_for(session, person, person.email, None)
+    user = ensure_login(session, person)
     user.password_hash = strong.hash_new(password, person, user.email)
     void_links(session, user)
     return user
@@ -300,6 +310,7 @@ def close_user(session: Session, *, actor: Actor, person_id: int) -> None:
         update(EntryLink).filter_by(person_id=person.id).values(expires_at=user.closed_at)
     )
     revoke_all(session, user.id)
+    identities.unbind_all(session, actor, user)
     note(session, actor, person, "close_user", f"stängde inloggningen för {person.name}")
 
 
@@ -323,7 +334,7 @@ def remove_person(session: Session, *, actor: Actor, person_id: int) -> None:
     """
     person = queries.person_entity(session, person_id)
     user = person.user
-    if user is not None and user.password_hash is not None:
+    if user is not None and (user.is_activated or user.identities):
         raise DomainError("accounts.login_used", name=person.name)
     if referred_to(session, person.id):
         raise DomainError("accounts.referred_to", name=person.name)

@@ -28,7 +28,7 @@ _FIRST_TIME = (
 
 def _may_create_login(session: Session, person: Person) -> bool:
     if person.user is not None:
-        return person.user.password_hash is None and person.user.closed_at is None
+        return not person.user.is_activated and person.user.closed_at is None
     return queries.user_by_email(session, person.email) is None
 
 
@@ -88,6 +88,16 @@ def get_usable_link(session: Session, token: str) -> EntryLink:
     return link
 
 
+def lock_usable_link(session: Session, token: str) -> EntryLink:
+    link = get_usable_link(session, token)
+    # Of two simultaneous uses, the second must see what the first one did.
+    session.refresh(link.person, with_for_update=True)
+    session.expire(link, ["expires_at"])
+    if link.person.user is not None:
+        session.refresh(link.person.user)
+    return get_usable_link(session, token)
+
+
 def use_link(
     session: Session, *, token: str, password: str, user_agent: str
 ) -> sessions.SignedInAs | sessions.SecondStep:
@@ -96,12 +106,7 @@ def use_link(
     Raises:
         DomainError: the link cannot be used, or the password is weak (field ``password``).
     """
-    person = get_usable_link(session, token).person
-    # Of two simultaneous uses, the second must see the first one's password.
-    session.refresh(person, with_for_update=True)
-    if person.user is not None:
-        session.refresh(person.user)
-    get_usable_link(session, token)
+    person = lock_usable_link(session, token).person
     user = services.set_first_password(session, person, password)
     sentence = "valde ett lösenord med en länk i ett e-postmeddelande"
     sessions.note(session, sessions.actor_of(user), user, "use_invitation", sentence)

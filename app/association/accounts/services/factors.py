@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import notifications, queries
 from app.association.accounts.domain import Purpose, clean_code, in_groups, key_address
 from app.association.accounts.models import LoginSession, Passkey, RecoveryCode, Totp
-from app.association.accounts.services import passkeys, sessions, strong
+from app.association.accounts.services import identities, passkeys, sessions, strong
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
@@ -134,7 +134,7 @@ def _confirmed(
 def remove_totp(session: Session, /, *, actor: Actor, **shown: str) -> None:
     """Remove one's authenticator app; recovery codes go with the last factor.
 
-    ``shown`` is ``ReauthForm.credentials``: the password, and a code or a passkey's answer.
+    ``shown`` is ``FactorForm.credentials``: the password, and a code or a passkey's answer.
 
     Raises:
         DomainError: the password, the code or the passkey's answer is wrong.
@@ -187,7 +187,7 @@ def renew_recovery_codes(session: Session, /, *, actor: Actor, **shown: str) -> 
 
 
 def reset_second_factor(session: Session, *, actor: Actor | None, person_id: int) -> None:
-    """Take away all of a person's second factors, after the office has met the person.
+    """Take away all of a person's second factors and bindings, after the office has met the person.
 
     ``actor`` is None at the command line, for the one who has nobody to ask. Every session of the
     login is closed, and the person gets a mail about it.
@@ -203,13 +203,15 @@ def reset_second_factor(session: Session, *, actor: Actor | None, person_id: int
     if actor is not None and user.id == actor.user_id:
         raise DomainError("accounts.cannot_reset_own")
     found = queries.second_factors(session, user.id)
-    if found.totp is None and not found.passkeys:
+    if found.totp is None and not found.passkeys and not user.bindings:
         raise DomainError("accounts.nothing_to_reset")
     for model in (Totp, Passkey, RecoveryCode):
         session.execute(delete(model).where(model.user_id == user.id))
     sessions.revoke_all(session, user.id)
+    identities.unbind_all(session, actor, user)
     by = actor.name if actor else "Den som sköter servern"
-    notifications.send_reset(session, user, by=by)
+    if user.password_hash is not None or not user.identities:  # it says to use the password
+        notifications.send_reset(session, user, by=by)
     sentence = f"återställde tvåstegsinloggningen för {person.name}"
     sessions.note(session, actor, person, "reset_second_factor", sentence)
 

@@ -8,6 +8,7 @@ from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
 from app.association.accounts import domain, queries
+from app.association.accounts.domain.providers import ProviderKind
 from app.association.accounts.models import (
     LoginAttempt,
     LoginSession,
@@ -24,6 +25,10 @@ from app.kernel.database import audit_log
 
 _KEPT = timedelta(days=90)  # lapsed sessions and counted failures are of no use after that
 _AGENT = 300  # characters
+_OPENED_WITH: dict[ProviderKind | None, str] = {
+    ProviderKind.EID: " (e-legitimation)",
+    ProviderKind.ENTRA: " (arbetsgivarens konto)",
+}
 
 note = audit_log.Recorder("accounts")
 
@@ -72,22 +77,29 @@ def login(
     return admit(session, user, user_agent=user_agent)
 
 
-def admit(session: Session, user: User, *, user_agent: str) -> SignedInAs | SecondStep:
-    """Let the one with the right password in, or ask for the second factor as the rules say."""
+def admit(
+    session: Session, user: User, *, user_agent: str, opened_with: ProviderKind | None = None
+) -> SignedInAs | SecondStep:
+    """Let in somebody who has shown one factor, or ask for the second factor as the rules say."""
     rule = organisation.login_factor(session)
     enrolled = queries.has_second_factor(session, user.id)
     if domain.second_factor_needed(rule, enrolled=enrolled):
-        return _pend(session, user)
+        return _pend(session, user, opened_with)
     seats = organisation.seats_of_person(session, user.person_id, clock.today())
     office = any(role in OFFICE_ROLES for role, _ in seats)
     limited = domain.must_enrol(rule, enrolled=enrolled, office=office)
-    return open_for(session, user, user_agent=user_agent, limited=limited)
+    return open_for(session, user, user_agent=user_agent, limited=limited, opened_with=opened_with)
 
 
-def _pend(session: Session, user: User) -> SecondStep:
+def _pend(session: Session, user: User, opened_with: ProviderKind | None) -> SecondStep:
     token = secrets.token_urlsafe(32)
     session.add(
-        PendingLogin(user=user, token_hash=domain.hash_token(token), created_at=clock.now())
+        PendingLogin(
+            user=user,
+            token_hash=domain.hash_token(token),
+            created_at=clock.now(),
+            opened_with=opened_with,
+        )
     )
     session.flush()
     return SecondStep(token)
@@ -127,10 +139,17 @@ def finish_login(
     if how == "recovery":
         sentence = "använde en reservkod för att logga in"
         note(session, actor_of(user), user, "recovery_code", sentence)
-    return open_for(session, user, user_agent=user_agent)
+    return open_for(session, user, user_agent=user_agent, opened_with=waiting.opened_with)
 
 
-def open_for(session: Session, user: User, *, user_agent: str, limited: bool = False) -> SignedInAs:
+def open_for(
+    session: Session,
+    user: User,
+    *,
+    user_agent: str,
+    limited: bool = False,
+    opened_with: ProviderKind | None = None,
+) -> SignedInAs:
     """Open a session for somebody who has shown who they are."""
     token, now = secrets.token_urlsafe(32), clock.now()
     opened = LoginSession(
@@ -140,9 +159,11 @@ def open_for(session: Session, user: User, *, user_agent: str, limited: bool = F
         last_seen_at=now,
         user_agent=user_agent[:_AGENT],
         limited=limited,
+        opened_with=opened_with,
     )
     session.add(opened)
     sentence = f"loggade in med {domain.device_words(user_agent)}"
+    sentence += _OPENED_WITH.get(opened_with, "")
     note(session, actor_of(user), opened, "login", sentence)
     return SignedInAs(token, user.id)
 

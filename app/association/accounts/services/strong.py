@@ -24,7 +24,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import domain, queries
 from app.association.accounts.models import LoginAttempt, Person, RecoveryCode, Totp, User
-from app.association.accounts.services import passkeys
+from app.association.accounts.services import confirmations, passkeys
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -224,6 +224,8 @@ def confirm_password(
             ``accounts.too_many_failures`` after five wrong ones in a quarter of an hour.
     """
     user = queries.user(session, actor.user_id)
+    if user.password_hash is None and user.identities:
+        raise DomainError("outside.no_password", field=field)
     allowed = own_limits(user, "signed-in")
     refuse_too_many(session, allowed)
     if not fits(user, password):
@@ -239,7 +241,10 @@ def confirm_strongly(
     password: str,
     code: str = "",
     assertion: str = "",
+    eid_choice: str = "",
+    eid_reference: str = "",
     bound_to: str = "",
+    statement: str = "Jag bekräftar handlingen",
 ) -> str:
     """Make sure of the same with two factors, and return how it was shown.
 
@@ -249,13 +254,23 @@ def confirm_strongly(
     "password_totp" or "password_passkey", and after it what others have done to the login of late:
     :func:`assurance_words` tells it.
 
+    An e-ID takes the place of both, in two requests. The first has ``eid_choice``, and sends the
+    signer away to confirm ``statement``. The second has ``eid_reference``, and returns "eid".
+    The statement goes to the provider and is kept for good, so it holds no free text.
+
     Raises:
+        ConfirmationNeeded: for the application's handler; nobody else catches it.
         DomainError: ``accounts.no_second_factor`` when none has been added; what
             :func:`confirm_password` raises; on ``code`` ``accounts.code_missing``,
             ``accounts.wrong_code``, ``accounts.code_used`` or ``accounts.recovery_only_login``;
             ``accounts.wrong_passkey`` or ``accounts.passkey_lapsed``. Wrong ones are counted with
             the wrong passwords.
     """
+    if eid_choice:
+        confirmations.demand(session, actor, eid_choice, bound_to, statement)
+    if eid_reference:
+        confirmations.use(session, actor, eid_reference, bound_to)
+        return build_assurance(session, queries.user(session, actor.user_id), "eid")
     if not queries.has_second_factor(session, actor.user_id):
         raise DomainError("accounts.no_second_factor")
     user = confirm_password(session, actor=actor, password=password)

@@ -43,7 +43,7 @@ def answer(token: str) -> ViewResponse:
         ), 410
     application_id = invitation.application_id
     user, actor = accounts.user_by_email(db.session(), invitation.email), current_actor()
-    has_login = user is not None and user.password_hash is not None
+    has_login = user is not None and user.is_activated
     is_invitee = user is not None and actor is not None and actor.user_id == user.id
     declines = request.form.get("do") == "decline"
     names = {"given_name": invitation.given_name, "family_name": invitation.family_name}

@@ -171,7 +171,7 @@ def accept_with_new_login(
     invitation = get_open_invitation(session, token)
     colleague = Colleague(given_name, family_name, invitation.email)
     person = applications.find_or_create_colleague(session, None, colleague, self_service=True)
-    if person.user is not None and person.user.password_hash is not None:
+    if person.user is not None and person.user.is_activated:
         raise DomainError("invitation.other_login")  # the link never replaces a password
     link = people.invite(session, actor=None, person_id=person.id, email=invitation.email)
     user = db.or_404(accounts.user_by_email(session, invitation.email))

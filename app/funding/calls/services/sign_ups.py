@@ -68,7 +68,7 @@ def ask_for_link(
     if not quotas.try_spend(session, call_domain.SIGN_UPS_PER_EMAIL_A_DAY, email):
         return
     user = accounts.user_by_email(session, email)
-    known = user is not None and (user.password_hash is not None or user.closed_at is not None)
+    known = user is not None and (user.is_activated or user.closed_at is not None)
     token = "" if known else secrets.token_urlsafe(32)
     made = SignUp(
         call=call,

@@ -281,7 +281,10 @@ def approve_strongly(
 ) -> None:
     """Approve after the password and a second factor, bound to the request's frozen document."""
     lock_request(session, row, version)
-    confirm_strongly(session, actor=actor, bound_to=row.frozen_sha256, **credentials)
+    statement = f"Jag attesterar rekvisition {row.number} för insats {row.initiative_id}"
+    confirm_strongly(
+        session, actor=actor, bound_to=row.frozen_sha256, statement=statement, **credentials
+    )
     approve(session, actor=actor, row=row, version=version, confirmed=confirmed)
 
 

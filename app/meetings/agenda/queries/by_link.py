@@ -65,8 +65,8 @@ def last_day(session: Session, meeting: Meeting, person_id: int) -> date:
 
 
 def can_log_in(session: Session) -> set[int]:
-    """Return the persons who have chosen a password for a login that is open."""
-    able = select(User.person_id).where(User.closed_at.is_(None), User.password_hash.is_not(None))
+    """Return the persons who have a way in to a login that is open."""
+    able = select(User.person_id).where(User.closed_at.is_(None), User.is_activated)
     return set(session.scalars(able))
 
 

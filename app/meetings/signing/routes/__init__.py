@@ -208,7 +208,7 @@ def _own(version: MinutesVersion, refused: Form | None) -> dict[str, Any]:
         return {"sign": None}
     has = accounts.second_factors(session, actor.user_id)
     form: ApproveForm | FirstApproveForm
-    if has.enrolled:
+    if has.can_sign:
         form = ApproveForm.submitted_or_blank(refused)
     elif isinstance(refused, FirstApproveForm):
         form = refused
@@ -219,7 +219,7 @@ def _own(version: MinutesVersion, refused: Form | None) -> dict[str, Any]:
     return {
         "sign": form,
         "has": has,
-        "key": None if has.enrolled else new_app.offer_key(),
+        "key": None if has.can_sign else new_app.offer_key(),
         "said": review_routes.list_own_comments(session, version, actor),
         "since": review_routes.link_to_changes(session, version, actor),
         "d": signed_context(version),
@@ -282,6 +282,7 @@ def approve_first(day: date, number: int | None = None) -> ViewResponse:
     """Sign with an authenticator app that is added at the same time; show the recovery codes."""
     version = frozen_version(day, number)
     authorize(ATTEST_MINUTES, version)
+    new_app.refuse_after_eid()
     form = FirstApproveForm(has_fresh_login=new_app.has_fresh_login())
     if form.validate_on_submit() and (
         codes := form.run_for_result(

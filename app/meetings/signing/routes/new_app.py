@@ -2,7 +2,7 @@
 
 import flask
 
-from app.association.accounts import domain, queries
+from app.association.accounts import queries
 from app.association.accounts.services import factors, strong
 from app.kernel.core import clock
 from app.kernel.database import db
@@ -32,7 +32,12 @@ def forget_secret() -> None:
 
 def has_fresh_login() -> bool:
     """Say whether the password was given so recently that it is not asked for again."""
-    return clock.now() - _get_login().created_at <= domain.FRESH_LOGIN
+    login = _get_login()
+    return login.opened_with is None and login.is_fresh(clock.now())
+
+
+def refuse_after_eid() -> None:
+    _get_login().refuse_after_eid()
 
 
 def _get_login() -> queries.OpenSession:

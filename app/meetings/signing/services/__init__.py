@@ -20,6 +20,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log
+from app.kernel.text.swedish import format_day
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.domain.freezing import AttestedMinutes
@@ -168,8 +169,18 @@ def sign_in_tool(
     """
     version = _open_for_signer(session, actor, version_id)
     bytes_ = version.file_version.sha256
-    assurance = confirm_strongly(session, actor=actor, bound_to=bytes_, **strong)
+    statement = _word_statement(version)
+    assurance = confirm_strongly(
+        session, actor=actor, bound_to=bytes_, statement=statement, **strong
+    )
     return _record_own(session, actor, version, sha256, assurance)
+
+
+def _word_statement(version: MinutesVersion) -> str:
+    meeting, number = version.meeting, version.paragraph_number
+    span = version.data.get("paragrafspann", "") if number is None else f"§ {number}"
+    minutes = f"Jag justerar protokollet från den {format_day(meeting.held_on)}"
+    return ", ".join(filter(None, (minutes, meeting.body.name, span)))
 
 
 def sign_with_new_app(

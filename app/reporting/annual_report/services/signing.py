@@ -78,7 +78,10 @@ def sign(
     found, (who,) = _awaited(session, document_id, [actor.person_id])
     if sha256 != db.or_404(found.frozen).sha256:
         raise DomainError("year_document.other_bytes")
-    assurance = confirm_strongly(session, actor=actor, bound_to=sha256, **strong)
+    statement = f"Jag undertecknar årsredovisningen för {found.year}"
+    assurance = confirm_strongly(
+        session, actor=actor, bound_to=sha256, statement=statement, **strong
+    )
     _add(found, who, SignatureAnswer.LOGIN, assurance, clock.today())
     note(session, actor, found, "signed", f"skrev under som {who.function}", sha256=sha256)
     _finish(session, actor, found)

@@ -129,7 +129,8 @@ def confirm_and_erase(
     session: Session, *, actor: Actor, plan: Plan, ground: Ground, credentials: Mapping[str, str]
 ) -> Erasure:
     """Confirm who acts with two factors, erase, and tell the chair."""
-    confirm_strongly(session, actor=actor, bound_to=plan.sha256, **credentials)
+    statement = f"Jag gallrar {plan.subject}"
+    confirm_strongly(session, actor=actor, bound_to=plan.sha256, statement=statement, **credentials)
     if plan.record is not None:
         act = erase_record(session, actor=actor, record_id=plan.record.id, ground=ground)
     elif plan.files:

@@ -230,6 +230,7 @@ KINDS = (
         (
             *("user_account", "invitation", "entry_link", "totp", "passkey", "recovery_code"),
             *("login_session", "calendar_feed", "application_sign_up", "application_invitation"),
+            *("outside_identity", "outside_attempt"),
         ),
         f"Sparas tills vidare. Ett konto som en sökande har skapat men inte skrivit något med "
         f"tas bort efter {UNUSED_LOGIN_MONTHS} månader utan inloggning, och en adress som aldrig "

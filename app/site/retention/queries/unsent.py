@@ -32,7 +32,7 @@ _OWNED_TABLES: dict[type[Base], Collection[str]] = {
     },
     User: {
         *("invitation", "login_session", "pending_login", "totp", "passkey"),
-        *("passkey_challenge", "recovery_code"),
+        *("passkey_challenge", "recovery_code", "outside_identity", "outside_attempt"),
     },
     Person: {"user_account", "seat", "entry_link", "calendar_feed", "application_collaborator"},
 }

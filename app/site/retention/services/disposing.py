@@ -44,8 +44,9 @@ def dispose(
     items = due.list_due(session, key, term)
     if not set(item_ids) <= {item.id for item in items}:
         raise DomainError("retention.not_due")
-    confirm_strongly(session, actor=actor, bound_to=hash_items(key, items), **credentials)
-    name = DISPOSABLE_KINDS[key][0].name
+    name, sha256 = DISPOSABLE_KINDS[key][0].name, hash_items(key, items)
+    statement = f"Jag gallrar {name.lower()}"
+    confirm_strongly(session, actor=actor, bound_to=sha256, statement=statement, **credentials)
     ground = Ground(GroundKind.PLAN, f"{name}, {term.years} år ({term.citation})")
     erase = _ERASERS.get(key, _erase_record)
     acts = [erase(session, actor, item.id, ground) for item in items if item.id in item_ids]

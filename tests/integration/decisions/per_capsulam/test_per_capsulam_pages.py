@@ -11,6 +11,7 @@ from app.decisions.per_capsulam import queries
 from app.decisions.per_capsulam.domain import PcState
 from app.kernel.core.actor import Role
 from tests.factories.people import PASSWORD
+from tests.support.oidc_provider import bind
 from tests.support.second_factor import code_for
 
 PATH = "/per-capsulam"
@@ -141,3 +142,23 @@ def test_the_list_asks_no_more_for_more(office, db_session, draft, counting):
     with counting() as many:
         office.get(PATH)
     assert len(many) == len(few) <= 12
+
+
+@pytest.mark.oidc
+def test_an_answer_outlasts_a_failed_eid_and_is_then_confirmed(
+    asked, provider, as_user, db_session, world, clock
+):
+    bind(db_session, world.chair)
+    chair, path = as_user(world.chair), f"{PATH}/{asked.id}/svara"
+    typed = {"form": "yes", "matter": "no", "statement": "För dyrt."}
+    assert chair.post(path, data=chair.get(path).form()).status_code == 422
+    provider.set_scene(down="/eid")
+    unavailable = chair.post(path, data=chair.get(path).form() | typed)
+    again = chair.post(path, data=unavailable.form(path))
+    clock.move(minutes=1)
+    cancelled = provider.visit(chair, path, again.form(), error="access_denied")
+
+    provider.visit(chair, path, cancelled.form())
+
+    (answer,) = queries.decision(db_session, asked.id).counted
+    assert (answer.matter, answer.statement, answer.assurance) == ("no", "För dyrt.", "eid")

@@ -22,6 +22,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from tests.factories.economy import KR, STAFF
 from tests.factories.people import PASSWORD, create_person
+from tests.support.oidc_provider import bind
 from tests.support.second_factor import enrol, strong
 
 
@@ -230,3 +231,19 @@ def test_an_approvers_new_name_is_announced_to_all_approvers(desk, outbox):
     approvers = (world.director, world.administrator, world.chair, world.vice_chair)
     assert {mail.recipient for mail in mails} == {user.email for user in approvers}
     assert all(old_name in mail.body and chair.name in mail.body for mail in mails)
+
+
+@pytest.mark.oidc
+def test_an_approver_is_confirmed_and_approves_with_eid(desk, give_login, provider):
+    desk.checked()
+    colleague = give_login(desk.clerk)
+    user = desk.users[colleague]
+    bind(desk.session, desk.users[desk.chair], "chair")
+    bind(desk.session, user, "colleague")
+    user.password_hash = None
+    path = f"/attestanter/{user.person_id}"
+    provider.visit(desk.chair, path, desk.chair.get(path).form() | {"checked": "y"}, sub="chair")
+
+    provider.visit(colleague, desk.row.place, colleague.get(desk.row.place).form(), sub="colleague")
+
+    assert desk.row.approved_by_id == user.person_id

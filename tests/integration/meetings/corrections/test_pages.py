@@ -7,10 +7,12 @@ import re
 import pytest
 from sqlalchemy import select
 
+from app.meetings.corrections.models import Correction
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import access
 from tests.factories import cycle, immediately
 from tests.factories.people import PASSWORD
+from tests.support.oidc_provider import bind
 from tests.support.second_factor import strong
 
 DAY = "/sammantraden/2016-11-18"
@@ -153,3 +155,13 @@ def test_rule_unl_of_a_paragraph_attested_at_once_the_rattelse_leads_to_its_own_
     assert chair.get(f"{DAY}/paragraf/{one.number + 1}/ratta").status_code == 404
     told = access.notes_of(db_session, [one.id])
     assert told[one.id][0].title == "Rättelse 1"
+
+
+@pytest.mark.oidc
+def test_a_correction_is_signed_with_eid(attested, provider, as_user, db_session, world):
+    bind(db_session, world.chair)
+    chair, path = as_user(world.chair), f"{DAY}/paragraf/{attested}/ratta"
+
+    provider.visit(chair, f"{path}/underteckna", chair.post(path, data=TYPED).form())
+
+    assert db_session.scalars(select(Correction.assurance)).all() == ["eid"]

@@ -23,6 +23,7 @@ from tests.factories import year_documents as make
 from tests.factories.people import PASSWORD
 from tests.integration.reporting.annual_report.conftest import REPORT
 from tests.integration.site.archive.conftest import make_pdfs
+from tests.support.oidc_provider import bind
 from tests.support.second_factor import strong
 
 TODAY = date(2017, 2, 15)
@@ -379,3 +380,14 @@ def test_only_the_signer_is_told_of_a_signature_on_paper(db_session, world, outb
     make.on_paper(db_session, world, document, slice(1))
 
     assert [mail.recipient for mail in outbox()[before:]] == [signer.email]
+
+
+@pytest.mark.oidc
+def test_the_annual_report_is_signed_with_eid(provider, browser_of, db_session, world):
+    document, path = make.adopted(db_session, world), f"{REPORT}/skriv-under"
+    bind(db_session, world.chair)
+    chair = browser_of(world.chair)
+
+    provider.visit(chair, path, chair.get(path).form())
+
+    assert [signature.how for signature in document.signatures] == ["eid"]

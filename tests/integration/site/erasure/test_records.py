@@ -25,6 +25,7 @@ from tests.factories import cycle
 from tests.factories.people import PASSWORD
 from tests.integration.site.erasure.conftest import CERTIFICATE, DIAGNOSIS, GROUND, NAME
 from tests.support import tampering, traces
+from tests.support.oidc_provider import bind
 from tests.support.second_factor import strong
 
 
@@ -179,4 +180,16 @@ def test_the_cleanup_does_not_wait_for_a_long_reader_and_finishes_after_it(
         cleanup.run_pending_cleanups()
         assert time.monotonic() - started < 8  # a writer gives up after ten seconds
         assert traces.find_traces(NAME) & {"sqlite", "sqlite-wal"}
+    traces.assert_erased(NAME, DIAGNOSIS)
+
+
+@pytest.mark.oidc
+def test_a_record_is_erased_with_eid(db_session, office, world, letter, provider):
+    bind(db_session, world.director)
+    path = f"/diarium/{letter.case_id}/handling/1/gallra"
+    ground = {"kind": "decision", "reference": "styrelsen 2017-01-20, § 4"}
+
+    provider.visit(office, path, office.get(path).form() | ground)
+
+    db_session.commit()
     traces.assert_erased(NAME, DIAGNOSIS)

@@ -36,6 +36,7 @@ from tests.factories import economy, meetings
 from tests.factories.applications import create_application, full_answers
 from tests.factories.people import PASSWORD, actor_for
 from tests.support import traces
+from tests.support.oidc_provider import bind
 from tests.support.second_factor import strong
 
 PATH = "/diarium/gallringsplan"
@@ -284,3 +285,19 @@ def test_an_idle_draft_goes_with_its_files_and_a_sent_application_stays(
     assert set(db_session.scalars(select(Application.id))) == {sent.id, on_paper.id}
     db_session.commit()
     traces.assert_erased(NAME)
+
+
+@pytest.mark.oidc
+def test_a_disposal_is_confirmed_with_eid(
+    db_session, world, director, as_user, clock, add_letter, provider
+):
+    key, record = Disposable.CORRESPONDENCE, add_letter()
+    services.set_term(db_session, actor=director, key=key, term=TERM)
+    bind(db_session, world.director)
+    clock.stop("2020-01-02T10:00")
+    office, path = as_user(world.director), f"{PATH}/{key}/gallra"
+
+    provider.visit(office, path, office.get(path).form() | {"item_ids": record.id})
+
+    assert due.list_due(db_session, key, TERM) == []
+    assert len(db_session.scalars(select(Erasure)).all()) == 1

@@ -94,6 +94,9 @@ def add_missing_objects(session):
     add("application_view", person_id=owner.person_id, name="Mina", query="")
     key = {"credential_id": "AQ", "public_key": "AQ", "sign_count": 0, "name": "Telefon"}
     add("passkey", user_id=owner.user_id, created_at=clock.now(), **key)
+    binding = {"kind": "eid", "provider_name": "BankID", "issuer": "https://broker.example"}
+    binding |= {"subject": "f", "name": "Fatima", "origin": "account", "created_at": clock.now()}
+    add("outside_identity", user_id=owner.user_id, **binding)
     session.execute(
         text(
             "INSERT INTO application_file "
@@ -242,6 +245,11 @@ _APPLICATIONS = query("SELECT id AS application_id FROM application WHERE id > 5
 # Where the samples of the browser tests have none, or none that shows who is let in.
 BY_ENDPOINT = {
     "accounts.remove_passkey": query("SELECT id AS passkey_id FROM passkey"),
+    "accounts.review_identity": query(
+        "SELECT u.person_id, i.id AS binding_id FROM outside_identity i "
+        "JOIN user_account u ON u.id = i.user_id"
+    ),
+    "accounts.unbind_identity": query("SELECT id AS binding_id FROM outside_identity"),
     "accounts.revoke_session": query(
         "SELECT s.id AS session_id FROM login_session s JOIN user_account u ON u.id = s.user_id "
         "WHERE u.email LIKE 'fatima@%'"

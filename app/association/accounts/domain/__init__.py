@@ -167,11 +167,14 @@ _SHOWN_BY = {
     "password_totp": "med lösenord och engångskod",
     "login_totp": "med lösenord vid inloggningen och engångskod",
     "password_passkey": "med lösenord och passnyckel",
+    "eid": "bekräftat med e-legitimation",
 }
 _HELPED = {
     "accounts.reset_second_factor": "tvåstegsinloggningen återställdes",
     "accounts.change_address": "adressen att logga in med byttes",
     "accounts.invite_again": "en länk till ett nytt lösenord skickades",
+    "accounts.approve_identity": "en e-legitimation med annat namn godkändes",
+    "accounts.unbind_identity": "en extern inloggning togs bort",
     "accounts.invite": "inloggningen lämnades ut",
 }
 HELP_OR_INVITATION = tuple(_HELPED)  # where two must act, it matters who gave the second a login
@@ -266,6 +269,23 @@ def _sign(letter: str) -> str:
         return _ORDER[letter]
     plain = _LIKE.get(letter) or unicodedata.normalize("NFKD", letter)
     return "".join(_ORDER.get(part, "") for part in plain)
+
+
+def same_person(name: str, certified: str) -> bool:
+    """Say whether a certificate is about the person whom the minutes name (rule ATT).
+
+    A certificate holds every given name: all words of the shorter name must stand in the longer
+    one, in their order, the first and the last among them.
+    """
+    wanted, found = _split_name(name), _split_name(certified)
+    if not wanted or not found or wanted[-1] != found[-1]:
+        return False
+    rest = iter(found)
+    return all(word in rest for word in wanted)
+
+
+def _split_name(name: str) -> list[str]:
+    return re.findall(r"[\w'-]+", unicodedata.normalize("NFC", name).casefold())
 
 
 def fold_email(email: str) -> str:

@@ -1,0 +1,154 @@
+"""Outside identities: what an ID token must say, beyond what the library checks. Pure."""
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from enum import StrEnum
+from typing import Any
+
+from app.association.accounts.domain import challenge_of
+from app.association.accounts.domain.providers import Provider
+from app.kernel.core.errors import DomainError
+from app.kernel.core.limits import HOUR, Limit
+
+ATTEMPT_LIFE = timedelta(minutes=10)
+CLOCK_SKEW = timedelta(minutes=2)
+ATTEMPTS_PER_NETWORK = Limit("outside", 300, HOUR, "Många inloggningar har påbörjats härifrån.")
+
+_PERSONAL_NUMBER = re.compile(r"(?<![0-9a-z])(19|20)?\d{6}[-+]?\d{4}(?![0-9a-z])", re.IGNORECASE)
+_UUID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
+_HASH_SHOWN = 16  # hexadecimal digits
+_MAX_NAME = 200  # characters
+
+
+class AttemptPurpose(StrEnum):
+    """Why somebody is sent to a provider. The three in the middle bind an identity."""
+
+    LOGIN = "login"
+    ACCOUNT = "account"
+    INVITATION = "invitation"
+    ENTRY_LINK = "entry_link"
+    SIGN = "sign"
+
+
+@dataclass(frozen=True, slots=True)
+class Identity:
+    """Whom a provider has vouched for."""
+
+    subject: str
+    name: str
+    has_two_factors: bool
+
+
+class ConfirmationNeeded(Exception):  # noqa: N818 -- an expected outcome, like NotFound
+    """The signer has chosen e-ID. The transaction is undone, and the browser sent away."""
+
+    def __init__(self, provider: Provider, bound_to: str, statement: str) -> None:
+        super().__init__(provider.id)
+        self.provider, self.bound_to, self.statement = provider, bound_to, statement
+
+
+def compute_nonce(salt: str, bound_to: str) -> str:
+    """Return what the provider signs into its token, which ties the token to one document."""
+    return challenge_of(bytes.fromhex(salt), bound_to).hex()
+
+
+def word_statement(statement: str, bound_to: str) -> str:
+    return f"{statement}. Kontrollsumman börjar med {bound_to[:_HASH_SHOWN]}."
+
+
+def judge_claims(
+    provider: Provider, claims: Mapping[str, Any], *, nonce: str, begun_at: datetime
+) -> Identity:
+    """Judge a token whose signature, issuer, audience and lifetime have been checked."""
+    if not nonce or claims.get("nonce") != nonce:
+        raise DomainError("outside.wrong_nonce", provider=provider.name)
+    # Entra's "sub" changes with the app registration, and its addresses are not verified.
+    subject = claims.get("sub" if provider.is_eid else "oid")
+    if not isinstance(subject, str) or not subject:
+        raise DomainError("outside.no_subject", provider=provider.name)
+    if not provider.is_eid:
+        return Identity(subject, _read_name(claims), "mfa" in (claims.get("amr") or ()))
+    if _PERSONAL_NUMBER.search(_UUID.sub("", subject)):
+        raise DomainError("outside.personal_number", provider=provider.name)
+    if claims.get("acr") not in provider.levels:
+        raise DomainError("outside.low_level")
+    auth_time = claims.get("auth_time")
+    is_fresh = (
+        isinstance(auth_time, int | float) and auth_time >= (begun_at - CLOCK_SKEW).timestamp()
+    )
+    if not is_fresh:
+        raise DomainError("outside.old_authentication", provider=provider.name)
+    return Identity(subject, _read_name(claims), has_two_factors=True)
+
+
+def _read_name(claims: Mapping[str, Any]) -> str:
+    # The parts go first, since "name" may have the surname first.
+    parts = [claims.get("given_name"), claims.get("family_name")]
+    name = " ".join(map(str, parts)) if all(parts) else str(claims.get("name") or "")
+    return "".join(filter(str.isprintable, " ".join(name.split())))[:_MAX_NAME]
+
+
+_TELL_OFFICE = "Försök igen, och kontakta kansliet om felet kvarstår."
+SENTENCES = {
+    "outside.unavailable": (
+        "{provider} svarar inte just nu. Försök igen om en stund, eller välj ett annat sätt."
+    ),
+    "outside.unknown_attempt": (
+        "Legitimeringen påbörjades inte i den här webbläsaren. Börja om, och använd samma "
+        "webbläsare hela vägen."
+    ),
+    "outside.attempt_used": "Svaret har redan använts. Legitimera dig på nytt.",
+    "outside.attempt_expired": "Det har gått mer än tio minuter. Legitimera dig på nytt.",
+    "outside.cancelled": "Legitimeringen hos {provider} avbröts.",
+    "outside.refused": f"{{provider}} godtog inte förbundets begäran. {_TELL_OFFICE}",
+    "outside.bad_token": f"Svaret från {{provider}} gick inte att kontrollera. {_TELL_OFFICE}",
+    "outside.wrong_nonce": f"Svaret från {{provider}} gäller en annan begäran. {_TELL_OFFICE}",
+    "outside.no_subject": "Svaret från {provider} anger inte vem du är. Kontakta kansliet.",
+    "outside.personal_number": (
+        "{provider} använder personnumret som identitet, och det får inte sparas här. Kontakta "
+        "kansliet."
+    ),
+    "outside.low_level": "E-legitimationen har för låg tillitsnivå. Använd en annan.",
+    "outside.old_authentication": (
+        f"{{provider}} bad dig inte att legitimera dig på nytt. {_TELL_OFFICE}"
+    ),
+    "outside.unknown_identity": (
+        "{provider} är inte kopplat till något konto här. Logga in med lösenord och gör kopplingen "
+        "under Mitt konto, eller be kansliet om en inbjudan."
+    ),
+    "outside.awaits_office": (
+        "Namnet i e-legitimationen är ett annat än i personregistret. Kansliet jämför namnen, och "
+        "du får e-post när kopplingen kan användas."
+    ),
+    "outside.identity_taken": "Identiteten är kopplad till ett annat konto. Kontakta kansliet.",
+    "outside.other_login": "Du är inte längre inloggad som den som påbörjade legitimeringen.",
+    "outside.other_person": (
+        "E-legitimationen är inte den som är kopplad till ditt konto. Använd din egen."
+    ),
+    "outside.other_document": (
+        "Det som du skulle bekräfta har ändrats. Läs det som gäller nu och bekräfta på nytt."
+    ),
+    "outside.not_confirmed": "Du har inte bekräftat med e-legitimation. Försök igen.",
+    "outside.not_bound": "Du har ingen sådan e-legitimation kopplad. Koppla den under Mitt konto.",
+    "outside.opened_with_eid": (
+        "Du är inloggad med e-legitimation, och den får inte användas för att skapa andra sätt att "
+        "logga in. Logga in med lösenord, eller be kansliet om en inbjudan."
+    ),
+    "outside.stale_login": "Du loggade in för över en halvtimme sedan. Logga ut och in igen.",
+    "outside.no_password": (
+        "Ditt konto har inget lösenord. Välj ett under Mitt konto eller be kansliet om en inbjudan."
+    ),
+    "outside.has_password": "Ditt konto har redan ett lösenord. Byt det under Mitt konto.",
+    "outside.password_closed": (
+        "Kontot är kopplat till {provider} och kan då inte ha något lösenord. Kansliet kan ta bort "
+        "kopplingen."
+    ),
+    "outside.last_way_in": (
+        "Kopplingen är ditt enda sätt att logga in. Be kansliet om du vill ta bort den."
+    ),
+    "outside.cannot_approve_own": (
+        "Du kan inte godkänna din egen e-legitimation. Be någon annan på kansliet."
+    ),
+}

@@ -1,0 +1,171 @@
+"""The way back from an identity provider.
+
+A GET never writes, and a POST from the provider would come without the cookie. So the return
+address is a page with one button, whose POST does the work.
+"""
+
+import logging
+from http import HTTPStatus
+from typing import TYPE_CHECKING, cast
+
+import flask
+from flask import Response, flash, g, render_template, request
+
+from app.association.accounts import queries
+from app.association.accounts.domain import outside
+from app.association.accounts.domain.outside import AttemptPurpose, Identity
+from app.association.accounts.domain.providers import Provider
+from app.association.accounts.forms import LoginForm, SecondStepForm
+from app.association.accounts.models import OutsideAttempt
+from app.association.accounts.routes import (
+    KEPT_PREFIX,
+    continue_login,
+    go,
+    pages,
+    render_resend,
+    render_second_step,
+    start_session,
+    visits,
+)
+from app.association.accounts.services import (
+    attempts,
+    confirmations,
+    identities,
+    link_binding,
+    providers,
+    sessions,
+)
+from app.association.accounts.services.attempts import Continuation
+from app.kernel.core.errors import DomainError, format_error
+from app.kernel.database import db
+from app.kernel.http.authz import PUBLIC, current_actor, requires
+from app.kernel.http.web import GET_POST, ViewResponse
+
+if TYPE_CHECKING:
+    from app.association.accounts.services.oidc import VerifiedToken
+
+log = logging.getLogger(__name__)
+
+_CANCELLED = {"access_denied", "login_required", "consent_required", "interaction_required"}
+
+
+@pages.route(f"{providers.PATH}/<provider_id>/svar", methods=GET_POST)
+@requires(PUBLIC)
+def outside_answer(provider_id: str) -> ViewResponse:
+    provider = providers.get_client(provider_id).provider
+    reference = visits.compute_reference(request.args.get("state", ""))
+    attempt = attempts.find(db.session(), reference)
+    if attempt is None or attempt.provider != provider_id:
+        return _render_lapsed(DomainError("outside.unknown_attempt"))
+    if attempt.used_at is not None:
+        return _render_lapsed(DomainError("outside.attempt_used"))
+    purpose, continuation = attempt.purpose, attempts.read_continuation(attempt)
+    if request.method != "POST":
+        return render_template(
+            "association/accounts/outside_answer.html",
+            provider=provider,
+            continuation=continuation,
+            reference=reference,
+        )
+    try:
+        return _finish(provider, attempt, continuation)
+    except DomainError as error:
+        flash(format_error(error), "error")
+        return _go_back(purpose, continuation)
+
+
+def _go_back(purpose: AttemptPurpose, continuation: Continuation) -> ViewResponse:
+    if purpose is AttemptPurpose.SIGN:
+        return _repost(continuation)  # refused there too, on a page that has what was typed
+    if continuation.fields is not None:
+        form = LoginForm(formdata=None, prefix="again")
+        return form.render("association/accounts/login_again.html", **_kept_values(continuation))
+    return go(visits.find_way_back(purpose, continuation))
+
+
+def _render_lapsed(error: DomainError) -> ViewResponse:
+    page = "association/accounts/outside_lapsed.html"
+    return render_template(page, reason=format_error(error)), HTTPStatus.GONE
+
+
+def _repost(continuation: Continuation) -> Response:
+    """Let the browser send this request's body, which is the kept form, to the form's address."""
+    return cast("Response", flask.redirect(continuation.target, HTTPStatus.TEMPORARY_REDIRECT))
+
+
+def _kept_values(continuation: Continuation) -> dict[str, object]:
+    return {"kept": continuation.fields, "target": continuation.target, "prefix": KEPT_PREFIX}
+
+
+def _redeem(provider: Provider, attempt: OutsideAttempt) -> "VerifiedToken":
+    # A request that loses a race is run again, but a code can be redeemed only once.
+    if "outside_token" not in g:
+        with db.transaction() as session:
+            attempts.claim(session, attempt)
+        if "error" in request.args or not request.args.get("code"):
+            is_cancelled = request.args.get("error") in _CANCELLED
+            code = "outside.cancelled" if is_cancelled else "outside.refused"
+            log.info("[%s] svarade %.100r", provider.id, request.args.get("error"))
+            raise DomainError(code, provider=provider.name)
+        client = providers.get_client(provider.id)
+        g.outside_token = client.redeem_code(request.args["code"], attempt.verifier)
+    return cast("VerifiedToken", g.outside_token)
+
+
+def _finish(
+    provider: Provider, attempt: OutsideAttempt, continuation: Continuation
+) -> ViewResponse:
+    actor = current_actor()
+    if attempt.user_id is not None and (actor is None or actor.user_id != attempt.user_id):
+        raise DomainError("outside.other_login")
+    token = _redeem(provider, attempt)
+    nonce = outside.compute_nonce(attempt.salt, attempt.bound_to)
+    identity = outside.judge_claims(
+        provider, token.claims, nonce=nonce, begun_at=attempt.created_at
+    )
+    if attempt.purpose is AttemptPurpose.SIGN:
+        with db.transaction() as session:
+            confirmations.accept(session, attempt, provider, identity, token)
+        return _repost(continuation)
+    if attempt.purpose is AttemptPurpose.LOGIN:
+        return _log_in(provider, attempt, identity, continuation)
+    return _bind(provider, attempt, identity, continuation)
+
+
+def _log_in(
+    provider: Provider, attempt: OutsideAttempt, identity: Identity, continuation: Continuation
+) -> ViewResponse:
+    with db.transaction() as session:
+        attempts.use_up(attempt)
+        writer_id = queries.user_behind(session, flask.session.get("_user_id", ""))
+        login = identities.log_in(session, provider, identity, user_agent=request.user_agent.string)
+    start_session(login)
+    if continuation.fields is None:
+        return continue_login(continuation.target)
+    if isinstance(login, sessions.SecondStep):
+        form = SecondStepForm(formdata=None, prefix="second")
+        return render_second_step(form, 200, **_kept_values(continuation))
+    return render_resend(continuation.fields, continuation.target, writer_id)
+
+
+def _bind(
+    provider: Provider, attempt: OutsideAttempt, identity: Identity, continuation: Continuation
+) -> ViewResponse:
+    login, purpose = None, attempt.purpose
+    with db.transaction() as session:
+        attempts.use_up(attempt)
+        if attempt.user_id is not None:
+            user = queries.user(session, attempt.user_id)
+            binding = identities.bind(session, user, provider, identity, purpose)
+        else:
+            token, user_agent = continuation.link_token, request.user_agent.string
+            binding = link_binding.bind(session, purpose, token, provider, identity)
+            if binding.accepted_at is not None:
+                login = identities.log_in(session, provider, identity, user_agent=user_agent)
+    if login is not None:
+        start_session(login)
+    if binding.accepted_at is None:
+        flash(format_error(DomainError("outside.awaits_office")), "info")
+        return go(continuation.target if attempt.user_id else flask.url_for("accounts.login"))
+    flash(f"{provider.name} är kopplat till ditt konto.", "success")
+    return continue_login(continuation.target) if login else go(continuation.target)

@@ -1,0 +1,128 @@
+"""The pages where outside identities are bound, compared by the office, and unbound."""
+
+from datetime import date
+
+from flask import g, request, url_for
+from sqlalchemy.orm import Session
+
+from app.association.accounts import domain, queries
+from app.association.accounts.domain.outside import AttemptPurpose
+from app.association.accounts.forms import BindForm, InvitationForm, SecondStepForm
+from app.association.accounts.routes import as_json, pages, visits
+from app.association.accounts.services import identities, link_binding, passkeys, providers
+from app.association.accounts.services.attempts import Continuation
+from app.kernel.core.actor import Actor
+from app.kernel.core.hooks import Task
+from app.kernel.database import db
+from app.kernel.http.authz import PUBLIC, require_actor, requires
+from app.kernel.http.forms import Form
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+
+# The proxy keeps no log of addresses under /svara/ (docs/nginx.conf).
+_BY_LINK = "/svara/koppla/<any(invitation, entry_link):kind>/<token>"
+_OWN = "/mitt-konto/kopplingar"
+
+
+@pages.post(f"{_BY_LINK}/tjanst/<provider_id>")
+@requires(PUBLIC)
+def bind_by_link(kind: str, token: str, provider_id: str) -> ViewResponse:
+    """Go to the provider; a login that has a second factor is asked for it first."""
+    provider, purpose = providers.get_client(provider_id).provider, AttemptPurpose(kind)
+    if user := link_binding.find_guarded_login(db.session(), purpose, token):
+        form, user_id = SecondStepForm(), user.id
+        if not (
+            "step" in request.form
+            and form.validate_on_submit()
+            and form.run_service(
+                link_binding.confirm_factor, user, **form.service_kwargs_except("step")
+            )
+        ):
+            return form.render(
+                "association/accounts/bind_by_link.html",
+                provider=provider,
+                has=queries.second_factors(db.session(), user_id),
+                ask=url_for("accounts.ask_link_passkey", kind=kind, token=token),
+            )
+    target = domain.local_target(request.args.get("next"), "")
+    return visits.leave_for_provider(provider_id, purpose, Continuation(target, link_token=token))
+
+
+@pages.post(f"{_BY_LINK}/fraga")
+@requires(PUBLIC)
+def ask_link_passkey(kind: str, token: str) -> ViewResponse:
+    with db.transaction() as session:
+        user = db.or_404(link_binding.find_guarded_login(session, AttemptPurpose(kind), token))
+        return as_json(passkeys.begin_assertion(session, user.id, domain.Purpose.LOGIN))
+
+
+@pages.route(f"{_OWN}/ny", methods=GET_POST)
+@requires(domain.OWN_ACCOUNT)
+def bind_identity() -> ViewResponse:
+    user_id, offered = require_actor().user_id, queries.list_providers()
+    if not offered:
+        return redirect_to("accounts.account")
+    form = BindForm(provider_id=offered[0].id)
+    form.provider_id.choices = {provider.id: provider.name for provider in offered}
+    has_password = queries.user(db.session(), user_id).password_hash is not None
+    if not has_password:
+        form.password.validators = ()
+    if form.validate_on_submit() and form.run_service(
+        identities.confirm_owner, g.login, **form.credentials
+    ):
+        continuation = Continuation(url_for("accounts.account", _anchor="kopplingar"))
+        return visits.leave_for_provider(
+            form.provider_id.data, AttemptPurpose.ACCOUNT, continuation, user_id=user_id
+        )
+    return form.render(
+        "association/accounts/bind.html",
+        has=queries.second_factors(db.session(), user_id),
+        has_password=has_password,
+    )
+
+
+@pages.route(f"{_OWN}/<int:binding_id>/ta-bort", methods=GET_POST)
+@requires(domain.OWN_ACCOUNT)
+def unbind_identity(binding_id: int) -> ViewResponse:
+    person_id, form = require_actor().person_id, Form()
+    binding = queries.get_binding(db.session(), person_id, binding_id)
+    if form.run_on_submit(identities.unbind, person_id=person_id, binding_id=binding_id):
+        return flash_and_redirect("Kopplingen är borttagen.", "accounts.account")
+    return form.render("association/accounts/unbind.html", binding=binding)
+
+
+@pages.route("/mitt-konto/valj-losenord", methods=GET_POST)
+@requires(domain.OWN_ACCOUNT)
+def add_password() -> ViewResponse:
+    user, form = queries.user(db.session(), require_actor().user_id), InvitationForm()
+    if user.password_hash is not None:
+        return redirect_to("accounts.account")
+    if form.validate_on_submit() and form.run_service(
+        identities.add_password, login=g.login, password=form.password.data or ""
+    ):
+        return flash_and_redirect("Lösenordet är sparat.", "accounts.account")
+    return form.render("association/accounts/password_add.html", email=user.email)
+
+
+@pages.route("/forbundet/personer/<int:person_id>/kopplingar/<int:binding_id>", methods=GET_POST)
+@requires(domain.MANAGE_PEOPLE)
+def review_identity(person_id: int, binding_id: int) -> ViewResponse:
+    """Show the two names, and let the office approve the binding or end it."""
+    binding, form = queries.get_binding(db.session(), person_id, binding_id), Form()
+    approves = request.form.get("do") == "approve"
+    service = identities.approve if approves else identities.unbind
+    if form.run_on_submit(service, person_id=person_id, binding_id=binding_id):
+        message = f"Kopplingen är {'godkänd' if approves else 'borttagen'}."
+        return flash_and_redirect(message, "accounts.person", person_id=person_id)
+    return form.render("association/accounts/review_identity.html", binding=binding)
+
+
+def list_comparison_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
+    waiting = queries.list_waiting_bindings(session) if actor.may(domain.MANAGE_PEOPLE) else ()
+    return [
+        Task(
+            f"Jämför namnet i e-legitimationen för {row.user.person.name}",
+            url_for("accounts.review_identity", person_id=row.user.person_id, binding_id=row.id),
+        )
+        for row in waiting
+        if row.user_id != actor.user_id
+    ]

@@ -1,0 +1,146 @@
+"""The way to an identity provider, for a login, a binding or a signature."""
+
+import secrets
+
+import flask
+from flask import jsonify, make_response, render_template, request, url_for
+
+from app.association.accounts import domain, queries
+from app.association.accounts.domain.outside import (
+    AttemptPurpose,
+    ConfirmationNeeded,
+    compute_nonce,
+)
+from app.association.accounts.routes import KEPT_PREFIX, pages
+from app.association.accounts.services import attempts, providers
+from app.association.accounts.services.attempts import Continuation
+from app.kernel.core.errors import DomainError, LimitReached, format_error
+from app.kernel.database import db
+from app.kernel.http.authz import PUBLIC, require_actor, requires
+from app.kernel.http.rate_limits import client_network
+from app.kernel.http.web import ViewResponse
+
+_BROWSER_SECRET = "outside-browser"  # noqa: S105 -- its name in the cookie
+_CREDENTIALS = {"password", "present", "again", "code", "assertion", "eid_choice", "eid_reference"}
+
+
+def compute_reference(state: str) -> str:
+    """Return what an attempt is found by. Only the browser that began it can compute that."""
+    return domain.hash_token(f"{flask.session.get(_BROWSER_SECRET)}:{state}")
+
+
+def leave_for_provider(
+    provider_id: str,
+    purpose: AttemptPurpose,
+    continuation: Continuation,
+    *,
+    user_id: int | None = None,
+    bound_to: str = "",
+    statement: str = "",
+) -> ViewResponse:
+    """Store an attempt, and answer with the page that goes on to the provider.
+
+    It is no redirect, since ``form-action`` would then govern every step at the provider.
+    """
+    client, state = providers.get_client(provider_id), secrets.token_urlsafe(32)
+    flask.session.setdefault(_BROWSER_SECRET, secrets.token_urlsafe(32))
+    values = {"provider": client.provider, "continuation": continuation}
+    try:
+        with db.transaction() as session:
+            attempt = attempts.begin(
+                session,
+                reference=compute_reference(state),
+                provider_id=provider_id,
+                purpose=purpose,
+                continuation=continuation,
+                network=client_network(),
+                user_id=user_id,
+                bound_to=bound_to,
+                statement=statement,
+            )
+            bindings = queries.user(session, user_id).bindings if user_id and bound_to else []
+            subjects = [row.subject for row in bindings if row.issuer == client.provider.issuer]
+        db.close_session()
+        address = client.build_address(
+            state=state,
+            nonce=compute_nonce(attempt.salt, bound_to),
+            verifier=attempt.verifier,
+            bound_to=bound_to,
+            statement=statement,
+            subjects=subjects,
+        )
+    except DomainError as error:
+        page = render_template(
+            "association/accounts/outside_unavailable.html",
+            reason=format_error(error),
+            back=find_way_back(purpose, continuation),
+            **values,
+        )
+        return page, 429 if isinstance(error, LimitReached) else 424
+    response = make_response(
+        render_template(
+            "association/accounts/outside_leave.html",
+            address=address,
+            statement=statement,
+            **values,
+        )
+    )
+    response.headers["Refresh"] = f"0; url={address}"
+    return response
+
+
+def find_way_back(purpose: AttemptPurpose, continuation: Continuation) -> str:
+    token, target = continuation.link_token, continuation.target or None
+    if purpose is AttemptPurpose.ENTRY_LINK:
+        return url_for("entry_link.enter", token=token)
+    if purpose is AttemptPurpose.INVITATION:
+        return url_for("accounts.use_invitation", token=token, next=target)
+    if purpose is AttemptPurpose.LOGIN:
+        return url_for("accounts.login", next=target)
+    return continuation.target
+
+
+def _is_credential(name: str) -> bool:
+    return name.rpartition("-")[2] in _CREDENTIALS
+
+
+def leave_to_confirm(needed: ConfirmationNeeded) -> ViewResponse:
+    """Keep the signing form, which is posted again when the signer comes back."""
+    choice_field = next(name for name in request.form if name.endswith("eid_choice"))
+    continuation = Continuation(
+        target=request.full_path.rstrip("?"),
+        fields=[pair for pair in request.form.items(multi=True) if not _is_credential(pair[0])],
+        reference_field=choice_field.replace("eid_choice", "eid_reference"),
+    )
+    return leave_for_provider(
+        needed.provider.id,
+        AttemptPurpose.SIGN,
+        continuation,
+        user_id=require_actor().user_id,
+        bound_to=needed.bound_to,
+        statement=needed.statement,
+    )
+
+
+@pages.post(f"{providers.PATH}/<provider_id>")
+@requires(PUBLIC)
+def begin_outside_login(provider_id: str) -> ViewResponse:
+    """Also from "Logga in igen", where what was being written goes along."""
+    target = domain.local_target(request.form.get("again-target") or request.args.get("next"), "")
+    writer_id = queries.user_behind(db.session(), flask.session.get("_user_id", ""))
+    fields = None
+    if writer_id and target and "again-target" in request.form:
+        fields = [
+            (name.removeprefix(KEPT_PREFIX), value)
+            for name, value in request.form.items(multi=True)
+            if name.startswith(KEPT_PREFIX) and not _is_credential(name)
+        ]
+    continuation = Continuation(target, fields)
+    return leave_for_provider(provider_id, AttemptPurpose.LOGIN, continuation)
+
+
+@pages.get(f"{providers.PATH}/<provider_id>/nycklar")
+@requires(PUBLIC)
+def outside_keys(provider_id: str) -> ViewResponse:
+    """Publish the public key that the provider checks our requests with."""
+    return jsonify(keys=providers.get_client(provider_id).list_public_keys())

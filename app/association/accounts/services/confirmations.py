@@ -1,0 +1,152 @@
+"""Confirming a signature with e-ID, and the evidence that it leaves."""
+
+import json
+from datetime import datetime
+from typing import TYPE_CHECKING, Any, NoReturn
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries
+from app.association.accounts.domain import outside
+from app.association.accounts.domain.providers import Provider, ProviderKind
+from app.association.accounts.models import OutsideAttempt
+from app.association.accounts.services import attempts
+from app.documents.files import services as files
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
+from app.kernel.database.audit_chain import Finding, Verification
+from app.kernel.database.storage import get_storage
+
+if TYPE_CHECKING:
+    from app.association.accounts.services.oidc import VerifiedToken
+
+_FORMAT = "klubba-eid-1"
+_ACTION = "accounts.confirm_with_eid"
+
+
+def demand(session: Session, actor: Actor, choice: str, bound_to: str, statement: str) -> NoReturn:
+    """Send the signer to the provider. ``choice`` is "provider:SHA-256", as the page showed."""
+    provider_id, _, shown_sha256 = choice.partition(":")
+    providers = {provider.id: provider for provider in queries.list_eids(session, actor.user_id)}
+    if provider_id not in providers:
+        raise DomainError("outside.not_bound")
+    if not bound_to or shown_sha256 != bound_to:
+        raise DomainError("outside.other_document")
+    text = outside.word_statement(statement, bound_to)
+    raise outside.ConfirmationNeeded(providers[provider_id], bound_to, text)
+
+
+def accept(
+    session: Session,
+    attempt: OutsideAttempt,
+    provider: Provider,
+    identity: outside.Identity,
+    token: "VerifiedToken",
+) -> None:
+    """Keep the provider's answer until the signature's own transaction uses it."""
+    _refuse_other_person(session, attempt, provider.issuer, identity.subject)
+    evidence = {
+        "format": _FORMAT,
+        "issuer": provider.issuer,
+        "client": provider.client,
+        "levels": provider.levels,
+        "subject": identity.subject,
+        "document_sha256": attempt.bound_to,
+        "statement": attempt.statement,
+        "salt": attempt.salt,
+        "begun_at": attempt.created_at.isoformat(),
+        "confirmed_at": clock.now().isoformat(),
+        "id_token": token.text,
+        "key": token.key,
+    }
+    attempt.pending_evidence = attempts.encrypt(json.dumps(evidence, ensure_ascii=False, indent=2))
+
+
+def _refuse_other_person(
+    session: Session, attempt: OutsideAttempt, issuer: str, subject: str
+) -> None:
+    binding = queries.find_binding(session, issuer, subject)
+    if binding is None or binding.user_id != attempt.user_id or binding.accepted_at is None:
+        raise DomainError("outside.other_person")
+
+
+def use(session: Session, actor: Actor, reference: str, bound_to: str) -> None:
+    """Use up a confirmation of exactly these bytes, and store its evidence."""
+    attempt = attempts.find(session, reference)
+    if attempt is None or attempt.user_id != actor.user_id:
+        raise DomainError("outside.not_confirmed")
+    session.refresh(attempt, with_for_update=True)
+    if not attempt.pending_evidence:
+        raise DomainError("outside.attempt_used" if attempt.used_at else "outside.not_confirmed")
+    attempts.refuse_expired(attempt)
+    if attempt.bound_to != bound_to:
+        raise DomainError("outside.other_document")
+    content = attempts.decrypt(attempt.pending_evidence)
+    evidence = json.loads(content)
+    _refuse_other_person(session, attempt, evidence["issuer"], evidence["subject"])
+    file = files.store(
+        session,
+        actor=actor,
+        kind="underskrift",
+        title="Bevis om bekräftelse med e-legitimation",
+        filename=f"e-legitimering-{attempt.id}.json",
+        media_type="application/json",
+        content=content.encode(),
+    )
+    attempt.evidence_id = file.id
+    attempts.use_up(attempt)
+    audit_log.record(
+        session,
+        actor=actor,
+        action=_ACTION,
+        subject=attempt,
+        sentence="bekräftade med e-legitimation",
+        document_sha256=bound_to,
+        evidence_sha256=file.sha256,
+    )
+
+
+def verify_evidence(session: Session) -> list[Verification]:
+    """Check each token as of its day. The sealed log says which there are, and about what."""
+    entries = queries.list_log_entries(session, _ACTION)
+    findings = tuple(
+        Finding(
+            f"outside_attempt {entry.subject_id}",
+            f"Beviset för att {entry.actor_name} bekräftade med e-legitimation {fault}.",
+        )
+        for entry in entries
+        if (fault := _describe_fault(entry.details))
+    )
+    what = f"{len(entries)} bekräftelser med e-legitimation"
+    return [Verification(what, findings)] if entries else []
+
+
+def _describe_fault(logged: dict[str, Any]) -> str:
+    from app.association.accounts.services import oidc  # noqa: PLC0415 -- see that module
+
+    try:
+        evidence = json.loads(get_storage().get(logged["evidence_sha256"]))
+        provider = Provider(
+            id="bevis",
+            name=evidence["issuer"],
+            kind=ProviderKind.EID,
+            issuer=evidence["issuer"],
+            client=evidence["client"],
+            levels=tuple(evidence["levels"]),
+        )
+        confirmed_at = datetime.fromisoformat(evidence["confirmed_at"])
+        token = oidc.verify_token(provider, evidence["id_token"], evidence["key"], confirmed_at)
+        identity = outside.judge_claims(
+            provider,
+            token.claims,
+            nonce=outside.compute_nonce(evidence["salt"], logged["document_sha256"]),
+            begun_at=datetime.fromisoformat(evidence["begun_at"]),
+        )
+        return "" if identity.subject == evidence["subject"] else "gäller en annan person"
+    except (FileNotFoundError, ValueError, KeyError, TypeError):
+        return "saknas eller går inte att läsa"
+    except DomainError as error:
+        is_other = error.code == "outside.wrong_nonce"
+        return "gäller ett annat dokument" if is_other else "har inget giltigt svar från tjänsten"

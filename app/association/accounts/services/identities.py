@@ -1,0 +1,151 @@
+"""Binding outside identities to logins, ending the bindings, and logging in with them."""
+
+from sqlalchemy import update
+from sqlalchemy.orm import Session
+
+from app.association.accounts import domain, notifications, queries
+from app.association.accounts.domain.outside import AttemptPurpose, Identity
+from app.association.accounts.domain.providers import Provider, ProviderKind
+from app.association.accounts.models import (
+    EntryLink,
+    Invitation,
+    LoginSession,
+    OutsideIdentity,
+    PendingLogin,
+    User,
+)
+from app.association.accounts.services import sessions, strong
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
+
+
+def log_in(
+    session: Session, provider: Provider, identity: Identity, *, user_agent: str
+) -> sessions.SignedInAs | sessions.SecondStep:
+    binding = queries.find_binding(session, provider.issuer, identity.subject)
+    if binding is None or binding.user.closed_at is not None:
+        raise DomainError("outside.unknown_identity", provider=provider.name)
+    if binding.accepted_at is None:
+        raise DomainError("outside.awaits_office")
+    let_in = sessions.open_for if identity.has_two_factors else sessions.admit
+    return let_in(session, binding.user, user_agent=user_agent, opened_with=provider.kind)
+
+
+def confirm_owner(
+    session: Session, login: queries.OpenSession, *, password: str, code: str, assertion: str
+) -> None:
+    """Make sure of the person at the keyboard before a way to log in is added."""
+    user = queries.user(session, login.user_id)
+    if user.password_hash is not None:
+        strong.confirm_password(session, actor=sessions.actor_of(user), password=password)
+    elif not login.is_fresh(clock.now()):
+        raise DomainError("outside.stale_login")
+    if queries.has_second_factor(session, user.id):
+        strong.second_factor(session, user, code, assertion, purpose=domain.Purpose.MANAGE)
+
+
+def add_password(session: Session, *, login: queries.OpenSession, password: str) -> None:
+    """Give a first password to a login that has only been opened with an employer's account."""
+    user = queries.user(session, login.user_id)
+    if user.password_hash is not None:
+        raise DomainError("outside.has_password")
+    if not login.is_fresh(clock.now()):
+        raise DomainError("outside.stale_login")
+    refuse_closed_password(user)
+    user.password_hash = strong.hash_new(password, user.person, user.email)
+    sessions.note(session, sessions.actor_of(user), user, "change_password", "valde ett lösenord")
+
+
+def refuse_closed_password(user: User) -> None:
+    for provider in queries.list_providers():
+        if provider.exclusive and provider.issuer in user.bound_issuers:
+            raise DomainError("outside.password_closed", provider=provider.name)
+
+
+def bind(
+    session: Session, user: User, provider: Provider, identity: Identity, origin: AttemptPurpose
+) -> OutsideIdentity:
+    """Bind the identity. An e-ID with another name than the person's waits for the office."""
+    if binding := queries.find_binding(session, provider.issuer, identity.subject):
+        if binding.user_id != user.id:
+            raise DomainError("outside.identity_taken")
+        return binding
+    binding = OutsideIdentity(
+        user=user,
+        kind=provider.kind,
+        provider_name=provider.name,
+        issuer=provider.issuer,
+        subject=identity.subject,
+        name=identity.name,
+        origin=origin,
+        created_at=clock.now(),
+    )
+    session.add(binding)
+    session.flush()
+    actor = sessions.actor_of(user)
+    if provider.is_eid and not domain.same_person(user.person.name, identity.name):
+        sentence = f"bad om att koppla {provider.name}, med ett annat namn än i personregistret"
+        sessions.note(session, actor, user.person, "request_identity", sentence)
+        notifications.send_name_differs(session, binding)
+    else:
+        _accept(session, binding)
+        sentence = f"kopplade {provider.name} till sitt konto"
+        sessions.note(session, actor, user.person, "bind_identity", sentence)
+    return binding
+
+
+def _accept(session: Session, binding: OutsideIdentity) -> None:
+    user, now = binding.user, clock.now()
+    binding.accepted_at = now
+    providers = queries.list_providers()
+    if any(provider.exclusive and provider.issuer == binding.issuer for provider in providers):
+        user.password_hash = None
+    # The login may never get a password, and then old e-mails must not get to choose one.
+    session.execute(update(EntryLink).filter_by(person_id=user.person_id).values(expires_at=now))
+    session.execute(
+        update(Invitation).filter_by(user_id=user.id, consumed_at=None).values(expires_at=now)
+    )
+    notifications.send_bound(session, binding)
+
+
+def approve(session: Session, *, actor: Actor, person_id: int, binding_id: int) -> None:
+    """Let a waiting e-ID count, after the office has compared the two names."""
+    binding = queries.get_binding(session, person_id, binding_id)
+    if binding.user_id == actor.user_id:
+        raise DomainError("outside.cannot_approve_own")
+    if binding.accepted_at is None:
+        _accept(session, binding)
+        person = binding.user.person
+        sentence = f"godkände att e-legitimationen för {binding.name} kopplas till {person.name}"
+        sessions.note(session, actor, person, "approve_identity", sentence)
+
+
+def unbind(session: Session, *, actor: Actor, person_id: int, binding_id: int) -> None:
+    """End a binding, one's own or as the office."""
+    binding = queries.get_binding(session, person_id, binding_id)
+    _end(session, actor, binding)
+    if binding.user_id == actor.user_id and not binding.user.is_activated:
+        raise DomainError("outside.last_way_in")
+
+
+def unbind_all(session: Session, actor: Actor | None, user: User) -> None:
+    for binding in user.bindings:
+        _end(session, actor, binding)
+
+
+def _end(session: Session, actor: Actor | None, binding: OutsideIdentity) -> None:
+    binding.ended_at = clock.now()
+    if binding.accepted_at is not None:
+        _revoke_sessions(session, binding.user_id, binding.kind)
+    person = binding.user.person
+    sentence = f"tog bort kopplingen till {binding.provider_name} för {person.name}"
+    sessions.note(session, actor, person, "unbind_identity", sentence)
+    notifications.send_unbound(session, binding, by=actor.name if actor else audit_log.SYSTEM_NAME)
+
+
+def _revoke_sessions(session: Session, user_id: int, kind: ProviderKind) -> None:
+    for model, column in ((LoginSession, "revoked_at"), (PendingLogin, "consumed_at")):
+        opened = update(model).filter_by(user_id=user_id, opened_with=kind, **{column: None})
+        session.execute(opened.values({column: clock.now()}))

@@ -1,0 +1,42 @@
+"""Binding an outside identity with the link in an e-mail, in place of choosing a password."""
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries, services
+from app.association.accounts.domain import Purpose
+from app.association.accounts.domain.outside import AttemptPurpose, Identity
+from app.association.accounts.domain.providers import Provider
+from app.association.accounts.models import OutsideIdentity, User
+from app.association.accounts.services import entry_links, identities, sessions, strong
+from app.kernel.core import clock
+
+
+def find_guarded_login(session: Session, kind: AttemptPurpose, token: str) -> User | None:
+    """Return the link's login if it has a second factor. Refuses a link that cannot be used."""
+    user: User | None
+    if kind is AttemptPurpose.INVITATION:
+        user = services.usable_invitation(session, token).user
+    else:
+        user = entry_links.get_usable_link(session, token).person.user
+    return user if user and queries.has_second_factor(session, user.id) else None
+
+
+def confirm_factor(session: Session, user: User, *, code: str, assertion: str) -> None:
+    strong.second_factor(session, user, code, assertion, purpose=Purpose.LOGIN)
+
+
+def bind(
+    session: Session, kind: AttemptPurpose, token: str, provider: Provider, identity: Identity
+) -> OutsideIdentity:
+    """Use up the link. Other sessions of the login are closed, as when a password is chosen."""
+    if kind is AttemptPurpose.INVITATION:
+        invitation = services.usable_invitation(session, token)
+        invitation.consumed_at, user = clock.now(), invitation.user
+    else:
+        link = entry_links.lock_usable_link(session, token)
+        link.expires_at, user = clock.now(), services.ensure_login(session, link.person)
+    binding = identities.bind(session, user, provider, identity, kind)
+    sessions.revoke_all(session, user.id)
+    sentence = f"använde sin inbjudan med {provider.name}"
+    sessions.note(session, sessions.actor_of(user), user, "use_invitation", sentence)
+    return binding

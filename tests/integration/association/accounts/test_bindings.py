@@ -1,0 +1,213 @@
+"""Binding an outside identity with a link or from one's account, and ending the binding."""
+
+from urllib.parse import urlsplit
+
+import pytest
+from sqlalchemy import select
+
+from app.association.accounts import queries, services
+from app.association.accounts.models import Invitation, LoginSession, OutsideIdentity
+from app.association.accounts.queries import LoginState
+from app.association.accounts.routes.bindings import list_comparison_tasks
+from app.association.accounts.services import entry_links, factors, strong
+from app.kernel.core.errors import DomainError
+from app.meetings.agenda.queries.by_link import can_log_in
+from tests.factories.people import PASSWORD, create_login, create_person
+from tests.support.oidc_provider import bind, come_back, configured
+from tests.support.second_factor import code_for
+
+pytestmark = pytest.mark.oidc
+
+BO = {"sub": "bo", "name": "Bo Erik Berg"}
+EID, BIND = "/logga-in/extern/eid", "/mitt-konto/kopplingar/ny"
+OWN = {"provider_id": "eid", "password": PASSWORD}
+NEW_PASSWORD = {"password": PASSWORD, "again": PASSWORD}
+
+
+def invite(session, person, actor=None):
+    link = services.invite(session, actor=actor, person_id=person.id, email=person.email)
+    return urlsplit(link).path
+
+
+def find_button(client, link, provider_id="eid"):
+    actions = (form.get("action") for form in client.get(link).tree.iter("form"))
+    return next(action for action in actions if f"/tjanst/{provider_id}" in action)
+
+
+def list_bound(session):
+    rows = session.scalars(select(OutsideIdentity).filter_by(ended_at=None))
+    return [(row.user_id, row.subject, row.accepted_at is not None) for row in rows]
+
+
+def is_logged_in(client):
+    return client.get("/mitt-konto").status_code == 200
+
+
+@pytest.mark.both_databases
+def test_an_invitation_binds_once_and_needs_no_password(
+    provider, new_client, db_session, bo, outbox
+):
+    link, browser, late = invite(db_session, bo), new_client(), new_client()
+    button = find_button(browser, f"{link}?next=/mitt-konto")
+    assert provider.visit(browser, button, error="access_denied").request.path == link
+    provider.set_scene(sub="second", name="Bo Berg")
+    second_answer = provider.authenticate(late.post(button))
+
+    assert provider.visit(browser, button, **BO).request.path == "/mitt-konto"
+
+    come_back(late, second_answer)
+    assert not is_logged_in(late)
+    assert list_bound(db_session) == [(bo.user.id, "bo", True)]
+    assert (bo.user.password_hash, late.get(link).status_code) == (None, 410)
+    assert queries.person(db_session, bo.id).login is LoginState.ACTIVE
+    assert bo.id in can_log_in(db_session)
+    assert outbox()[-1].heading == "BankID är kopplat till ditt konto"
+    with pytest.raises(DomainError, match="login_used"):
+        services.remove_person(db_session, actor=None, person_id=bo.id)
+
+
+def test_the_link_in_a_request_to_sign_binds_and_then_gives_no_password(
+    provider, new_client, db_session, office, bo
+):
+    def issue():
+        text = entry_links.issue_link(db_session, actor=None, person_id=bo.id, target="/mitt-konto")
+        return urlsplit(text.split()[0]).path
+
+    link, reminder, browser = issue(), issue(), new_client()
+    page = provider.visit(browser, find_button(browser, link, "kommun"), claims={"oid": "b"})
+
+    assert (page.request.path, issue()) == ("/mitt-konto", "/mitt-konto")
+    assert new_client().post(reminder, data=NEW_PASSWORD).location == "/mitt-konto"
+    factors.reset_second_factor(db_session, actor=office, person_id=bo.id)
+    assert new_client().post(reminder, data=NEW_PASSWORD).status_code == 410
+    assert bo.user.password_hash is None
+
+
+def test_a_mailbox_alone_binds_nothing_to_a_login_with_a_second_factor(
+    provider, client, db_session, asa, passkey
+):
+    code = code_for(db_session, asa)
+    button = find_button(client, invite(db_session, asa.person))
+    form = client.post(button).form()
+    for typed in ({}, {"code": "000000"}):
+        assert client.post(button, data=form | typed).status_code == 422
+    assertion = passkey.get(client.post(button.replace("tjanst/eid", "fraga")).text)
+    assert "Refresh" in client.post(button, data=form | {"assertion": assertion}).headers
+
+    provider.visit(client, button, form | {"code": code})
+
+    assert list_bound(db_session) == [(asa.id, "asa", True)]
+
+
+def test_ones_own_page_binds_after_password_and_factor(provider, client, sign_in, db_session, asa):
+    sign_in(client, asa)
+    form = client.get(BIND).form() | {"password": PASSWORD, "code": code_for(db_session, asa)}
+    for fault in ({"password": "fel"}, {"code": ""}, {"password": "", "eid_reference": "1"}):
+        assert client.post(BIND, data=form | fault).status_code == 422
+
+    provider.visit(
+        client, BIND, form, claims={"given_name": "Åsa", "family_name": "ÖBERG"}, name=""
+    )
+
+    assert list_bound(db_session) == [(asa.id, "asa", True)]
+    assert asa.password_hash is not None
+    assert strong.build_assurance(db_session, asa, "eid") == "eid"
+
+
+def test_a_binding_needs_the_login_that_began_it(provider, client, sign_in, db_session, asa):
+    sign_in(client, asa)
+    provider.set_scene()
+    path = provider.authenticate(client.post(BIND, data=OWN))
+    sign_in(client)
+
+    assert "inte längre inloggad som" in come_back(client, path).words
+    assert list_bound(db_session) == []
+
+
+def test_an_identity_belongs_to_one_login(provider, new_client, db_session, bo):
+    asa = create_login(db_session, create_person(db_session))
+    bind(db_session, asa)
+    link, browser = invite(db_session, bo), new_client()
+
+    page = provider.visit(browser, find_button(browser, link), sub="asa", name="Bo Berg")
+
+    assert "kopplad till ett annat konto" in page.words
+    assert (page.status_code, page.request.path) == (200, link)
+    assert list_bound(db_session) == [(asa.id, "asa", True)]
+
+
+def test_another_name_waits_for_the_office(provider, client, new_client, db_session, office, bo):
+    browser, bosse = new_client(), {"sub": "bo", "name": "Bosse Bergström"}
+    provider.visit(browser, find_button(browser, invite(db_session, bo)), **bosse)
+    assert "Kansliet jämför namnen" in provider.visit(browser, EID, **bosse).words
+    assert not is_logged_in(browser)
+    assert bo.id not in can_log_in(db_session)
+    review = f"/forbundet/personer/{bo.id}/kopplingar/{bo.user.bindings[0].id}"
+    assert review in client.get(f"/forbundet/personer/{bo.id}").text
+    with client.application.test_request_context():
+        assert [task.href for task in list_comparison_tasks(db_session, office, None)] == [review]
+    assert "Bosse Bergström" in client.get(review).words
+
+    client.post(review, data={"do": "approve"})
+    provider.visit(browser, EID, **bosse)
+
+    assert is_logged_in(browser)
+    assert strong.build_assurance(db_session, bo.user, "eid") == (
+        f"eid; en e-legitimation med annat namn godkändes 2017-02-15 av {office.name}"
+    )
+    client.post(review, data={"do": "unbind"})
+    assert (is_logged_in(browser), list_bound(db_session)) == (False, [])
+
+
+def test_nobody_approves_the_own_name(provider, client, sign_in, db_session, office):
+    user = queries.user(db_session, office.user_id)
+    user.password_hash = strong.hasher.hash(PASSWORD)
+    provider.visit(client, BIND, OWN, name="Någon Annan")
+    review = f"/forbundet/personer/{user.person_id}/kopplingar/{user.bindings[0].id}"
+
+    assert client.post(review, data={"do": "approve"}).status_code == 422
+    assert list_bound(db_session) == [(user.id, "asa", False)]
+
+
+def test_an_exclusive_eid_closes_the_password(app, provider, client, sign_in, db_session, asa):
+    sign_in(client, asa)
+    with configured(app, provider, eid="exclusive = true"):
+        provider.visit(client, BIND, OWN)
+
+        assert client.post(invite(db_session, asa.person), data=NEW_PASSWORD).status_code == 422
+        assert client.post("/mitt-konto/valj-losenord", data=NEW_PASSWORD).status_code == 422
+    assert asa.password_hash is None
+
+
+def test_a_login_without_a_password_is_sent_no_link_to_one(provider, db_session, asa, outbox):
+    bind(db_session, asa)
+    asa.password_hash = None
+
+    services.forgotten(db_session, email=asa.email)
+
+    assert db_session.scalars(select(Invitation)).all() == []
+    assert "du loggar in med BankID" in outbox()[-1].body
+
+
+def test_one_can_unbind_all_but_the_last_way_in(provider, client, db_session, asa, outbox):
+    first, last = bind(db_session, asa, "a", "kommun"), bind(db_session, asa)
+    asa.password_hash = None
+    provider.visit(client, EID)
+
+    answers = [client.post(f"/mitt-konto/kopplingar/{row.id}/ta-bort") for row in (first, last)]
+
+    assert [answer.status_code for answer in answers] == [303, 422]
+    assert list_bound(db_session) == [(asa.id, "asa", True)]
+    assert db_session.scalars(select(LoginSession.revoked_at)).all() == [None]
+    assert outbox()[-1].heading == "Kopplingen till Konto hos Älvby kommun är borttagen"
+
+
+@pytest.mark.parametrize("act", [services.close_user, factors.reset_second_factor])
+def test_closing_or_resetting_ends_the_bindings(provider, new_client, db_session, office, act):
+    asa = create_login(db_session, create_person(db_session, email="asa@alvby.example"))
+    bind(db_session, asa)
+    act(db_session, actor=office, person_id=asa.person_id)
+    invite(db_session, asa.person)
+
+    assert "inte kopplat till något konto" in provider.visit(new_client(), EID).words
+    assert bind(db_session, asa).accepted_at is not None

@@ -1,0 +1,133 @@
+"""The file that KLUBBA_LOGIN names is judged at start, and nothing changes without it."""
+
+import json
+import subprocess
+import sys
+
+import pytest
+from cryptography.hazmat.primitives import serialization
+from cryptography.hazmat.primitives.asymmetric import ec
+
+from app.association.accounts.services.providers import check_providers, load_clients
+from app.config import ROOT, Settings, SettingsError
+from tests.conftest import SECRET, settings_for
+from tests.support.oidc_provider import LOA3, TENANT
+
+MICROSOFT = "https://login.microsoftonline.com"
+EID = {
+    "name": "BankID",
+    "kind": "eid",
+    "issuer": "https://broker.example",
+    "client": "klubba",
+    "key": "key.pem",
+    "levels": [LOA3],
+}
+ENTRA = {
+    "name": "Kommunen",
+    "kind": "entra",
+    "issuer": f"{MICROSOFT}/{TENANT}/v2.0",
+    "client": "klubba",
+    "secret_file": "secret",
+}
+
+
+def section(values, name="eid"):
+    lines = (f"{key} = {json.dumps(value)}" for key, value in values.items() if value is not None)
+    return "\n".join([f'["{name}"]', *lines, ""])
+
+
+@pytest.fixture
+def write(tmp_path):
+    for name, curve in (("key.pem", ec.SECP256R1()), ("p384.pem", ec.SECP384R1())):
+        pem = ec.generate_private_key(curve).private_bytes(
+            serialization.Encoding.PEM,
+            serialization.PrivateFormat.PKCS8,
+            serialization.NoEncryption(),
+        )
+        (tmp_path / name).write_bytes(pem)
+    (tmp_path / "secret").write_text("\ufeffhemligt\r\n")
+    (tmp_path / "empty").write_text("\n")
+
+    def write_file(text):
+        (tmp_path / "login.toml").write_text(text)
+        return tmp_path / "login.toml"
+
+    return write_file
+
+
+FAULTS = [
+    ("", "ingen tjänst"),
+    ("[eid", "går inte att läsa som TOML"),
+    ('name = "BankID"', "name står utanför ett avsnitt"),
+    (section(EID, "Bank ID"), "Använd a–z"),
+    (section(EID | {"client": " "}), "[eid] client saknas"),
+    (section(EID | {"level": [LOA3]}), "Menar du levels?"),
+    (section(EID | {"levels": LOA3}), "levels ska vara en lista"),
+    (section(EID | {"levels": []}), "levels ska ange"),
+    (section(EID | {"exclusive": "true"}), "true eller false"),
+    (section(EID | {"expires": "2028-01-01"}), "ett datum utan citattecken"),
+    (section(EID | {"kind": "saml"}), 'kind ska vara "eid"'),
+    (section(EID | {"issuer": "http://broker.example"}), "börjar med https://"),
+    (section(EID | {"issuer": "http://127.0.0.1:9"}), "börjar med https://"),
+    (section(EID | {"issuer": "https://[broker"}), "börjar med https://"),
+    (section(EID | {"issuer": "broker.example"}), "börjar med https://"),
+    (section(EID | {"issuer": "https://a.example/.well-known/x"}), "sluta före /.well-known/"),
+    (section(EID | {"key": None}), "antingen key"),
+    (section(EID | {"key": "other.pem"}), "other.pem finns inte"),
+    (section(EID | {"key": "secret"}), "privat nyckel i PEM"),
+    (section(EID | {"key": "p384.pem"}), "privat nyckel i PEM"),
+    (section(EID) + section(EID, "two"), "[two] issuer är samma som i [eid]"),
+    (section(ENTRA | {"secret_file": None}), "secret_file saknas"),
+    (section(ENTRA | {"secret_file": "empty"}), "hemligheten på en rad"),
+    (section(ENTRA | {"levels": [LOA3]}), 'levels gäller bara kind = "eid"'),
+    *(
+        (section(ENTRA | {"issuer": f"{MICROSOFT}/{tenant}/v2.0"}), "katalog-id")
+        for tenant in (
+            *("common", "organizations", "consumers", "{tenantid}", "alvby.onmicrosoft.com"),
+            "9188040d-6c67-4c5b-b112-36a304b66dad",
+        )
+    ),
+]
+
+
+@pytest.mark.sqlite_only
+def test_each_fault_is_named(write, tmp_path):
+    for text, words in FAULTS:
+        path = write(text)
+        with pytest.raises(SettingsError) as refusal:
+            load_clients(settings_for("sqlite://", tmp_path, login_file=path, production=True))
+        assert refusal.value.message.startswith(f"KLUBBA_LOGIN={path}: ")
+        assert words in refusal.value.message
+
+
+@pytest.mark.sqlite_only
+def test_each_application_has_its_own_providers_and_a_fault_stops_the_start(make_app, write, app):
+    with pytest.raises(SettingsError, match="katalog-id"):
+        make_app(login_file=write(section(ENTRA | {"issuer": f"{MICROSOFT}/common/v2.0"})))
+    path = write("\ufeff" + section(EID) + section(ENTRA, "kommun"))
+    environment = {"KLUBBA_LOGIN": str(path), "SECRET_KEY": SECRET}
+    other = make_app(login_file=Settings.from_env(environment).login_file).test_client()
+
+    (key,) = other.get("/logga-in/extern/eid/nycklar").json["keys"]
+
+    assert set(key) == {"kty", "crv", "x", "y", "alg", "use", "kid"}
+    assert other.get("/logga-in/extern/kommun/nycklar").json == {"keys": []}
+    assert app.test_client().get("/logga-in/extern/eid/nycklar").status_code == 404
+
+
+def test_without_providers_no_page_or_check_mentions_them(client, office):
+    assert "Extern inloggning" not in client.get("/mitt-konto").words
+    assert client.get("/mitt-konto/kopplingar/ny").location == "/mitt-konto"
+    assert client.post("/logga-in/extern/eid").status_code == 404
+    assert list(check_providers()) == []
+
+
+@pytest.mark.sqlite_only
+def test_without_providers_their_libraries_are_not_imported(tmp_path):
+    script = (
+        "import sys, pathlib, app, app.config\n"
+        "app.create_app(app.config.Settings('sqlite://', 'x' * 40, pathlib.Path(sys.argv[1])))\n"
+        "print(sorted({'authlib', 'joserfc', 'requests'} & sys.modules.keys()))"
+    )
+    command = [sys.executable, "-c", script, tmp_path]
+    assert subprocess.check_output(command, cwd=ROOT, text=True) == "[]\n"

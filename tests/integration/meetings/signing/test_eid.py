@@ -1,0 +1,190 @@
+"""Signing minutes with an e-ID, and the evidence that it leaves."""
+
+import base64
+import json
+
+import pytest
+from sqlalchemy import select
+
+from app.association.accounts.models import OutsideAttempt
+from app.association.accounts.services import attempts, confirmations
+from app.association.accounts.services.strong import confirm_strongly
+from app.documents.files.models import FileVersion
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_chain
+from app.kernel.database.storage import get_storage
+from app.meetings.minutes.models import Attestation
+from app.meetings.minutes.services import freezing
+from app.meetings.signing.domain import how_signed
+from tests.factories import cycle
+from tests.factories.people import PASSWORD, actor_for
+from tests.support import tampering
+from tests.support.oidc_provider import bind, come_back, follow
+from tests.support.second_factor import code_for
+
+pytestmark = pytest.mark.oidc
+
+PAGE = "/sammantraden/2016-11-18/justering"
+
+
+@pytest.fixture
+def version(db_session, world):
+    return cycle.frozen(db_session, world)[1]
+
+
+@pytest.fixture
+def chair(version, provider, db_session, world, as_user):
+    bind(db_session, world.chair)
+    return as_user(world.chair)
+
+
+def read_form(browser):
+    return browser.get(PAGE).form(PAGE)
+
+
+def list_signatures(session):
+    return session.scalars(select(Attestation)).all()
+
+
+def confirm_without_signing(provider, browser):
+    """Come back from the provider, but stop before the kept form is posted on."""
+    provider.set_scene()
+    path = provider.authenticate(browser.post(PAGE, data=read_form(browser)))
+    form = browser.get(path).form()
+    assert browser.post(path, data=form).status_code == 307
+    return form
+
+
+@pytest.mark.both_databases
+def test_the_chair_signs_and_the_evidence_holds_without_the_provider(
+    provider, chair, db_session, version, clock
+):
+    page = provider.visit(chair, PAGE, read_form(chair))
+
+    (signature,) = list_signatures(db_session)
+    assert "Du har justerat protokollet" in page.words
+    assert how_signed(signature).endswith("kl. 14.00, bekräftat med e-legitimation")
+    request = provider.read_log()["signRequest"]
+    assert base64.b64decode(request["tbs_data"]).hex() == signature.sha256 == version.sha256
+    assert base64.b64decode(request["sign_message"]["message#sv"]).decode() == (
+        "Jag justerar protokollet från den 18 november 2016, Styrelsen, §§ 1–8. "
+        f"Kontrollsumman börjar med {version.sha256[:16]}."
+    )
+    clock.move(days=4000)
+    provider.set_scene(down="/eid")
+    attempts.delete_old(db_session)
+    attempt = db_session.scalars(select(OutsideAttempt)).one()
+    assert (attempt.continuation, attempt.pending_evidence) == ("", "")
+    report = audit_chain.verify(db_session)
+    assert "1 bekräftelser med e-legitimation" in report.looked
+    assert (report.findings, provider.read_log()["requests"]) == ((), [])
+
+
+def test_changed_evidence_is_found(provider, chair, db_session):
+    provider.visit(chair, PAGE, read_form(chair))
+    attempt = db_session.scalars(select(OutsideAttempt)).one()
+    sha256 = db_session.get_one(FileVersion, attempt.evidence_id).sha256
+    evidence = json.loads(get_storage().get(sha256))
+
+    def describe(document=attempt.bound_to, **changes):
+        changed = get_storage().put(json.dumps(evidence | changes).encode())
+        logged = {"document_sha256": document, "evidence_sha256": changed}
+        return confirmations._describe_fault(logged)
+
+    assert describe() == ""
+    assert describe("0" * 64) == describe(salt="00") == "gäller ett annat dokument"
+    assert describe(subject="bo") == "gäller en annan person"
+    for changes in ({"id_token": evidence["id_token"][:-8] + "A" * 8}, {"client": "other"}):
+        assert describe(**changes) == "har inget giltigt svar från tjänsten"
+    tampering.change_a_byte(sha256)
+    places = [finding.place for finding in audit_chain.verify(db_session).findings]
+    assert f"outside_attempt {attempt.id}" in places
+
+
+def test_a_broker_without_the_extension_stands_beside_password_and_code(
+    provider, version, db_session, world, as_user
+):
+    bind(db_session, world.chair, "asa", "plain")
+    code_for(db_session, world.chair)
+    browser = as_user(world.chair)
+    page = browser.get(PAGE)
+    (choice,) = (b.get("value") for b in page.tree.iter("button") if b.get("name") == "eid_choice")
+    assert {"password", "code"} <= page.form(PAGE).keys()
+    provider.set_scene()
+
+    typed = page.form(PAGE) | {"eid_choice": choice, "password": PASSWORD}
+    path = provider.authenticate(browser.post(PAGE, data=typed))
+
+    assert browser.get(path).form().keys() == {"csrf_token", "sha256", "eid_reference"}
+    come_back(browser, path)
+    assert [row.assurance for row in list_signatures(db_session)] == ["eid"]
+    assert provider.read_log()["signRequest"] is None
+
+
+def test_a_faulty_answer_signs_nothing(provider, chair, db_session, world):
+    bind(db_session, world.director, "director")
+    bind(db_session, world.chair, "a", "kommun")
+    form = read_form(chair)
+    for words, token in (
+        ("inte den som är kopplad till ditt konto", {"sub": "director"}),
+        ("inte den som är kopplad till ditt konto", {"sub": "stranger"}),
+        ("för låg tillitsnivå", {"acr": "loa1"}),
+        ("legitimera dig på nytt", {"auth_time": 1}),
+        ("gäller en annan begäran", {"nonce": None}),
+    ):
+        page = provider.visit(chair, PAGE, form, token=token)
+        assert (page.status_code, words in page.words) == (422, True), token
+    for choice in (form["eid_choice"].replace("eid:", "kommun:"), f"eid:{'0' * 64}"):
+        assert chair.post(PAGE, data=form | {"eid_choice": choice}).status_code == 422
+    assert list_signatures(db_session) == []
+
+
+def test_minutes_that_are_locked_anew_meanwhile_are_not_signed(
+    provider, chair, db_session, world, version, clock
+):
+    form = confirm_without_signing(provider, chair)
+    office = {"actor": cycle.office(world), "meeting": version.meeting}
+    freezing.unlock(db_session, reason="Fel namn", **office)
+    world.association.name = "Samordningsförbundet Älvdalen"
+    second = freezing.freeze(db_session, **office)
+    assert second.sha256 != version.sha256
+
+    for sha256 in (version.sha256, second.sha256):
+        assert "har ändrats" in follow(chair, PAGE, form | {"sha256": sha256}).words
+    assert list_signatures(db_session) == []
+
+
+@pytest.mark.both_databases
+def test_a_confirmation_is_one_persons_for_ten_minutes_once(
+    provider, chair, db_session, world, version, clock
+):
+    def refuse(user, reference, code):
+        with pytest.raises(DomainError, match=code):
+            confirm(user, reference)
+
+    def confirm(user, reference):
+        values = {"password": "", "eid_reference": reference, "bound_to": version.sha256}
+        return confirm_strongly(db_session, actor=actor_for(user), **values)
+
+    late = confirm_without_signing(provider, chair)["eid_reference"]
+    clock.move(minutes=11)
+    first, second = (confirm_without_signing(provider, chair)["eid_reference"] for _ in range(2))
+
+    refuse(world.chair, late, "attempt_expired")
+    refuse(world.director, first, "not_confirmed")
+    assert confirm(world.chair, first) == "eid"
+    refuse(world.chair, first, "attempt_used")
+    world.chair.bindings[0].ended_at = clock.move(seconds=1)
+    refuse(world.chair, second, "other_person")
+
+
+def test_an_outside_login_is_not_taken_for_a_fresh_password(
+    provider, version, db_session, world, client
+):
+    bind(db_session, world.chair, "a", "kommun")
+    provider.visit(client, "/logga-in/extern/kommun", claims={"oid": "a"})
+    assert "password" in client.get(PAGE).form(f"{PAGE}/forsta")
+
+    bind(db_session, world.chair)
+    provider.visit(client, "/logga-in/extern/eid")
+    assert "inloggad med e-legitimation" in client.post(f"{PAGE}/forsta").words
