@@ -102,6 +102,12 @@ class Provider:
         return come_back(client, self.authenticate(client.post(path, data=data)))
 
 
+def press_eid(page, action=None):
+    """Return what the page's form sends when its button for e-ID is pressed."""
+    (button,) = (row for row in page.tree.iter("button") if row.get("name") == "eid_choice")
+    return page.form(action) | {"eid_choice": button.get("value")}
+
+
 def come_back(client, path):
     page = client.get(path)
     return page if page.status_code != 200 else follow(client, path, page.form())

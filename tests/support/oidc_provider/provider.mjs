@@ -5,7 +5,7 @@ import { generateKeyPairSync } from "node:crypto";
 import http from "node:http";
 import { text } from "node:stream/consumers";
 import { SignJWT, UnsecuredJWT, decodeJwt } from "jose";
-import Provider from "oidc-provider";
+import Provider, { interactionPolicy } from "oidc-provider";
 
 const { clientKey, secret, tenant } = JSON.parse(process.argv.at(-1));
 const SE = "https://id.oidc.se/";
@@ -23,6 +23,8 @@ Date.now = () => scene.now ?? realNow();
 
 function build(origin, path, id, isEid, scopes) {
   const hasKey = path === "/eid";
+  const policy = interactionPolicy.base();
+  if (!isEid) policy.add(new interactionPolicy.Prompt({ name: "select_account", requestable: true }), 0);
   const provider = new Provider(origin + path, {
     clients: [{
       client_id: "klubba",
@@ -38,7 +40,7 @@ function build(origin, path, id, isEid, scopes) {
     conformIdTokenClaims: false,
     claims: { openid: ["sub"], profile: ["name", "given_name", "family_name", "oid", "email"], auth_time: null, ...scopes },
     pkce: { required: () => true },
-    interactions: { url: (_, { uid }) => `${path}/interaction/${uid}` },
+    interactions: { policy, url: (_, { uid }) => `${path}/interaction/${uid}` },
     features: {
       devInteractions: { enabled: false },
       claimsParameter: { enabled: true },
@@ -77,7 +79,7 @@ async function interact(provider, ctx) {
   grant.addOIDCClaims(["name", "given_name", "family_name"]);
   const result = scene.error
     ? { error: scene.error }
-    : { login: { accountId: scene.sub, acr: scene.acr ?? LOA3 }, consent: { grantId: await grant.save() } };
+    : { select_account: {}, login: { accountId: scene.sub, acr: scene.acr ?? LOA3 }, consent: { grantId: await grant.save() } };
   ctx.status = 303;
   ctx.redirect(await provider.interactionResult(ctx.req, ctx.res, result));
 }

@@ -200,7 +200,7 @@ def test_staff_without_a_password_can_add_the_factor_that_the_office_needs(
     provider, client, db_session, asa, clock
 ):
     create_seat(db_session, asa.person, Role.DIRECTOR)
-    db_session.add(Setting(name="login_factor", value="office", changed_at=kernel_clock.now()))
+    db_session.add(Setting(name="login_second_factor", value="office", changed_at=kernel_clock.now()))
     asa.password_hash = None
     new_password = {"password": PASSWORD, "again": PASSWORD}
     assert provider.visit(client, ENTRA, **STAFF).request.path == "/mitt-konto/tvasteg"

@@ -22,7 +22,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from tests.factories.economy import KR, STAFF
 from tests.factories.people import PASSWORD, create_person
-from tests.support.oidc_provider import bind
+from tests.support.oidc_provider import bind, press_eid
 from tests.support.second_factor import enrol, strong
 
 
@@ -242,7 +242,9 @@ def test_an_approver_is_confirmed_and_approves_with_eid(desk, give_login, provid
     bind(desk.session, user, "colleague")
     user.password_hash = None
     path = f"/attestanter/{user.person_id}"
-    provider.visit(desk.chair, path, desk.chair.get(path).form() | {"checked": "y"}, sub="chair")
+    provider.visit(
+        desk.chair, path, press_eid(desk.chair.get(path)) | {"checked": "y"}, sub="chair"
+    )
 
     provider.visit(colleague, desk.row.place, colleague.get(desk.row.place).form(), sub="colleague")
 

@@ -12,7 +12,7 @@ from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import access
 from tests.factories import cycle, immediately
 from tests.factories.people import PASSWORD
-from tests.support.oidc_provider import bind
+from tests.support.oidc_provider import bind, press_eid
 from tests.support.second_factor import strong
 
 DAY = "/sammantraden/2016-11-18"
@@ -162,6 +162,6 @@ def test_a_correction_is_signed_with_eid(attested, provider, as_user, db_session
     bind(db_session, world.chair)
     chair, path = as_user(world.chair), f"{DAY}/paragraf/{attested}/ratta"
 
-    provider.visit(chair, f"{path}/underteckna", chair.post(path, data=TYPED).form())
+    provider.visit(chair, f"{path}/underteckna", press_eid(chair.post(path, data=TYPED)))
 
     assert db_session.scalars(select(Correction.assurance)).all() == ["eid"]

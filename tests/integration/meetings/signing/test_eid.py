@@ -19,7 +19,7 @@ from app.meetings.signing.domain import how_signed
 from tests.factories import cycle
 from tests.factories.people import PASSWORD, actor_for
 from tests.support import tampering
-from tests.support.oidc_provider import bind, come_back, follow
+from tests.support.oidc_provider import bind, come_back, follow, press_eid
 from tests.support.second_factor import code_for
 
 pytestmark = pytest.mark.oidc
@@ -108,11 +108,10 @@ def test_a_broker_without_the_extension_stands_beside_password_and_code(
     code_for(db_session, world.chair)
     browser = as_user(world.chair)
     page = browser.get(PAGE)
-    (choice,) = (b.get("value") for b in page.tree.iter("button") if b.get("name") == "eid_choice")
     assert {"password", "code"} <= page.form(PAGE).keys()
     provider.set_scene()
 
-    typed = page.form(PAGE) | {"eid_choice": choice, "password": PASSWORD}
+    typed = press_eid(page, PAGE) | {"password": PASSWORD}
     path = provider.authenticate(browser.post(PAGE, data=typed))
 
     assert browser.get(path).form().keys() == {"csrf_token", "sha256", "eid_reference"}

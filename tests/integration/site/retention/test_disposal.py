@@ -291,7 +291,7 @@ def test_an_idle_draft_goes_with_its_files_and_a_sent_application_stays(
 def test_a_disposal_is_confirmed_with_eid(
     db_session, world, director, as_user, clock, add_letter, provider
 ):
-    key, record = Disposable.CORRESPONDENCE, add_letter()
+    key, record = Disposable.OTHER_CASES, add_letter()
     services.set_term(db_session, actor=director, key=key, term=TERM)
     bind(db_session, world.director)
     clock.stop("2020-01-02T10:00")
