@@ -58,6 +58,7 @@ function build(origin, path, id, isEid, scopes) {
     if (ctx.path.startsWith("/interaction/")) return interact(provider, ctx);
     await next();
     if (ctx.path === "/jwks" && scene.rotated) ctx.body = { keys: [jwk("next", "publicKey")] };
+    if (scene.answers?.[ctx.path]) ctx.body = { ...ctx.body, ...scene.answers[ctx.path] };
     if (ctx.body?.id_token && scene.token) ctx.body.id_token = await rewrite(ctx.body.id_token);
     // The browser's clock is not the test's.
     const cookies = ctx.response.get("set-cookie");

@@ -1,5 +1,6 @@
 """Binding an outside identity with a link or from one's account, and ending the binding."""
 
+from types import SimpleNamespace
 from urllib.parse import urlsplit
 
 import pytest
@@ -9,7 +10,7 @@ from app.association.accounts import queries, services
 from app.association.accounts.models import Invitation, LoginSession, OutsideIdentity
 from app.association.accounts.queries import LoginState
 from app.association.accounts.routes.bindings import list_comparison_tasks
-from app.association.accounts.services import entry_links, factors, strong
+from app.association.accounts.services import entry_links, factors, identities, strong
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.queries.by_link import can_log_in
 from tests.factories.people import PASSWORD, create_login, create_person
@@ -148,7 +149,8 @@ def test_another_name_waits_for_the_office(provider, client, new_client, db_sess
         assert [task.href for task in list_comparison_tasks(db_session, office, None)] == [review]
     assert "Bosse Bergström" in client.get(review).words
 
-    client.post(review, data={"do": "approve"})
+    for _ in range(2):
+        client.post(review, data={"do": "approve"})
     provider.visit(browser, EID, **bosse)
 
     assert is_logged_in(browser)
@@ -167,6 +169,8 @@ def test_nobody_approves_the_own_name(provider, client, sign_in, db_session, off
 
     assert client.post(review, data={"do": "approve"}).status_code == 422
     assert list_bound(db_session) == [(user.id, "asa", False)]
+    client.post(review, data={"do": "unbind"})
+    assert list_bound(db_session) == []
 
 
 def test_an_exclusive_eid_closes_the_password(app, provider, client, sign_in, db_session, asa):
@@ -211,3 +215,26 @@ def test_closing_or_resetting_ends_the_bindings(provider, new_client, db_session
 
     assert "inte kopplat till något konto" in provider.visit(new_client(), EID).words
     assert bind(db_session, asa).accepted_at is not None
+
+
+def test_staff_without_a_password_bind_an_eid_from_a_fresh_login(
+    provider, client, db_session, asa, clock
+):
+    bind(db_session, asa, "a", "kommun")
+    asa.password_hash = None
+    provider.visit(client, "/logga-in/extern/kommun", claims={"oid": "a"})
+    form = client.get(BIND).form()
+
+    for _ in range(2):
+        provider.visit(client, BIND, form)
+    clock.move(minutes=31)
+
+    assert client.post(BIND, data=form).status_code == 422
+    assert list_bound(db_session) == [(asa.id, "a", True), (asa.id, "asa", True)]
+
+
+def test_a_first_password_never_replaces_one(provider, client, sign_in, db_session, asa):
+    sign_in(client, asa)
+    assert client.post("/mitt-konto/valj-losenord", data=NEW_PASSWORD).location == "/mitt-konto"
+    with pytest.raises(DomainError, match="has_password"):
+        identities.add_password(db_session, login=SimpleNamespace(user_id=asa.id), password="")

@@ -1,5 +1,8 @@
 """Logging in at a real OpenID provider, and every answer that is refused."""
 
+import base64
+import json
+import socket
 from dataclasses import replace
 from datetime import date
 
@@ -26,6 +29,7 @@ EID, PLAIN, ENTRA = (f"/logga-in/extern/{name}" for name in ("eid", "plain", "ko
 OID = "7d1f0c9e-5b2a-4c3d-9e8f-a1b2c3d4e5f6"
 STAFF = {"sub": "another-for-each-registration", "claims": {"oid": OID}}
 WITH_MFA = STAFF | {"token": {"amr": ["pwd", "mfa"]}}
+DISCOVERY = "/.well-known/openid-configuration"
 NOON = 1487156400  # where the clock stands
 
 
@@ -72,6 +76,7 @@ REFUSALS = [
     ("bad_token", {"token": {"key": "next", "kid": "first"}}),
     ("personal_number", {"sub": "SE:191212121212"}),
     ("unknown_identity", {"sub": "namesake", "claims": {"email": "asa@alvbygden.example"}}),
+    ("bad_token", {"answers": {"/token": {"id_token": "nothing"}}}),
     ("cancelled", {"error": "access_denied"}),
     ("refused", {"error": "server_error"}),
 ]
@@ -200,7 +205,9 @@ def test_staff_without_a_password_can_add_the_factor_that_the_office_needs(
     provider, client, db_session, asa, clock
 ):
     create_seat(db_session, asa.person, Role.DIRECTOR)
-    db_session.add(Setting(name="login_second_factor", value="office", changed_at=kernel_clock.now()))
+    db_session.add(
+        Setting(name="login_second_factor", value="office", changed_at=kernel_clock.now())
+    )
     asa.password_hash = None
     new_password = {"password": PASSWORD, "again": PASSWORD}
     assert provider.visit(client, ENTRA, **STAFF).request.path == "/mitt-konto/tvasteg"
@@ -226,7 +233,9 @@ def test_an_eid_login_makes_no_other_way_in(provider, client, db_session, asa):
     assert asa.password_hash == before
 
 
-def test_what_was_written_follows_through_a_new_login(provider, client, sign_in, asa, clock):
+def test_what_was_written_follows_through_a_new_login(
+    provider, client, sign_in, db_session, asa, clock
+):
     sign_in(client, asa)
     clock.move(hours=9)
     lapsed = client.post("/mitt-konto", data={"text": "Långt utkast", "password": "hemligt"})
@@ -236,6 +245,13 @@ def test_what_was_written_follows_through_a_new_login(provider, client, sign_in,
 
     assert page.form("/mitt-konto").keys() == {"csrf_token", "text"}
     assert page.value("text") == "Långt utkast"
+
+    clock.move(hours=9)
+    code = code_for(db_session, asa)
+    lapsed = client.post("/mitt-konto", data={"text": "Långt utkast"})
+    step = provider.visit(client, ENTRA, lapsed.form(ENTRA), **STAFF)
+    page = client.post("/logga-in-igen", data=step.form() | {"second-code": code})
+    assert page.form("/mitt-konto")["text"] == "Långt utkast"
 
 
 def test_a_provider_that_is_down_stops_only_its_own_button(
@@ -281,3 +297,39 @@ def test_the_check_tells_of_another_issuer_and_of_a_key_that_expires(provider):
 
     assert "Tjänsten anger issuer" in warnings[0]
     assert warnings[1:] == ["Nyckeln för BankID går ut 2017-03-17."]
+
+
+@pytest.mark.sqlite_only
+def test_the_check_names_why_a_provider_cannot_be_used(provider):
+    eid = providers.get_client("eid")
+
+    def check(issuer=eid.provider.issuer, **scene):
+        provider.set_scene(**scene)
+        eid.provider = replace(eid.provider, issuer=issuer)
+        return next(providers.check_providers()).sentence
+
+    assert "token_endpoint är ingen adress" in check(answers={DISCOVERY: {"token_endpoint": ""}})
+    assert "inga nycklar" in check(answers={"/jwks": {"keys": []}})
+    assert "certifikat" in check(provider.origin.replace("http:", "https:"))
+    with socket.socket() as silent:
+        silent.bind(("127.0.0.1", 0))
+        assert "går inte att nå" in check(f"http://127.0.0.1:{silent.getsockname()[1]}")
+
+
+@pytest.mark.sqlite_only
+def test_a_broker_is_asked_for_the_signature_that_it_offers(provider):
+    eid, swedish = providers.get_client("eid"), "https://id.oidc.se/"
+
+    def ask(*scopes):
+        provider.set_scene(answers={DISCOVERY: {"scopes_supported": scopes}})
+        eid.discover()
+        values = {"bound_to": "ab" * 32, "statement": "Ja", "subjects": ["asa"]}
+        address = eid.build_address(state="s", nonce="n", verifier="v", **values)
+        return json.loads(base64.urlsafe_b64decode(address.rsplit(".", 2)[1] + "=="))
+
+    plain, approval = ask(), ask(f"{swedish}scope/signApproval")
+
+    assert (plain["scope"], plain["prompt"]) == ("openid profile", "login")
+    assert plain["claims"]["id_token"]["sub"] == {"value": "asa"}
+    assert approval["prompt"] == "login consent"
+    assert approval[f"{swedish}param/signRequest"].keys() == {"sign_message"}

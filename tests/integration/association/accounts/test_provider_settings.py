@@ -11,6 +11,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from app.association.accounts.services.providers import check_providers, load_clients
 from app.config import ROOT, Settings, SettingsError
 from tests.conftest import SECRET, settings_for
+from tests.factories.people import create_association
 from tests.support.oidc_provider import LOA3, TENANT
 
 MICROSOFT = "https://login.microsoftonline.com"
@@ -101,7 +102,11 @@ def test_each_fault_is_named(write, tmp_path):
 
 
 @pytest.mark.sqlite_only
-def test_each_application_has_its_own_providers_and_a_fault_stops_the_start(make_app, write, app):
+def test_each_application_has_its_own_providers_and_a_fault_stops_the_start(
+    make_app, write, app, db_session
+):
+    create_association(db_session)
+    db_session.commit()
     with pytest.raises(SettingsError, match="katalog-id"):
         make_app(login_file=write(section(ENTRA | {"issuer": f"{MICROSOFT}/common/v2.0"})))
     path = write("\ufeff" + section(EID) + section(ENTRA, "kommun"))
@@ -131,3 +136,14 @@ def test_without_providers_their_libraries_are_not_imported(tmp_path):
     )
     command = [sys.executable, "-c", script, tmp_path]
     assert subprocess.check_output(command, cwd=ROOT, text=True) == "[]\n"
+
+
+@pytest.mark.sqlite_only
+def test_a_key_that_may_not_be_read_is_not_called_missing(write, tmp_path, monkeypatch):
+    def refuse(_path):
+        raise PermissionError
+
+    settings = settings_for("sqlite://", tmp_path, login_file=write(section(EID)))
+    monkeypatch.setattr(type(tmp_path), "read_bytes", refuse)  # root may read anything
+    with pytest.raises(SettingsError, match="får programmets användare inte läsa"):
+        load_clients(settings)

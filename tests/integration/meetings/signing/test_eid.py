@@ -70,6 +70,8 @@ def test_the_chair_signs_and_the_evidence_holds_without_the_provider(
         "Jag justerar protokollet från den 18 november 2016, Styrelsen, §§ 1–8. "
         f"Kontrollsumman börjar med {version.sha256[:16]}."
     )
+    own_data = chair.get("/personuppgifter/mina").words
+    assert ("Jag justerar protokollet" in own_data, "BankID" in own_data) == (True, True)
     clock.move(days=4000)
     provider.set_scene(down="/eid")
     attempts.delete_old(db_session)
