@@ -118,6 +118,7 @@ class Settings:
     fleet_name: str = ""  # the association's name in a fleet
     pool_size: int = 5  # database connections that stay open between uses
     s3: S3Settings | None = None
+    login_file: Path | None = None  # TOML: the identity providers
 
     @classmethod
     def from_env(cls, env: Mapping[str, str]) -> Settings:
@@ -150,6 +151,7 @@ class Settings:
             home=data_home(env),
             fleet_name=env.get(environment.FLEET_NAME, ""),
             s3=_s3(env, production=production),
+            login_file=_existing(env, "KLUBBA_LOGIN"),
         )
 
 

@@ -12,13 +12,14 @@ from pathlib import Path
 
 import pytest
 
-from tests.support import browser, postgres, s3
+from tests.support import browser, oidc_provider, postgres, s3
 
 PROGRAMS = {  # by marker; any one of the programs will do
     "browser": browser.LIGHT,
     "bubblewrap": ("bwrap",),
     "libreoffice": ("soffice", "libreoffice"),
     "nginx": ("nginx",),
+    "oidc": ("node",),
     "poppler": ("pdftotext", "pdftoppm", "pdfsig"),
     "postgres": ("initdb", "pg_ctl", "pg_dump", "pg_restore", "psql"),
     "s3": ("weed",),
@@ -85,6 +86,8 @@ def _is_installed(marker: str) -> bool:
         return postgres.available()
     if marker == "s3":
         return s3.find_program() is not None
+    if marker == "oidc" and not oidc_provider.is_installed():
+        return False
     return any(map(shutil.which, PROGRAMS[marker]))
 
 

@@ -128,7 +128,7 @@ def _select_logins(*, today: date) -> db.Statement:
         .outerjoin(ApproverConfirmation, ApproverConfirmation.id == latest)
         .outerjoin(confirmer, confirmer.id == ApproverConfirmation.confirmed_by_id)
         .where(_APPROVING_SEAT, or_(Seat.valid_to.is_(None), Seat.valid_to >= today))
-        .where(User.closed_at.is_(None), User.password_hash.is_not(None))
+        .where(User.closed_at.is_(None), User.is_activated)
         .order_by(Person.sort_key, Person.id, Seat.valid_from.desc())
     )
 

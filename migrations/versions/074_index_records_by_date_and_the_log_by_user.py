@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from alembic import op
 
-revision = "075"
-down_revision = "072"
+revision = "074"
+down_revision = "073"
 branch_labels = None
 depends_on = None
 
