@@ -1,6 +1,6 @@
 """index records by date and the log by user.
 
-Revision: 075, after 072
+Revision: 074, after 073
 """
 
 from __future__ import annotations
