@@ -16,7 +16,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
 from app.kernel.core.state_machine import StateMachine
 from app.kernel.database.append_only import append_only
-from app.kernel.database.db import Base, get_table
+from app.kernel.database.db import Base, Statement, execute, get_table, prepared
 from app.kernel.database.erasure_log import ERASED_NAME, ERASED_TEXT
 
 
@@ -243,13 +243,18 @@ def list_entries_for_row(
     SQLite may reuse a deleted row's id, so an entry with the detail ``gone=True`` marks where the
     previous row's entries end.
     """
-    entries = session.scalars(
+    entries = execute(session, _select_entries(limit, table=table, row_id=row_id)).scalars().all()
+    return list(takewhile(lambda entry: not entry.details.get("gone"), entries)) or entries
+
+
+@prepared
+def _select_entries(limit: int, *, table: str, row_id: int) -> Statement:
+    return (
         select(AuditEntry)
         .where(AuditEntry.subject_type == table, AuditEntry.subject_id == row_id)
         .order_by(AuditEntry.id.desc())
         .limit(limit)
-    ).all()
-    return list(takewhile(lambda entry: not entry.details.get("gone"), entries)) or entries
+    )
 
 
 def in_year(year: int) -> tuple[ColumnElement[bool], ...]:

@@ -5,7 +5,8 @@ counted here, since the browser counts some letters as two.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import groupby
+from itertools import groupby, repeat
+from operator import itemgetter
 from typing import Any
 
 from app.kernel.text.cleaning import clean_inline
@@ -20,6 +21,7 @@ _KINDS = {node_type: kind for kind, node_type in _NODE_TYPES.items()}
 _FORMAT_KEYS = ("lank", "fet", "kursiv")  # in the order of Marks
 _PLAIN: Marks = ("", False, False)
 _MAX_NUMBER = 9999
+_get_character, _get_marks = itemgetter(0), itemgetter(1)
 
 
 class InvalidTreeError(ValueError):
@@ -64,6 +66,10 @@ def _list_letters(text: str, formats: Iterable[Block]) -> list[Letter]:
     return list(zip(text, zip(*columns.values(), strict=True), strict=True))
 
 
+def _join_text(letters: Iterable[Letter]) -> str:
+    return "".join(map(_get_character, letters))
+
+
 def _split(letters: Iterable[Letter], separator: str) -> list[list[Letter]]:
     parts: list[list[Letter]] = [[]]
     for letter in letters:
@@ -80,10 +86,10 @@ def _build_cell(letters: Iterable[Letter]) -> Node:
 
 def _build_text_node(node_type: str, letters: Iterable[Letter]) -> Node:
     runs = []
-    for (link, bold, italic), run in groupby(letters, lambda letter: letter[1]):
+    for (link, bold, italic), run in groupby(letters, _get_marks):
         marks: list[Node] = [{"type": "link", "attrs": {"href": link}}] if link else []
         marks += [{"type": name} for name, is_on in (("bold", bold), ("italic", italic)) if is_on]
-        text = "".join(character for character, _ in run)
+        text = _join_text(run)
         runs.append({"type": "text", "text": text, **({"marks": marks} if marks else {})})
     return {"type": node_type, **({"content": runs} if runs else {})}
 
@@ -156,8 +162,8 @@ def _parse_letters(node: Node, node_type: str) -> list[Letter]:
     letters: list[Letter] = []
     for run in _get_children(node, node_type):
         marks = _parse_marks(run.get("marks", ()))
-        letters += [(character, marks) for character in clean_inline(run["text"])]
-    text = "".join(character for character, _ in letters)
+        letters += zip(clean_inline(run["text"]), repeat(marks))
+    text = _join_text(letters)
     return letters[len(text) - len(text.lstrip()) : len(text.rstrip())]
 
 
@@ -173,15 +179,16 @@ def _parse_marks(marks: Iterable[Node]) -> Marks:
 
 def _build_block(kind: str, letters: Sequence[Letter]) -> Block:
     formats = sorted(_list_formats(letters), key=lambda fmt: fmt["fran"])
-    text = "".join(character for character, _ in letters)
+    text = _join_text(letters)
     return {kind: text, **({"utseende": formats} if formats else {})}
 
 
 def _list_formats(letters: Sequence[Letter]) -> Iterator[Block]:
+    runs = [(marks, len(list(run))) for marks, run in groupby(letters, _get_marks)]
     for index, key in enumerate(_FORMAT_KEYS):
         start = 0
-        for value, run in groupby(marks[index] for _, marks in letters):
-            end = start + len(list(run))
+        for value, alike in groupby([(marks[index], n) for marks, n in runs], itemgetter(0)):
+            end = start + sum(length for _, length in alike)
             if value:
                 yield {"fran": start, "till": end, key: value}
             start = end

@@ -7,7 +7,7 @@ those who may read them now.
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import ForeignKey, Index, String, UniqueConstraint
+from sqlalchemy import ForeignKey, Index, String, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from app.kernel.database.db import Base, enum_check
@@ -15,18 +15,24 @@ from app.site.search.domain import FileState, Kind
 
 # Letters are compared by their numbers, so that both databases find the same beginnings.
 _PLAIN = String().with_variant(String(collation="C"), "postgresql")
+_STALE = text("stale_since IS NOT NULL")
 
 
 class SearchEntry(Base):
     """One thing that can be found."""
 
     __tablename__ = "search_entry"
-    __table_args__ = (enum_check("kind", Kind), UniqueConstraint("kind", "subject_id"))
+    __table_args__ = (
+        enum_check("kind", Kind),
+        UniqueConstraint("kind", "subject_id"),
+        Index("ix_search_entry_stale", "stale_since", sqlite_where=_STALE, postgresql_where=_STALE),
+    )
 
     id: Mapped[int] = mapped_column(primary_key=True)
     kind: Mapped[Kind]
     subject_id: Mapped[int]  # in the table of its kind
     day: Mapped[date | None]
+    stale_since: Mapped[datetime | None]  # it was autosaved then, and its words are older
 
 
 class SearchWord(Base):

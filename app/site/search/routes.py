@@ -1,10 +1,12 @@
 """The page of the search, for everybody: each finds what he or she may read."""
 
+import logging
 from collections.abc import Callable, Iterator, Mapping
 from http import HTTPStatus
 from typing import Any, NamedTuple
 
 from flask import Blueprint, render_template, request, url_for
+from sqlalchemy.exc import OperationalError
 
 from app.association.register.domain import KEEP_REGISTER
 from app.decisions.notice_board.domain import DecisionLine
@@ -17,7 +19,7 @@ from app.kernel.http.web import ViewResponse
 from app.kernel.text import cleaning
 from app.kernel.text.lemmas import WordToken
 from app.site.public.routes import announced_grants
-from app.site.search import queries
+from app.site.search import queries, services
 from app.site.search.domain import (
     GROUP_OF,
     GROUPS,
@@ -30,6 +32,8 @@ from app.site.search.domain import (
     passage,
 )
 from app.site.search.queries import files
+
+log = logging.getLogger(__name__)
 
 pages = Blueprint("search", __name__)
 
@@ -62,6 +66,9 @@ def index() -> ViewResponse:
         except LimitReached as error:
             page_with_words = render_template(_TEMPLATE, text=text, refusal=format_error(error))
             return page_with_words, HTTPStatus.TOO_MANY_REQUESTS
+    if text and actor and queries.list_stale(session):  # only drafts are stale
+        _refresh_index()
+        session = db.session()
     words = queries.wanted(session, text)
     found = queries.find(session, actor, words, group.kinds if group else (), page=page)
     numbers = {one: sum(found.numbers[kind] for kind in one.kinds) for one in GROUPS}
@@ -86,6 +93,15 @@ def index() -> ViewResponse:
         progress=progress,
         incomplete=files.list_incomplete(session) if progress and not words else [],
     )
+
+
+def _refresh_index() -> None:
+    db.close_session()  # it would go on reading the index as it was
+    try:
+        services.refresh_stale()
+    except OperationalError:
+        # A full disk or a busy database is no reason to keep anybody from searching.
+        log.warning("Sökningen kunde inte ta med det som senast skrevs i ett protokoll.")
 
 
 def _announced(words: list[WordToken]) -> list[DecisionLine]:

@@ -7,6 +7,7 @@ from flask.cli import AppGroup
 from app.kernel.database import db
 from app.kernel.health import conditions
 from app.kernel.jobs import worker
+from app.meetings.minutes.services.access import paragraph_autosaved
 from app.site.search import routes, services
 from app.site.search.queries.files import get_progress
 from app.site.search.services import files
@@ -15,6 +16,7 @@ from app.site.search.services import files
 def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.cli.add_command(commands)
+    paragraph_autosaved.subscribe(services.postpone_paragraph)
     worker.long_jobs.subscribe(services.fill_some)
     worker.long_jobs.subscribe(read_files)
     worker.long_jobs.subscribe(read_scans)

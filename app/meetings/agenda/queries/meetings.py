@@ -265,16 +265,21 @@ class MovedMeeting(NotFound):
         self.meeting = meeting
 
 
-def meeting_on(session: Session, day: date, body_id: int | None = None) -> Meeting:
+def meeting_on(
+    session: Session, day: date, body_id: int | None = None, *, hold: bool = False
+) -> Meeting:
     """Return the meeting that an address names: of a plain day, the board's first.
 
-    With a body it is that body's first meeting of the day.
+    With a body it is that body's first meeting of the day. ``hold`` keeps others from changing
+    it until the commit.
 
     Raises:
         MovedMeeting: when one was to be held that day, and has been moved.
         NotFound: when there never was any.
     """
-    asked = _first_on(day=day) if body_id is None else _first_of(day=day, body_id=body_id)
+    asked = (
+        _first_on(hold, day=day) if body_id is None else _first_of(hold, day=day, body_id=body_id)
+    )
     found: Meeting | None = execute(session, asked).scalar()
     if found is None:
         for number, was in moves(session):
@@ -287,17 +292,17 @@ def meeting_on(session: Session, day: date, body_id: int | None = None) -> Meeti
 
 
 @prepared
-def _first_on(*, day: date) -> Statement:
-    return _first().where(Meeting.day == day)
+def _first_on(hold: bool, *, day: date) -> Statement:  # noqa: FBT001 -- it shapes the statement
+    return _first(hold=hold).where(Meeting.day == day)
 
 
 @prepared
-def _first_of(*, day: date, body_id: int) -> Statement:
-    return _first().where(Meeting.held_on == day, Meeting.body_id == body_id)
+def _first_of(hold: bool, *, day: date, body_id: int) -> Statement:  # noqa: FBT001
+    return _first(hold=hold).where(Meeting.held_on == day, Meeting.body_id == body_id)
 
 
-def _first() -> Select[Meeting]:
-    return (
+def _first(*, hold: bool) -> Select[Meeting]:
+    statement = (
         select(Meeting)
         .join(Meeting.body)
         .order_by(Meeting.starts_at, Meeting.id)
@@ -305,6 +310,11 @@ def _first() -> Select[Meeting]:
         .options(
             contains_eager(Meeting.body), joinedload(Meeting.case), joinedload(Meeting.convener)
         )
+    )
+    if not hold:
+        return statement
+    return statement.with_for_update(read=True, of=Meeting).execution_options(
+        populate_existing=True
     )
 
 

@@ -56,6 +56,29 @@ class _ClauseField(forms.LongTextField):
         self.data = _with_key(self.data or "", key)
 
 
+def find_ruling_fields(facts: MinutesFacts, paragraph: ParagraphFacts) -> RulingFields | None:
+    """Return the ruling's fields if the § can rule on a matter."""
+    decision = decide(facts, paragraph)
+    matter = find_matter(db.session(), facts.body_id, paragraph.case_id)
+    if matter is None or decision.ruling_motion or paragraph.immediate_version:
+        return None
+    is_decided = matter.stage is MatterStage.DECIDED
+    is_postponed = decision.ruling is not None and decision.ruling.verdict.postpones
+    no_ruling = "Ändrar inte beslutet" if is_decided else "Avgör inte ärendet"
+    is_expected = matter.stage is MatterStage.ON_AGENDA and paragraph.kind is ItemKind.DECISION
+    return RulingFields(
+        matter,
+        facts.held_on,
+        shown=decision.ruling,
+        proposed=paragraph.proposed_ruling,
+        base=paragraph.draft.ruling
+        or matter.find_worded_ruling(paragraph.clauses)
+        or matter.find_latest_ruling(),
+        verdicts=SETTLING if is_decided and not is_postponed else tuple(Verdict),
+        no_ruling="" if paragraph.proposed_ruling or is_expected else no_ruling,
+    )
+
+
 class ParagraphForm(forms.ClauseForm, forms.EditForm):
     """One § as it is written; ``paragraph`` says which, should the order change meanwhile."""
 
@@ -82,24 +105,9 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
             "paragraph": paragraph.id,
             "clauses": [_with_key(clause.text, clause.key) for clause in decision.typed],
         }
-        matter = find_matter(db.session(), facts.body_id, paragraph.case_id)
-        if matter is None or decision.ruling_motion or paragraph.immediate_version:
+        ruling = find_ruling_fields(facts, paragraph)
+        if ruling is None:
             return cls(data=data, **how)
-        is_decided = matter.stage is MatterStage.DECIDED
-        is_postponed = decision.ruling is not None and decision.ruling.verdict.postpones
-        no_ruling = "Ändrar inte beslutet" if is_decided else "Avgör inte ärendet"
-        is_expected = matter.stage is MatterStage.ON_AGENDA and paragraph.kind is ItemKind.DECISION
-        ruling = RulingFields(
-            matter,
-            facts.held_on,
-            shown=decision.ruling,
-            proposed=paragraph.proposed_ruling,
-            base=paragraph.draft.ruling
-            or matter.find_worded_ruling(paragraph.clauses)
-            or matter.find_latest_ruling(),
-            verdicts=SETTLING if is_decided and not is_postponed else tuple(Verdict),
-            no_ruling="" if paragraph.proposed_ruling or is_expected else no_ruling,
-        )
         return cls.with_fields(ruling.fields, data=data | ruling.data, **how)
 
     @property

@@ -15,5 +15,10 @@ from app.meetings.minutes.queries.treatments import (
     list_open_treatments,
     list_signed_treatments,
 )
-from app.meetings.minutes.queries.whole import has_deliberation, minutes_whole, with_saved_paragraph
+from app.meetings.minutes.queries.whole import (
+    has_deliberation,
+    minutes_whole,
+    read_alone,
+    with_saved_paragraph,
+)
 from app.meetings.minutes.queries.writing import numbers_in, paragraph, paragraphs_of, unsaved

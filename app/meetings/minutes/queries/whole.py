@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import replace
 from typing import Any
 
-from sqlalchemy import literal, select, union, union_all
+from sqlalchemy import exists, literal, or_, select, union, union_all
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.accounts.models import Person
@@ -176,16 +176,76 @@ def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
     items were taken out of order, one if a § is attested at once, some if there were motions,
     ballots, dissents or statements.
     """
-    charter = organisation_queries.charter(session)
     minutes = db.or_404(db.execute(session, _select_minutes(meeting_id=meeting_id)).scalar())
-    meeting = minutes.meeting
-    body_name, body_kind = meeting.body.name, meeting.body.kind
-    if body_kind is not BodyKind.BOARD:
-        charter = charter.spoken_by(body_name)
-    series = series_of(meeting.body_id, meeting.held_on.year)
-    paragraphs = _paragraphs(session, meeting, charter, series)
+    charter = _load_charter(session, minutes.meeting)
+    paragraphs = _paragraphs(session, minutes.meeting, charter)
     places = {paragraph.id: paragraph.place for paragraph in paragraphs}
+    breaks = tuple(
+        db.from_row(facts.Break, row, place=places[row.paragraph_id])
+        for row in adjournments(session, meeting_id)
+    )
     attendees = _attendees(session, meeting_id, places)
+    return _build_minutes(minutes, charter, paragraphs, attendees, breaks)
+
+
+@db.prepared
+def _select_beside_paragraph(*, paragraph_id: int) -> db.Statement:
+    """One row for each proposed att-sats, and one if there is none."""
+    paragraph, version = models.Paragraph, models.MinutesVersion
+    is_frozen = exists().where(version.paragraph_id == paragraph.id, version.voided_at.is_(None))
+    happened = (exists().where(table.paragraph_id == paragraph.id) for table in _TABLES.values())
+    return (
+        select(
+            models.Minutes,
+            or_(is_frozen, *happened).label("needs_whole"),
+            AgendaItem.ruling.label("proposed_ruling"),
+            ProposalClause.text.label("proposed_clause"),
+        )
+        .select_from(paragraph)
+        .join(models.Minutes, models.Minutes.meeting_id == paragraph.meeting_id)
+        .outerjoin(AgendaItem, AgendaItem.id == paragraph.agenda_item_id)
+        .outerjoin(ProposalClause, ProposalClause.agenda_item_id == AgendaItem.id)
+        .where(paragraph.id == paragraph_id)
+        .order_by(ProposalClause.position)
+    )
+
+
+def read_alone(session: Session, row: models.Paragraph) -> facts.MinutesFacts | None:
+    """Return minutes that hold just this §, and only what its decision is computed from.
+
+    The § has place 1 and no number or annexes, and there is no roster. So this is None for a §
+    with a motion, a vote or the like, which depend on who was there, and for one that is frozen.
+    """
+    rows = db.execute(session, _select_beside_paragraph(paragraph_id=row.id)).all()
+    if not rows or rows[0].needs_whole:
+        return None
+    paragraph = db.from_row(
+        facts.ParagraphFacts,
+        row,
+        place=1,
+        number=0,
+        clauses=row.texts,
+        proposal=tuple(each.proposed_clause for each in rows if each.proposed_clause is not None),
+        proposed_ruling=MatterRuling.from_json(rows[0].proposed_ruling),
+        **_convert_written(row),
+    )
+    minutes = rows[0].Minutes
+    return _build_minutes(minutes, _load_charter(session, minutes.meeting), (paragraph,))
+
+
+def _load_charter(session: Session, meeting: Meeting) -> Charter:
+    charter = organisation_queries.charter(session)
+    return charter if meeting.body.kind is BodyKind.BOARD else charter.spoken_by(meeting.body.name)
+
+
+def _build_minutes(
+    minutes: models.Minutes,
+    charter: Charter,
+    paragraphs: tuple[facts.ParagraphFacts, ...],
+    attendees: tuple[Attendee, ...] = (),
+    breaks: tuple[facts.Break, ...] = (),
+) -> facts.MinutesFacts:
+    meeting = minutes.meeting
     seated = sum(person.seated for person in attendees)
     return db.from_row(
         facts.MinutesFacts,
@@ -194,7 +254,7 @@ def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
         version=minutes.version_id,
         state=meeting.state,
         body_id=meeting.body_id,
-        body_name=body_name,
+        body_name=meeting.body.name,
         held_on=meeting.day,
         starts_at=meeting.starts_at,
         ends_at=meeting.ends_at,
@@ -203,13 +263,10 @@ def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
         case_id=meeting.case_id,
         case_number=meeting.case.number,
         charter=charter,
-        seats=max(charter.board_seats, seated) if body_kind is BodyKind.BOARD else seated,
-        series=series,
+        seats=max(charter.board_seats, seated) if meeting.body.kind is BodyKind.BOARD else seated,
+        series=series_of(meeting.body_id, meeting.held_on.year),
         kept_at=minutes.kept_at or charter.minutes_kept_at,
-        breaks=tuple(
-            db.from_row(facts.Break, row, place=places[row.paragraph_id])
-            for row in adjournments(session, meeting_id)
-        ),
+        breaks=breaks,
         attendees=attendees,
         paragraphs=paragraphs,
     )
@@ -284,8 +341,9 @@ def _select_paragraphs(*, meeting_id: int) -> db.Statement:
 
 
 def _paragraphs(
-    session: Session, meeting: Meeting, charter: Charter, series: str
+    session: Session, meeting: Meeting, charter: Charter
 ) -> tuple[facts.ParagraphFacts, ...]:
+    series = series_of(meeting.body_id, meeting.held_on.year)
     rows = db.execute(session, _select_paragraphs(meeting_id=meeting.id)).all()
     paragraphs = [row.Paragraph for row in rows]
     decisions = _texts(session, meeting.id)
@@ -315,9 +373,6 @@ def _paragraphs(
             annexes=tuple(annexes.get(row.agenda_item_id, ())),
             immediate_version=frozen.get(row.id),
             proposed_ruling=MatterRuling.from_json(about.proposed_ruling),
-            summoned_proposal=None
-            if row.summoned_proposal is None
-            else tuple(row.summoned_proposal),
             deliberation=happened.get(row.id, facts.Deliberation()),
             **_convert_written(row),
         )
@@ -332,6 +387,9 @@ def _convert_written(row: models.Paragraph) -> dict[str, Any]:
         "version": row.version_id,
         "stored_draft": Draft.from_json(row.draft) if row.draft else None,
         "ruling": MatterRuling.from_json(row.ruling),
+        "summoned_proposal": None
+        if row.summoned_proposal is None
+        else tuple(row.summoned_proposal),
     }
 
 

@@ -32,12 +32,12 @@ ACTS_ANCHOR = "hande"
 T = TypeVar("T")
 
 
-def meeting_with_minutes(day: date, needed: Permission) -> Meeting:
+def meeting_with_minutes(day: date, needed: Permission, *, hold: bool = False) -> Meeting:
     """Return the meeting of a day when the person may do this to its minutes.
 
     403 for somebody outside the body, 404 for whoever may not read the draft (rule O5).
     """
-    meeting = agenda_queries.meeting_on(db.session(), day)
+    meeting = agenda_queries.meeting_on(db.session(), day, hold=hold)
     if not READ_MINUTES.allows(current_actor(), meeting):
         authorize(READ_MEETINGS, meeting)
         raise NotFound

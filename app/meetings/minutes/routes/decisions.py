@@ -16,7 +16,8 @@ from app.meetings.minutes.domain.decision import decide
 from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.shortcuts import is_untouched
-from app.meetings.minutes.forms import ParagraphForm
+from app.meetings.minutes.forms import ParagraphForm, find_ruling_fields
+from app.meetings.minutes.forms.rulings import RulingFields
 from app.meetings.minutes.routes import act_address
 from app.meetings.minutes.services import outcomes, rulings
 
@@ -28,7 +29,7 @@ AS_PROPOSED, CONFIRM, RESTORE = "as_proposed", "confirm", "restore"
 
 
 def describe_decision(
-    facts: MinutesFacts, paragraph: ParagraphFacts, form: ParagraphForm
+    facts: MinutesFacts, paragraph: ParagraphFacts, fields: RulingFields | None
 ) -> dict[str, Any]:
     """Return what ``_decision.html`` shows."""
     decision, session = decide(facts, paragraph), db.session()
@@ -46,9 +47,9 @@ def describe_decision(
             for text in paragraph.clauses
         ],
         "is_changed": proposed is not None and not proposed.has_same_effect(decision.ruling),
-        "is_generated": bool(form.ruling) or len(decision.typed) < len(decision.clauses),
-        "summary": form.ruling.matter.summarize(decision.ruling)
-        if form.ruling and decision.ruling and is_settling
+        "is_generated": bool(fields) or len(decision.typed) < len(decision.clauses),
+        "summary": fields.matter.summarize(decision.ruling)
+        if fields and decision.ruling and is_settling
         else "",
         "problems": [
             problem.sentence.removeprefix(f"{paragraph.label}: ")
@@ -61,7 +62,7 @@ def describe_decision(
         "query": query,
         "digest": decision.digest,
         "answer": None if query else paragraph.draft.confirmation,
-        "may_restore": bool(form.ruling and proposed) and not decision.standing.rejected,
+        "may_restore": bool(fields and proposed) and not decision.standing.rejected,
         "is_untouched": bool(paragraph.proposal)
         and is_untouched(paragraph)
         and paragraph.standing is not StandingPart.ATTESTERS,
@@ -112,7 +113,7 @@ def autosave_parts(before: MinutesFacts, row: Paragraph) -> dict[str, Any]:
     """Return the decision as it now reads, for the page that autosaved it."""
     facts = queries.with_saved_paragraph(before, row)
     paragraph = facts.by_id(row.id)
-    shown = describe_decision(facts, paragraph, ParagraphForm.of(facts, paragraph, formdata=None))
+    shown = describe_decision(facts, paragraph, find_ruling_fields(facts, paragraph))
     parts = {
         name: str(get_template_attribute("meetings/minutes/_decision.html", f"{name}_part")(shown))
         for name in ("summary", "decision", "query")

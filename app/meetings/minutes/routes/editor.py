@@ -33,6 +33,7 @@ from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.minutes.routes import decisions, deliberating, immediate, outcomes
 from app.meetings.minutes.routes.sheet import render_in_paragraph, render_sheet
 from app.meetings.minutes.services import writing
+from app.meetings.minutes.services.access import paragraph_autosaved
 from app.meetings.minutes.services.decisions import LockedMinutes, lock_and_read
 
 if TYPE_CHECKING:
@@ -43,9 +44,10 @@ _TEMPLATE = "meetings/minutes/editor.html"
 
 def open_for_saving(day: date) -> tuple[Meeting, LockedMinutes]:
     """Return the meeting and its minutes, read once, with the § that the form names locked."""
-    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES, hold=True)
     paragraph_id = request.form.get("paragraph", 0, type=int)
-    return meeting, lock_and_read(db.session(), meeting, paragraph_id)
+    is_autosave = wants_json() and not request.form.get("do")  # its answer shows no other §
+    return meeting, lock_and_read(db.session(), meeting, paragraph_id, alone=is_autosave)
 
 
 def save_typed(
@@ -81,6 +83,8 @@ def save_typed(
                     writing.keep_unsaved(
                         session, actor=require_actor(), paragraph_id=paragraph.id, text=typed
                     )
+                if wants_json():
+                    paragraph_autosaved(session, paragraph.id)
                 also(session)
         except EditConflict:
             _keep_unsaved(paragraph, typed)
@@ -183,7 +187,7 @@ def _page(
         facts,
         paragraph,
         untouched=_untouched(paragraph, form),
-        decision=decisions.describe_decision(facts, paragraph, form),
+        decision=decisions.describe_decision(facts, paragraph, form.ruling),
         following=facts.beside(paragraph, 1),
         happened=deliberating.deliberation_section(facts, paragraph),
         beside=beside,

@@ -73,7 +73,7 @@ class RoomView:
             "meeting": self.meeting,
             "facts": facts,
             "form": form,
-            "decision": decisions.describe_decision(facts, paragraph, form),
+            "decision": decisions.describe_decision(facts, paragraph, form.ruling),
             "paragraph": paragraph,
             "room": self.at,
             "here": here,

@@ -44,16 +44,11 @@ def writable(session: Session, meeting: Meeting) -> Minutes:
     Raises:
         DomainError: ``minutes.not_open``.
     """
-    hold_meeting(session, meeting)
+    session.refresh(meeting, ["state", "version_id"], with_for_update={"read": True})
     minutes = whole.minutes_of(session, meeting.id)
     if minutes is None or meeting.state not in WRITING_STATES:
         raise DomainError("minutes.not_open")
     return minutes
-
-
-def hold_meeting(session: Session, meeting: Meeting) -> None:
-    """Read the meeting's state anew, and keep others from changing it until the commit."""
-    session.refresh(meeting, ["state", "version_id"], with_for_update={"read": True})
 
 
 def locked_meeting(session: Session, meeting_id: int) -> Meeting:
@@ -144,6 +139,9 @@ paragraph_panels: Hook[[Session, MinutesFacts, ParagraphFacts, Actor], Paragraph
 
 lock_checks: Hook[[Session, MinutesFacts], list[Problem]] = Hook()
 """Answers with what other packages find wrong in the §§ before they are locked."""
+
+paragraph_autosaved: Hook[[Session, int], None] = Hook()
+"""Called before the commit when a § (its id) is saved as it is typed: more will soon follow."""
 
 paragraph_leaving: Hook[[Session, int], None] = Hook()
 """Called before a § (its id) is removed; whoever still needs it raises a DomainError."""

@@ -13,6 +13,7 @@ from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.register.domain.rulings import ruling_to_json
 from app.kernel.core.actor import Actor
+from app.kernel.database import db
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.decision import Decision, decide
@@ -21,7 +22,7 @@ from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import ClauseSource, Outcome
 from app.meetings.minutes.models import DecisionClause, Paragraph
-from app.meetings.minutes.services.access import hold_meeting, note, open_paragraph, writable
+from app.meetings.minutes.services.access import note, open_paragraph, writable
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -44,7 +45,7 @@ def open_decision(
         DomainError: ``minutes.not_open``, ``immediate.frozen``, ``immediate.attested``.
     """
     if locked and locked.row and locked.row.id == paragraph_id and locked.facts.writable:
-        row = open_paragraph(session, meeting, paragraph_id)
+        row = locked.row if locked.is_alone else open_paragraph(session, meeting, paragraph_id)
         return row, locked.facts, locked.facts.by_id(row.id)
     writable(session, meeting)
     row = open_paragraph(session, meeting, paragraph_id)
@@ -59,19 +60,30 @@ class LockedMinutes:
 
     facts: MinutesFacts
     row: Paragraph | None  # None when the meeting has no such §
+    is_alone: bool = False  # the facts are those of ``queries.read_alone``
 
 
-def lock_and_read(session: Session, meeting: Meeting, paragraph_id: int) -> LockedMinutes:
-    """Take the locks of :func:`open_decision` and read, for a form that is built before it saves.
+@db.prepared
+def _lock_paragraph(*, paragraph_id: int, meeting_id: int) -> db.Statement:
+    statement = select(Paragraph).filter_by(id=paragraph_id, meeting_id=meeting_id)
+    return statement.with_for_update(of=Paragraph).execution_options(populate_existing=True)
 
+
+def lock_and_read(
+    session: Session, meeting: Meeting, paragraph_id: int, *, alone: bool
+) -> LockedMinutes:
+    """Lock a § of a meeting that is held, and read, for a form that is built before it saves.
+
+    ``alone`` leaves the rest of the minutes unread, unless the § depends on it.
     Nothing is refused yet, since what was typed must be kept also when it cannot be saved.
     """
-    hold_meeting(session, meeting)
     row = None
     if 0 < paragraph_id <= _LARGEST_ID:
-        statement = select(Paragraph).filter_by(id=paragraph_id, meeting_id=meeting.id)
-        locking = statement.with_for_update(of=Paragraph).execution_options(populate_existing=True)
-        row = session.scalar(locking)
+        # Nothing is joined: after a wait, PostgreSQL reads only the locked row anew.
+        locking = _lock_paragraph(paragraph_id=paragraph_id, meeting_id=meeting.id)
+        row = db.execute(session, locking).scalar()
+    if alone and row and (facts := queries.read_alone(session, row)):
+        return LockedMinutes(facts, row, is_alone=True)
     return LockedMinutes(queries.minutes_whole(session, meeting.id), row)
 
 
@@ -88,8 +100,8 @@ def store_decision(
     Unless it ``touches`` the decision, the § still counts as copied from the proposal.
     ``facts`` spares reading the minutes again, when only this §'s text has changed since.
     """
-    session.flush()
     if facts is None:
+        session.flush()
         facts = queries.minutes_whole(session, row.meeting_id)
     else:
         facts = queries.with_saved_paragraph(facts, row)
@@ -102,6 +114,7 @@ def store_decision(
     before = (stored.draft, stored.clauses, stored.ruling, stored.outcome, stored.outcome_reason)
     after = (draft, decision.texts, decision.ruling, ending.outcome, ending.reason)
     if before == after and stored.tabled_until == ending.until:
+        session.flush()
         return decision
     row.draft, row.ruling = draft.to_json(), ruling_to_json(decision.ruling)
     row.outcome, row.outcome_reason, row.tabled_until = ending.outcome, ending.reason, ending.until

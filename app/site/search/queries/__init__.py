@@ -49,6 +49,13 @@ def wanted(session: Session, text: str) -> list[WordToken]:
     return list(islice(tokenize(register.sought(session, text)), _MOST_WORDS))
 
 
+def list_stale(session: Session) -> list[tuple[Kind, int]]:
+    """Return the things that have been saved since their words were indexed."""
+    stale = select(SearchEntry.kind, SearchEntry.subject_id)
+    rows = session.execute(stale.where(SearchEntry.stale_since.is_not(None)))
+    return [(row.kind, row.subject_id) for row in rows]
+
+
 def find(
     session: Session,
     actor: Actor | None,

@@ -1,4 +1,7 @@
-"""Keeping the index: what changes is found by its new words in the same transaction."""
+"""Keeping the index: what changes is found by its new words in the same transaction.
+
+A § that is being typed is only marked as stale, and indexed by the worker or before a search.
+"""
 
 import time
 from collections import defaultdict
@@ -6,12 +9,14 @@ from collections.abc import Collection, Iterable, Iterator
 from functools import lru_cache
 from typing import Any
 
-from sqlalchemy import delete, event, insert, select, tuple_
+from sqlalchemy import bindparam, delete, event, insert, select, tuple_, update
 from sqlalchemy.orm import Session
 
+from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.database.db import Base
 from app.kernel.text import lemmas
+from app.site.search import queries
 from app.site.search.domain import Kind, Told, Weight
 from app.site.search.models import SearchEntry, SearchFilling, SearchWord
 from app.site.search.queries import sources
@@ -19,7 +24,10 @@ from app.site.search.queries import sources
 _AT_ONCE, _IN_A_ROUND = 200, 2000  # things
 _PAUSE = 0.15  # seconds; who waits for SQLite looks ten times a second, and has no place in a queue
 _LINE = 100  # characters
-_TOUCHED = "search.touched"
+_TOUCHED, _POSTPONED = "search.touched", "search.postponed"
+_MARK_STALE = update(SearchEntry).where(
+    SearchEntry.kind == Kind.PARAGRAPH, SearchEntry.subject_id == bindparam("paragraph_id")
+)
 
 
 @db.prepared
@@ -29,6 +37,7 @@ def _lock_entries(kind: Kind, *, ids: list[int]) -> db.Statement:
         .where(SearchEntry.kind == kind, SearchEntry.subject_id.in_(ids))
         .order_by(SearchEntry.id)
         .with_for_update()
+        .execution_options(populate_existing=True)
     )
 
 
@@ -53,6 +62,7 @@ def index(session: Session, kind: Kind, ids: Collection[int]) -> None:
             entries[subject_id] = SearchEntry(kind=kind, subject_id=subject_id)
             session.add(entries[subject_id])
         entries[subject_id].day = one.day
+        entries[subject_id].stale_since = None
     session.flush()
     _write(session, {entries[subject_id].id: words_of(one) for subject_id, one in says.items()})
 
@@ -114,7 +124,8 @@ def fill(*, most: int | None = None) -> int:
 
 
 def fill_some() -> None:
-    """Take in some things; the worker asks again (``worker.long_jobs``)."""
+    """Take in what is stale and some more things; the worker asks again (``worker.long_jobs``)."""
+    refresh_stale()
     fill(most=_IN_A_ROUND)
 
 
@@ -137,6 +148,26 @@ def _fill(session: Session, kind: Kind) -> int:
     return len(ids)
 
 
+def postpone_paragraph(session: Session, paragraph_id: int) -> None:
+    """Let this transaction mark a § as stale instead of indexing it."""
+    session.info.setdefault(_POSTPONED, set()).add(paragraph_id)
+
+
+def refresh_stale() -> None:
+    """Index what is marked as stale. One at a time, so that no two locks are held at once."""
+    with db.new_session(read_only=True) as session:
+        stale = queries.list_stale(session)
+    for kind, subject_id in stale:
+        with db.new_transaction() as session:
+            index(session, kind, [subject_id])
+
+
+def _mark_stale(session: Session, paragraph_id: int) -> bool:
+    """Return False if the § has no entry to mark. This takes the lock that ``index`` takes."""
+    values = {"paragraph_id": paragraph_id, "stale_since": clock.now()}
+    return bool(session.connection().execute(_MARK_STALE, values).rowcount)
+
+
 def _notice(session: Session, _context: object) -> None:
     """Remember what a flush has changed."""
     touched: dict[Kind, set[Any]] = session.info.setdefault(_TOUCHED, defaultdict(set))
@@ -149,8 +180,12 @@ def _index_touched(session: Session) -> None:
     """Index what the transaction has changed, just before it is committed."""
     session.flush()
     touched: dict[Kind, set[Any]] = session.info.pop(_TOUCHED, {})
+    postponed = session.info.pop(_POSTPONED, ())
     for kind in sorted(touched):
-        for ids in _at_once(_subjects(session, kind, touched[kind])):
+        subjects = _subjects(session, kind, touched[kind])
+        if kind is Kind.PARAGRAPH and set(subjects) == postponed:
+            subjects = [key for key in subjects if not _mark_stale(session, key)]
+        for ids in _at_once(subjects):
             index(session, kind, ids)
     session.info.pop(_TOUCHED, None)
 
@@ -176,7 +211,8 @@ def _meant() -> dict[type[Base], list[tuple[Kind, str, Any]]]:
     for kind, source in sources.SOURCES.items():
         found[source.table].append((kind, "id", None))
         for model, (name, column) in source.parts.items():
-            found[model].append((kind, name, column))
+            is_own_id = column is getattr(source.table, "id", None)
+            found[model].append((kind, name, None if is_own_id else column))
     return dict(found)
 
 

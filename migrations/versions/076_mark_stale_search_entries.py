@@ -1,0 +1,26 @@
+"""mark stale search entries.
+
+Revision: 076, after 072
+"""
+
+from __future__ import annotations
+
+import sqlalchemy as sa
+from alembic import op
+
+revision = "076"
+down_revision = "072"
+branch_labels = None
+depends_on = None
+
+STALE = sa.text('stale_since IS NOT NULL')
+
+
+def upgrade() -> None:
+    op.add_column('search_entry', sa.Column('stale_since', sa.DateTime(timezone=True), nullable=True))
+    op.create_index('ix_search_entry_stale', 'search_entry', ['stale_since'], sqlite_where=STALE, postgresql_where=STALE)
+
+
+def downgrade() -> None:
+    op.drop_index('ix_search_entry_stale', table_name='search_entry')
+    op.drop_column('search_entry', 'stale_since')
