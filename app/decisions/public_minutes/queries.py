@@ -271,11 +271,11 @@ def decided(session: Session, record_ids: Collection[int], today: date) -> list[
     return db.fetch_all(session, DecidedRow, statement)
 
 
-def masked_paragraphs(session: Session) -> dict[DecisionCited, str]:
-    """Return the §§ that have masks as they were last published, also when taken away since."""
+@db.prepared
+def _select_masked() -> db.Statement:
     frozen, later = aliased(MinutesVersion), aliased(PublishedVersion)
     whole = PublishedParagraph.heading + " " + PublishedParagraph.text
-    statement = (
+    return (
         select(RecordFile.record_id, PublishedParagraph.label, whole)
         .join(frozen, frozen.file_version_id == RecordFile.file_version_id)
         .join(MinutesVersion, MinutesVersion.meeting_id == frozen.meeting_id)
@@ -289,7 +289,11 @@ def masked_paragraphs(session: Session) -> dict[DecisionCited, str]:
             ),
         )
     )
-    rows = session.execute(statement)
+
+
+def masked_paragraphs(session: Session) -> dict[DecisionCited, str]:
+    """Return the §§ that have masks as they were last published, also when taken away since."""
+    rows = db.fetch_rows(session, _select_masked())
     return {DecisionCited(record_id, label): left for record_id, label, left in rows}
 
 

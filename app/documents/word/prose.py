@@ -44,6 +44,9 @@ class Span(NamedTuple):
 def split_spans(text: str, formats: Sequence[Mapping[str, Any]] = ()) -> Iterator[Span]:
     """Split text wherever its formatting changes. Bare URLs and e-mail addresses become links."""
     all_formats = [*formats, *_find_bare_links(text, formats)]
+    if text and not all_formats:
+        yield Span(text)
+        return
     edges = sorted(
         {0, len(text), *(edge for fmt in all_formats for edge in (fmt["fran"], fmt["till"]))}
     )
@@ -238,7 +241,8 @@ def _spans_html(spans: Iterable[Span]) -> Markup:
 
 
 def _span_html(span: Span) -> Markup:
-    html = Markup("<br>").join(map(escape, _BREAK.split(span.text)))
+    has_breaks = "\n" in span.text
+    html = Markup("<br>").join(_BREAK.split(span.text)) if has_breaks else escape(span.text)
     if span.italic:
         html = Markup("<em>{}</em>").format(html)
     if span.bold:

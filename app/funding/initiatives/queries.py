@@ -251,31 +251,38 @@ def list_secret_names(session: Session) -> frozenset[str]:
     """
 
     def load() -> frozenset[str]:
-        is_marked = models.Application.case.has(Case.confidentiality_provision != "")
-        return _list_names(
-            session, is_marked | models.Application.id.in_(open_data.unnamed(session))
-        )
+        unnamed_ids = sorted(open_data.unnamed(session))
+        return _list_names(session, _select_secret_names(unnamed_ids=unnamed_ids))
 
     return db.memoize(session, "secret names", load)
 
 
+@db.prepared
+def _select_secret_names(*, unnamed_ids: Sequence[int]) -> db.Statement:
+    is_marked = models.Application.case.has(Case.confidentiality_provision != "")
+    return _select_names(is_marked | models.Application.id.in_(unnamed_ids))
+
+
 def list_names_hidden_by(session: Session, case_id: int) -> frozenset[str]:
     """Return the names that a mark on one case makes secret."""
-    return _list_names(session, models.Application.case_id == case_id)
+    return _list_names(session, _select_names(models.Application.case_id == case_id))
 
 
-def _list_names(session: Session, is_secret: ColumnElement[bool]) -> frozenset[str]:
+def _list_names(session: Session, statement: db.Statement | db.BoundStatement) -> frozenset[str]:
+    return frozenset(name for name in db.fetch_rows(session, statement).scalars() if name.strip())
+
+
+def _select_names(is_secret: ColumnElement[bool]) -> db.Statement:
     application, parts = models.Application, signed_applications()
     secret_ids = select(parts.c.initiative_id).where(
         parts.c.application_id.in_(select(application.id).where(is_secret))
     )
     their_applications = select(parts.c.application_id).where(parts.c.initiative_id.in_(secret_ids))
-    names = union(
+    return union(
         select(Initiative.name).where(Initiative.id.in_(secret_ids)),
         select(application.name).where(application.id.in_(their_applications)),
         select(application.name).where(is_secret, application.outcome.in_(GRANTED)),
     )
-    return frozenset(name for name in session.scalars(names) if name.strip())
 
 
 def list_case_names(session: Session, case_number: str | None) -> list[MarkedName]:

@@ -317,6 +317,23 @@ def read_grants(
     return Ledger.on(read_entries(session, years, reports=False), as_of)
 
 
+@db.prepared
+def _select_granted_here(*, years: Sequence[int]) -> db.Statement:
+    grants = _select_grants(_Scope.YEARS, years).where(~Application.moved_in).subquery()
+    return (
+        select(grants.c.year, cast(func.sum(grants.c.ore), BigInteger).label("ore"))
+        .where(grants.c.until.is_(None))
+        .group_by(grants.c.year)
+        .order_by(grants.c.year)
+    )
+
+
+def sum_granted_here(session: Session, years: Collection[int]) -> dict[int, int]:
+    """Return ``Ledger.by_year`` of what is granted, without applications that were moved in."""
+    rows = db.fetch_rows(session, _select_granted_here(years=sorted(years)))
+    return {row.year: row.ore for row in rows if row.ore}
+
+
 def read_initiative(
     session: Session, initiative: Initiative, as_of: date | None = None, *, reports: bool = False
 ) -> Ledger:

@@ -416,7 +416,7 @@ def from_row(row_type: type[R], row: Any, **overrides: Any) -> R:
 
 def list_years(session: Session, column: InstrumentedAttribute[Any]) -> tuple[int, ...]:
     """Return every year from the column's latest date down to its earliest."""
-    extremes = execute(session, _select_min_max(column)).one()
+    extremes = fetch_rows(session, _select_min_max(column)).one()
     first, last = (clock.local_date(at) if isinstance(at, datetime) else at for at in extremes)
     return tuple(range(last.year, first.year - 1, -1)) if first else ()
 

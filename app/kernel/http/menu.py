@@ -81,7 +81,7 @@ def _hidden_features() -> frozenset[Feature]:
 
 
 def init_app(app: Flask) -> None:
-    """Register the template globals ``menu`` and ``public_menu``."""
+    """Register the template globals ``menu``, ``public_menu`` and ``page_url``."""
 
     @cache
     def href(endpoint: str) -> str:
@@ -128,4 +128,4 @@ def init_app(app: Flask) -> None:
     def public_menu() -> Menu:
         return build_public_menu(request.endpoint or "", _hidden_features())
 
-    app.jinja_env.globals.update(menu=menu, public_menu=public_menu)
+    app.jinja_env.globals.update(page_url=href, menu=menu, public_menu=public_menu)

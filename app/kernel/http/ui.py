@@ -24,7 +24,7 @@ from app.kernel.text.swedish import capfirst, format_day
 _DATE = re.compile(
     r"<(?:textarea.*?</textarea|select.*?</select|[^>]*)>|\b(\d{4}-\d\d-\d\d)\b", re.DOTALL
 )
-
+_LINE_BREAK = Markup("<br>")
 
 association_of_page: Hook[[], Any] = Hook()
 """Returns the association shown in the page header; ``organisation`` subscribes."""
@@ -75,12 +75,14 @@ def date_and_time(value: datetime | None) -> str:
 
 def join_lines(text: str | None) -> Markup:
     """Escape plain text, such as an address, and join its lines with ``<br>``."""
-    return Markup("<br>").join((text or "").splitlines())
+    lines = (text or "").splitlines()
+    return escape(lines[0]) if len(lines) == 1 else _LINE_BREAK.join(lines)
 
 
 def nowrap_dates(text: object) -> Markup:
     """Keep each "2017-02-24" on one line; browsers otherwise break at the hyphens."""
-    if "-" not in (escaped := escape(text)):
+    escaped = text if isinstance(text, Markup) else escape(text)
+    if "-" not in escaped:
         return escaped
     html = _DATE.sub(lambda m: f'<span class="nowrap">{m[1]}</span>' if m[1] else m[0], escaped)
     return Markup(html)  # noqa: S704 -- escaped above

@@ -20,6 +20,7 @@ _PARTS = {
 }
 _UNUSED = timedelta(days=7)
 _LENGTH = 16  # of a digest: enough to tell two texts apart
+_to_json = json.JSONEncoder(ensure_ascii=False).encode
 
 
 class TextSize(StrEnum):
@@ -43,7 +44,7 @@ def digests(**parts: object) -> dict[str, str]:
 
 
 def _digest(value: object) -> str:
-    return sha256(json.dumps(value, ensure_ascii=False).encode()).hexdigest()[:_LENGTH]
+    return sha256(_to_json(value).encode()).hexdigest()[:_LENGTH]
 
 
 def changes(before: Digests | None, now: Digests) -> dict[str, str]:

@@ -92,10 +92,14 @@ def _link(*, code: str) -> db.Statement:
     )
 
 
+@db.prepared
+def _select_counts(*, code: str) -> db.Statement:
+    return select(SurveyInvitation.counts, SurveyInvitation.asked_by_office).filter_by(code=code)
+
+
 def is_full(session: Session, code: str) -> bool:
     """Say whether a link has reached its ceiling of answers on the web."""
-    row = select(SurveyInvitation.counts, SurveyInvitation.asked_by_office).filter_by(code=code)
-    counts, asked_by_office = db.or_404(session.execute(row).first())
+    counts, asked_by_office = db.or_404(db.fetch_rows(session, _select_counts(code=code)).first())
     return sheets_in(counts) >= max_web_answers(asked_by_office)
 
 

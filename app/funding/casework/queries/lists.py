@@ -21,8 +21,7 @@ from app.funding.applications.queries import visible
 from app.funding.casework.domain.lists import COLUMNS, OUTCOMES_OF, STATES_OF, Listed, Wanted
 from app.funding.casework.domain.own_answers import Submitted
 from app.funding.casework.models import SavedView
-from app.funding.ledger.domain import Ledger, Measure
-from app.funding.ledger.queries import read_grants
+from app.funding.ledger.queries import sum_granted_here
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -242,10 +241,8 @@ def applied_by_year(session: Session, first: int) -> dict[str, int]:
 
 def granted_by_year(session: Session, first: int) -> dict[str, int]:
     """Return what decisions made here have granted, by the calendar year of the money, in öre."""
-    moved_in = set(session.scalars(select(Application.id).filter_by(moved_in=True)))
-    entries = read_grants(session, range(first, clock.today().year + _YEARS_AHEAD)).entries
-    ledger = Ledger([entry for entry in entries if entry.application_id not in moved_in])
-    return {str(year): ore for year, ore in ledger.by_year(Measure.GRANTED).items()}
+    years = range(first, clock.today().year + _YEARS_AHEAD)
+    return {str(year): ore for year, ore in sum_granted_here(session, years).items()}
 
 
 def _since(first: int) -> ColumnElement[bool]:

@@ -146,17 +146,19 @@ def agenda(
     facts: dict[int, dict[str, Any]] = {}
     clauses: dict[int, tuple[str, ...]] = {}
     for row in _item_rows(session, meeting_id):
-        fact = row._asdict()
-        del fact["adopts_budget"]
-        number, clause = fact["id"], fact.pop("clause")
+        number, clause = row.id, row.clause
         if number not in facts:  # an item has a row for each of its clauses
+            fact = row._asdict()
+            del fact["adopts_budget"], fact["clause"]
             own = {name: fact.pop(f"own_{name}") for name in ItemDetails.__slots__}
             words, blocks = fact.pop("background_words"), fact.pop("background_blocks")
             background = AgendaItem.background.read(words, blocks, marked=fact.pop("marked_up"))
             facts[number] = fact | {"details": ItemDetails(**own), "background": background}
         if clause is not None:
             clauses[number] = (*clauses.get(number, ()), clause)
-    papers = list(annex_rows if annex_rows is not None else annexes(session, meeting_id))
+    papers: dict[int | None, list[AnnexRow]] = {}
+    for paper in annex_rows if annex_rows is not None else annexes(session, meeting_id):
+        papers.setdefault(paper.item_id, []).append(paper)
     labels = item_labels(
         [fact["subordinate"] for fact in facts.values()],
         [fact["sent_as"] for fact in facts.values()],
@@ -165,7 +167,7 @@ def agenda(
         ItemRow(
             label=label,
             clauses=clauses.get(item_id, ()),
-            annexes=tuple(paper for paper in papers if paper.item_id == item_id),
+            annexes=tuple(papers.get(item_id, ())),
             **fact,
         )
         for (item_id, fact), label in zip(facts.items(), labels, strict=True)
