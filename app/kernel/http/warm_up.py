@@ -1,7 +1,10 @@
 """Work that a server does once before it forks, so that no first request has to wait for it."""
 
 import gc
+import gzip
 import hashlib
+import pickle
+import zlib
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from importlib.metadata import version
@@ -44,9 +47,22 @@ def load_shared(app: Flask) -> None:
         return
     app.extensions[_LOADED] = True
     configure_mappers()
-    lemmas.load_dictionary()
     # An installed program may not write to its own folder.
-    load_templates(app, (data_home() if INSTALLED else ROOT) / ".cache" / "templates")
+    cache_dir = (data_home() if INSTALLED else ROOT) / ".cache"
+    load_templates(app, cache_dir / "templates")
+    load_dictionary(cache_dir)
+
+
+def load_dictionary(cache_dir: Path) -> None:
+    """Load the search's dictionary. Its index is slow to build, so it is kept in ``cache_dir``."""
+    file = cache_dir / f"simplemma-{version('simplemma')}.pickle.gz"
+    try:
+        # gzip's checksum tells of any damage. The folder is trusted: it holds the templates' code.
+        lemmas.load_dictionary(pickle.loads(gzip.decompress(file.read_bytes())))  # noqa: S301
+    except (OSError, EOFError, zlib.error):
+        content = gzip.compress(pickle.dumps(lemmas.load_dictionary()), compresslevel=0)
+        with suppress(OSError):
+            file.write_bytes(content)
 
 
 def load_templates(app: Flask, cache_dir: Path) -> None:

@@ -7,11 +7,12 @@ Accents are dropped from all keys, but å, ä and ö are letters of their own.
 
 import re
 import unicodedata
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from functools import cache, lru_cache
 from typing import NamedTuple
 
 from simplemma.strategies import DefaultStrategy
+from simplemma.strategies.dictionaries import StreamDictionaryFactory
 
 from app.kernel.text.cleaning import SEARCH_FOLDING
 from app.kernel.text.parsing import MONTHS
@@ -185,11 +186,30 @@ def _is_word(text: str) -> bool:
     return _dictionary().is_dictionary_member(text, "sv")
 
 
+class _SwedishDictionary:
+    """Gives simplemma its dictionary in the form that takes least memory, read at first use."""
+
+    words: Mapping[str, str] | None = None
+
+    def get_dictionary(self, lang: str) -> Mapping[str, str]:
+        if self.words is None:
+            self.words = StreamDictionaryFactory().get_dictionary(lang)
+        return self.words
+
+
+_SWEDISH = _SwedishDictionary()
+
+
 @cache
 def _dictionary() -> DefaultStrategy:
-    return DefaultStrategy(greedy=True, low_memory=True)
+    return DefaultStrategy(greedy=True, dictionary_factory=_SWEDISH)
 
 
-def load_dictionary() -> None:
-    """Load the dictionary, which takes a second or two, so that no request has to wait for it."""
-    _word_forms("insatserna")
+def load_dictionary(saved: Mapping[str, str] | None = None) -> Mapping[str, str]:
+    """Load the dictionary, so that no request has to wait for it.
+
+    That takes half a second, unless ``saved`` is what an earlier process got from here.
+    """
+    if saved is not None:
+        _SWEDISH.words = saved
+    return _SWEDISH.get_dictionary("sv")
