@@ -19,7 +19,7 @@ from app.documents.files.models import FileVersion
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import audit_log, db, text_search
-from app.kernel.database.db import Base, Statement, prepared
+from app.kernel.database.db import Base, Statement
 from app.kernel.text import search_terms
 
 PAGE = 50
@@ -158,7 +158,6 @@ def cases(
     ]
 
 
-@prepared
 def _newest(*, case_ids: Sequence[int]) -> Statement:
     newest = (
         select(Record.id)
@@ -183,8 +182,9 @@ def one_of(asked: Iterable[Select[Any]]) -> ColumnElement[bool]:
     return or_(false(), *map(Case.id.in_, asked))
 
 
-@prepared
-def _listed(year: int | None, state: CaseState | None, start: int, number: int) -> Statement:
+def _listed(
+    year: int | None, state: CaseState | None, start: int, number: int
+) -> Select[*tuple[Any, ...]]:
     statement = (
         select(
             Case.id,
@@ -238,16 +238,14 @@ def sought(session: Session, text: str) -> str:
 
 def _late_in(session: Session, case_ids: Sequence[int] | None = None) -> dict[int, int]:
     """Return {case id: number of records registered too late}, in all cases or in these."""
-    asked = _registered_after() if case_ids is None else _registered_after(case_ids=case_ids)
     return Counter(
         row.case_id
-        for row in db.fetch_rows(session, asked)
+        for row in db.fetch_rows(session, _registered_after(case_ids))
         if _days_late(row.direction, row.dated, row.registered_at)
     )
 
 
-@prepared
-def _registered_after(*, case_ids: Sequence[int] | None = None) -> Statement:
+def _registered_after(case_ids: Sequence[int] | None) -> Statement:
     statement = select(
         Record.case_id, Record.direction, Record.dated, Record.registered_at
     ).where(  # the database sorts out what cannot be late; working days are counted here

@@ -206,7 +206,6 @@ def coming_meetings(session: Session, today: date) -> list[MeetingNotice]:
     return [one._replace(place=sensitive.mask_personal_numbers(one.place)) for one in coming]
 
 
-@prepared
 def _coming(*, today: date) -> Statement:
     summoned, told = (
         select(pick(Summons.sent_at)).where(Summons.meeting_id == Meeting.id).scalar_subquery()

@@ -9,7 +9,6 @@ from sqlalchemy.orm import Session, joinedload
 
 from app.documents.files.models import FileVersion
 from app.kernel.database import db
-from app.kernel.database.db import Statement, prepared
 from app.meetings.agenda.models import Meeting
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes.models import Paragraph
@@ -59,14 +58,9 @@ def of_paragraphs(session: Session, paragraph_ids: Iterable[int]) -> dict[int, l
     found: dict[int, list[CorrectionRow]] = {}
     if not wanted:
         return found
-    for row in db.fetch_all(session, CorrectionRow, _of_paragraphs(wanted=wanted)):
+    for row in db.fetch_all(session, CorrectionRow, _rows(Correction.paragraph_id.in_(wanted))):
         found.setdefault(row.paragraph_id, []).append(row)
     return found
-
-
-@prepared
-def _of_paragraphs(*, wanted: Sequence[int]) -> Statement:
-    return _rows(Correction.paragraph_id.in_(wanted))
 
 
 def of_meeting(session: Session, meeting_id: int) -> list[CorrectionRow]:

@@ -133,7 +133,6 @@ def pipeline(session: Session, actor: Actor) -> list[Listed]:
     return db.fetch_all(session, Listed, _in_the_works(actor))
 
 
-@prepared
 def _in_the_works(actor: Actor) -> Statement:
     return (
         _rows()
@@ -168,7 +167,6 @@ def open_calls(session: Session, today: date) -> list[OpenCall]:
     return db.fetch_all(session, OpenCall, _open_calls(today=today))
 
 
-@prepared
 def _open_calls(*, today: date) -> Statement:
     return (
         select(Call.id, Call.title, Call.closes_on, Call.open_to_all)

@@ -278,7 +278,9 @@ def meeting_on(
         NotFound: when there never was any.
     """
     asked = (
-        _first_on(hold, day=day) if body_id is None else _first_of(hold, day=day, body_id=body_id)
+        _first_on(hold, day=day)
+        if body_id is None
+        else _first_of(day=day, body_id=body_id, hold=hold)
     )
     found: Meeting | None = execute(session, asked).scalar()
     if found is None:
@@ -296,8 +298,7 @@ def _first_on(hold: bool, *, day: date) -> Statement:  # noqa: FBT001 -- it shap
     return _first(hold=hold).where(Meeting.day == day)
 
 
-@prepared
-def _first_of(hold: bool, *, day: date, body_id: int) -> Statement:  # noqa: FBT001
+def _first_of(*, day: date, body_id: int, hold: bool) -> Statement:
     return _first(hold=hold).where(Meeting.held_on == day, Meeting.body_id == body_id)
 
 

@@ -275,7 +275,6 @@ def decision_years(session: Session, *, attested_only: bool) -> dict[int, bool]:
     return {year: (year, True) in found for year, _ in sorted(found, reverse=True)}
 
 
-@prepared
 def _decision_years(*, states: Sequence[MeetingState]) -> Statement:
     numbered = select(Paragraph.id).where(
         Paragraph.meeting_id == Meeting.id, Paragraph.number.is_not(None)
@@ -320,7 +319,6 @@ def _numbered(states: Sequence[MeetingState], first: date, last: date) -> Column
     )
 
 
-@prepared
 def _clauses_of(*, states: Sequence[MeetingState], first: date, last: date) -> Statement:
     # By a join, SQLite would go through the clauses of every year.
     paragraphs = (

@@ -12,7 +12,7 @@ from app.association.accounts.models import Person
 from app.association.organisation.models import Seat
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.db import Statement, prepared
+from app.kernel.database.db import Statement
 from app.meetings.agenda.domain import AGENDA_OPEN, InviteePart, MeetingState
 from app.meetings.agenda.models import AgendaItem, Invitee, Meeting
 from app.meetings.minutes import models
@@ -286,7 +286,6 @@ def unlisted_numbers(session: Session, *, year: int, attested_only: bool) -> lis
     return db.fetch_all(session, UnlistedNumber, _unlisted(listed=listed, first=first, last=last))
 
 
-@prepared
 def _unlisted(*, listed: Sequence[MeetingState], first: date, last: date) -> Statement:
     unlocked = exists().where(
         models.MinutesVersion.meeting_id == Meeting.id,

@@ -16,7 +16,7 @@ from app.funding.agreements import queries as agreements
 from app.funding.agreements.domain import AgreementState
 from app.funding.applications.domain import ApplicationState
 from app.funding.ledger.domain import Measure
-from app.funding.ledger.queries import read_grants
+from app.funding.ledger.queries import read_grants, sum_granted_here
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestState
 from app.funding.rulings import queries as rulings
@@ -80,6 +80,9 @@ def check_ledger(office):
     granted = Grant(ledger.total(Measure.GRANTED, YEAR), ledger.total(Measure.GRANTED))
     if granted != signed:
         yield "I1", f"signed {signed}, in the ledger {granted}"
+    by_year = ledger.by_year(Measure.GRANTED)
+    if (charted := sum_granted_here(office.session, range(YEAR - 1, YEAR + 9))) != by_year:
+        yield "I1", f"in the charts {charted}, in the ledger {by_year}"
     if initiative := office.find_initiative():
         requests = payments.requests(office.session, initiative)
         paid = sum(office.requested[row.id] for row in requests if row.state is RequestState.PAID)

@@ -27,7 +27,7 @@ def test_large_minutes_are_cheap_to_save_and_fetch_and_are_rendered_before_the_f
     save = saving.make_autosave(client, "clauses-0")
     save()
 
-    assert len(saving.list_statements(app, save)) <= 30
+    assert len(saving.list_statements(app, save)) <= saving.STATEMENT_BUDGET
     with app.app_context(), db.new_session() as session:
         after = queries.minutes_whole(session, meeting_id)
         row = session.get_one(Paragraph, after.at(10).id)

@@ -1,0 +1,88 @@
+"""Autosave reads one § and leaves its words for later, and nobody can tell."""
+
+from __future__ import annotations
+
+import pytest
+from sqlalchemy import select
+
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain.decision import decide
+from app.meetings.minutes.domain.decision_checks import decision_problems
+from app.meetings.minutes.domain.shortcuts import is_untouched
+from app.meetings.minutes.models import Paragraph
+from app.site.search import services as search
+from app.site.search.models import SearchWord
+from app.site.search.queries import list_stale
+from tests.integration.meetings.minutes.deliberating_help import AT, NO, ballot, motion
+
+pytestmark = pytest.mark.both_databases
+PAGE = "/sammantraden/2016-11-18/protokoll/skriv"
+
+
+def autosave(office, opened, **values):
+    place = opened.facts.by_id(opened.paragraph(AT)).place
+    data = {**office.get(f"{PAGE}?oppen={place}").form(f"{PAGE}/{place}"), **values}
+    response = office.post(f"{PAGE}/{place}", data=data, headers={"Accept": "application/json"})
+    assert response.status_code == 200
+    return response.json
+
+
+def count_hits(office, word):
+    return len(office.get(f"/sok?q={word}").tree.findall(".//ol[@class='search-hits']/li"))
+
+
+def test_a_paragraph_that_is_read_alone_decides_as_in_the_whole_minutes(db_session, opened):
+    def summarize(facts, paragraph):
+        problems = [problem.code for problem in decision_problems(facts, paragraph)]
+        written = (paragraph.clauses, paragraph.proposal, paragraph.proposed_ruling)
+        return decide(facts, paragraph), problems, written, is_untouched(paragraph), facts.charter
+
+    motion(opened, "goran")
+    whole, needing_whole = opened.facts, []
+    for paragraph in whole.paragraphs:
+        alone = queries.read_alone(db_session, db_session.get_one(Paragraph, paragraph.id))
+        if alone is None:
+            needing_whole.append(paragraph.id)
+        else:
+            assert summarize(alone, alone.at(1)) == summarize(whole, paragraph)
+
+    assert needing_whole == [opened.paragraph(AT)]
+
+
+def test_autosave_keeps_the_decision_that_a_vote_gave(office, opened):
+    motion(opened, "goran")
+    ballot(opened, {"ingrid": NO, "karin": NO, "goran": NO})
+    before = opened.facts.by_id(opened.paragraph(AT))
+
+    answer = autosave(office, opened, notes="Frågan tas upp igen i vår.")
+
+    facts = opened.facts
+    after = facts.by_id(before.id)
+    assert after.notes == "Frågan tas upp igen i vår."
+    assert after.clauses == before.clauses != before.proposal
+    assert answer["hidden"]["digest"] == decide(facts, after).digest
+
+
+def test_a_search_finds_what_was_just_autosaved_and_not_what_it_replaced(
+    db_session, office, opened
+):
+    autosave(office, opened, notes="Om fyrverkeriet.")
+    assert [subject_id for _, subject_id in list_stale(db_session)] == [opened.paragraph(AT)]
+    assert count_hits(office, "fyrverkeri") == 1
+
+    autosave(office, opened, notes="Om ballongerna.")
+
+    assert (count_hits(office, "fyrverkeri"), count_hits(office, "ballong")) == (0, 1)
+    assert list_stale(db_session) == []
+
+
+def test_the_worker_indexes_what_was_autosaved(db_session, office, opened):
+    word = select(SearchWord.word).filter_by(word="fyrverkeriet")
+    autosave(office, opened, notes="Om fyrverkeriet.")
+    assert db_session.scalar(word) is None
+    db_session.commit()
+
+    search.fill_some()
+
+    assert db_session.scalar(word) == "fyrverkeriet"
+    assert list_stale(db_session) == []
