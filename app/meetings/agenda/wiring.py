@@ -36,6 +36,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(by_link.pages)
     app.add_template_global(routes.tabs_of, "meeting_tabs")
     app.add_template_global(parts.item_url, "agenda_item_url")
+    app.add_template_global(parts.open_item, "open_agenda_item")
     app.register_error_handler(MovedMeeting, routes.lead_on)
     register_renderer("kallelse", summoning.render_summons)
     register.case_panels.subscribe(workspace.meeting_panel)

@@ -85,8 +85,12 @@ def _item_facts(item: ItemRow, fixed: Container[str]) -> journey.ItemFacts:
 
 def item_url(day: date, item_id: int | None) -> str:
     """Return the address of the agenda with this item open."""
-    anchor = f"arende-{item_id}" if item_id else None
-    return url_for("meetings.agenda", day=day, oppen=item_id, _anchor=anchor)
+    return open_item(url_for("meetings.agenda", day=day), item_id)
+
+
+def open_item(agenda_url: str, item_id: int | None) -> str:
+    """As ``item_url``, for a page that links to every item: ``url_for`` is slow for so many."""
+    return f"{agenda_url}?oppen={item_id}#arende-{item_id}" if item_id else agenda_url
 
 
 def put_right(meeting: Meeting, found: Iterable[journey.Lack]) -> list[PanelLack]:
