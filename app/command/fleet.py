@@ -155,12 +155,18 @@ def leave(name: str, directory: Path) -> None:
     """Close an association and write all that it owns to the new DIRECTORY. Deletes nothing."""
     from app.fleet import membership
 
-    closed_file = membership.leave(_open_register().get_tenant(name), directory, _run_for)
+    tenant = _open_register().get_tenant(name)
+    closed_file = membership.leave(tenant, directory, _run_for)
     click.echo(
         f"Förbundet {name} är stängt. Dess inställningar heter nu {closed_file}.\n"
         f"{directory} innehåller hemligheten och nycklarna, så för över mappen krypterad. "
         f"Mottagaren kör {COMMAND} fleet add {name} --from MAPP."
     )
+    if file := tenant.require_settings().login_file:
+        click.echo(
+            f"{file} och dess nycklar följer inte med. Den som saknar lösenord kan logga in först "
+            "när mottagaren har ställt in samma inloggningstjänster."
+        )
 
 
 @click.command("worker")

@@ -12,7 +12,7 @@ from app.association.accounts.models import Person
 from app.association.organisation.models import Seat
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.db import Statement
+from app.kernel.database.db import Statement, prepared
 from app.meetings.agenda.domain import AGENDA_OPEN, InviteePart, MeetingState
 from app.meetings.agenda.models import AgendaItem, Invitee, Meeting
 from app.meetings.minutes import models

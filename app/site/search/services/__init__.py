@@ -111,8 +111,10 @@ def fill(*, most: int | None = None) -> int:
     Each time is a transaction of its own: nobody waits, and it goes on where it was stopped.
     """
     number = 0
+    with db.new_session(read_only=True) as session:
+        finished = set(session.scalars(select(SearchFilling.kind).filter_by(whole=True)))
     for kind in sources.SOURCES:
-        while most is None or number < most:
+        while kind not in finished and (most is None or number < most):
             with db.new_transaction() as session:
                 taken = _fill(session, kind)
             if not taken:
