@@ -35,15 +35,15 @@ _SMTP_SECURITY = {  # as other programs spell them too
 }
 _SECURE = "Skriv SMTP_SECURITY=starttls (oftast port 587) eller SMTP_SECURITY=tls (port 465)."
 _S3_FORMATS = {
-    "S3_BUCKET": (
+    "KLUBBA_S3_BUCKET": (
         r"[A-Za-z0-9][A-Za-z0-9._-]{2,254}",
         "Skriv bara bucketens namn, utan s3:// och snedstreck: minst tre tecken, utan å, ä och ö.",
     ),
-    "S3_REGION": (
+    "KLUBBA_S3_REGION": (
         r"[A-Za-z]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?",
         "Skriv regionens kod, till exempel eu-north-1.",
     ),
-    "S3_ACCESS_KEY": (r"[!-~]+", "Kopiera nyckelns id på nytt, utan mellanslag."),
+    "KLUBBA_S3_ACCESS_KEY": (r"[!-~]+", "Kopiera nyckelns id på nytt, utan mellanslag."),
 }
 _MICROSOFT = "https://login.microsoftonline.com/{tenant}/oauth2/v2.0/token"
 
@@ -343,25 +343,32 @@ def _oauth(env: Mapping[str, str]) -> OAuthSettings:
 def _s3(env: Mapping[str, str], *, production: bool) -> S3Settings | None:
     values = {
         name: env.get(name, "").strip()
-        for name in ("S3_URL", "S3_BUCKET", "S3_ACCESS_KEY", "S3_REGION")
-    } | {"S3_SECRET_KEY": _password(env, "S3_SECRET_KEY").strip()}
+        for name in (
+            "KLUBBA_S3_URL",
+            "KLUBBA_S3_BUCKET",
+            "KLUBBA_S3_ACCESS_KEY",
+            "KLUBBA_S3_REGION",
+        )
+    } | {"KLUBBA_S3_SECRET_KEY": _password(env, "KLUBBA_S3_SECRET_KEY").strip()}
     if not any(values.values()):
         return None
-    values["S3_REGION"] = values["S3_REGION"] or "us-east-1"  # what servers without regions expect
+    values["KLUBBA_S3_REGION"] = (
+        values["KLUBBA_S3_REGION"] or "us-east-1"
+    )  # what servers without regions expect
     if missing := [name for name, value in values.items() if not value]:
         raise SettingsError(
             f"Inställningarna för S3 är ofullständiga: {', '.join(missing)} saknas. Ange det som "
-            "saknas, eller ta bort alla S3_-variabler så att filerna sparas på disk."
+            "saknas, eller ta bort alla KLUBBA_S3_-variabler så att filerna sparas på disk."
         )
     for name, (pattern, advice) in _S3_FORMATS.items():
         if not re.fullmatch(pattern, values[name]):
             raise SettingsError(f"{name} har ett ogiltigt värde. {advice}")
     return S3Settings(
-        url=_s3_url(values["S3_URL"], production=production),
-        bucket=values["S3_BUCKET"],
-        region=values["S3_REGION"],
-        access_key=values["S3_ACCESS_KEY"],
-        secret_key=values["S3_SECRET_KEY"],
+        url=_s3_url(values["KLUBBA_S3_URL"], production=production),
+        bucket=values["KLUBBA_S3_BUCKET"],
+        region=values["KLUBBA_S3_REGION"],
+        access_key=values["KLUBBA_S3_ACCESS_KEY"],
+        secret_key=values["KLUBBA_S3_SECRET_KEY"],
     )
 
 
@@ -369,13 +376,13 @@ def _s3_url(value: str, *, production: bool) -> str:
     url = environment.origin(value)
     if not url or url != environment.address(value) or "_" in url:
         raise SettingsError(  # without the value, which may hold a key
-            "S3_URL är ingen adress till en S3-server. Skriv https:// och serverns namn, utan "
-            "bucket, sökväg, nyckel och understreck."
+            "KLUBBA_S3_URL är ingen adress till en S3-server. Skriv https:// och serverns namn, "
+            "utan bucket, sökväg, nyckel och understreck."
         )
     if production and url.startswith("http:") and environment.is_public(url):
         raise SettingsError(
-            f"S3_URL={url} låter andra läsa handlingarna på vägen. Skriv en adress som börjar med "
-            "https://."
+            f"KLUBBA_S3_URL={url} låter andra läsa handlingarna på vägen. Skriv en adress som "
+            "börjar med https://."
         )
     return url
 

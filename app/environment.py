@@ -41,7 +41,7 @@ _TO_BE_REPLACED = re.compile(
 
 
 _OURS = re.compile(
-    r"(KLUBBA|SMTP|S3)_\w+|DATABASE_URL|SECRET_KEY|MAIL_FROM|PORT|WEB_WORKERS|LOG_LEVEL"
+    r"(KLUBBA|SMTP)_\w+|DATABASE_URL|SECRET_KEY|MAIL_FROM|PORT|WEB_WORKERS|LOG_LEVEL"
 )
 _SECRET = re.compile(r"\w*(SECRET|PASSWORD|TOKEN)(_KEY)?")
 _SQLITE = re.compile(r"^sqlite(\+\w+)?:///")

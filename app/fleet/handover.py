@@ -26,7 +26,7 @@ def _select_portable(values: Mapping[str, str]) -> dict[str, str]:
         for name, value in env_files.tidy(values).items()
         if environment.is_setting(name)
         and name not in _OPERATORS_OWN
-        and not name.startswith("S3_")
+        and not name.startswith("KLUBBA_S3_")
     }
 
 

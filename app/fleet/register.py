@@ -168,7 +168,7 @@ def _list_resources(tenant: Tenant) -> Iterator[tuple[str, object]]:
     yield "filmapp (KLUBBA_FILES)", settings.storage_dir.resolve()
     yield "sigillmapp (mappen ovanför KLUBBA_FILES)", settings.storage_dir.parent.resolve()
     if settings.s3:
-        yield "bucket (S3_BUCKET)", (settings.s3.url, settings.s3.bucket)
+        yield "bucket (KLUBBA_S3_BUCKET)", (settings.s3.url, settings.s3.bucket)
     if settings.seal.key_file:
         yield "sigillnyckel (KLUBBA_SEAL_KEY)", settings.seal.key_file.resolve()
 

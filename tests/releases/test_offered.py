@@ -51,11 +51,11 @@ VARIABLES = {
     "KLUBBA_URL": ("https://klubba.example", "base_url", "https://klubba.example"),
     "MAIL_FROM": ("kansli@forbund.example", "mail_from", "kansli@forbund.example"),
     "PORT": ("8123", "base_url", "http://127.0.0.1:8123"),
-    "S3_ACCESS_KEY": ("ID123", "s3.access_key", "ID123"),
-    "S3_BUCKET": ("alvbygden", "s3.bucket", "alvbygden"),
-    "S3_REGION": ("se-sto-1", "s3.region", "se-sto-1"),
-    "S3_SECRET_KEY": ("hemligt", "s3.secret_key", "hemligt"),
-    "S3_URL": ("https://s3.example", "s3.url", "https://s3.example"),
+    "KLUBBA_S3_ACCESS_KEY": ("ID123", "s3.access_key", "ID123"),
+    "KLUBBA_S3_BUCKET": ("alvbygden", "s3.bucket", "alvbygden"),
+    "KLUBBA_S3_REGION": ("se-sto-1", "s3.region", "se-sto-1"),
+    "KLUBBA_S3_SECRET_KEY": ("hemligt", "s3.secret_key", "hemligt"),
+    "KLUBBA_S3_URL": ("https://s3.example", "s3.url", "https://s3.example"),
     "SECRET_KEY": (SECRET, "secret_key", SECRET),
     "SMTP_CA_FILE": ("/etc/ssl/egen.pem", "smtp_ca_file", "/etc/ssl/egen.pem"),
     "SMTP_HOST": ("post.example", "smtp_host", "post.example"),
@@ -72,16 +72,16 @@ VARIABLES = {
 SERVER = {"PORT": "bind", "WEB_WORKERS": "workers", "LOG_LEVEL": "loglevel"}
 IN_FILES = {  # and where the secret in the file that is named ends up
     "KLUBBA_SEAL_PASSWORD_FILE": "seal.password",
-    "S3_SECRET_KEY_FILE": "s3.secret_key",
+    "KLUBBA_S3_SECRET_KEY_FILE": "s3.secret_key",
     "SMTP_OAUTH_CLIENT_SECRET_FILE": "smtp_oauth.client_secret",
     "SMTP_PASSWORD_FILE": "smtp_password",
 }
 # Tokens for mail, and a bucket, are read when all of this is there.
 TOKENS = {
-    "S3_ACCESS_KEY": "id",
-    "S3_BUCKET": "bucket",
-    "S3_SECRET_KEY": "x",
-    "S3_URL": "https://b.example",
+    "KLUBBA_S3_ACCESS_KEY": "id",
+    "KLUBBA_S3_BUCKET": "bucket",
+    "KLUBBA_S3_SECRET_KEY": "x",
+    "KLUBBA_S3_URL": "https://b.example",
     "SMTP_OAUTH_CLIENT_ID": "id",
     "SMTP_OAUTH_CLIENT_SECRET": "x",
     "SMTP_OAUTH_TENANT": "b.example",

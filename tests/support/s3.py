@@ -66,7 +66,7 @@ def list_versions(config: S3Settings) -> list[str]:
 
 def to_environment(config: S3Settings) -> dict[str, str]:
     names = ("url", "bucket", "region", "access_key", "secret_key")
-    return {f"S3_{name.upper()}": getattr(config, name) for name in names}
+    return {f"KLUBBA_S3_{name.upper()}": getattr(config, name) for name in names}
 
 
 def stop_server() -> None:

@@ -28,13 +28,19 @@ from app.kernel.database.storage import Storage, StorageUnavailableError, is_sha
 log = logging.getLogger(__name__)
 
 _PROBE = ".probe"
-_UNREACHABLE = "Fillagringen svarar inte.", "Se efter att den är igång och att S3_URL är rätt."
+_UNREACHABLE = (
+    "Fillagringen svarar inte.",
+    "Se efter att den är igång och att KLUBBA_S3_URL är rätt.",
+)
 _UNTRUSTED = (
     "Fillagringen går inte att nå med ett certifikat som den här datorn litar på.",
-    "Rätta S3_URL, eller lägg till utfärdaren bland systemets betrodda certifikat.",
+    "Rätta KLUBBA_S3_URL, eller lägg till utfärdaren bland systemets betrodda certifikat.",
 )
-_WRONG_KEY = "Fillagringen godtar inte nyckeln.", "Rätta S3_ACCESS_KEY och S3_SECRET_KEY."
-_WRONG_REGION = "Bucketen ligger i en annan region.", "Rätta S3_REGION och S3_URL."
+_WRONG_KEY = (
+    "Fillagringen godtar inte nyckeln.",
+    "Rätta KLUBBA_S3_ACCESS_KEY och KLUBBA_S3_SECRET_KEY.",
+)
+_WRONG_REGION = "Bucketen ligger i en annan region.", "Rätta KLUBBA_S3_REGION och KLUBBA_S3_URL."
 _CAUSES = {  # by S3's error code
     "InvalidAccessKeyId": _WRONG_KEY,
     "SignatureDoesNotMatch": _WRONG_KEY,
@@ -42,15 +48,18 @@ _CAUSES = {  # by S3's error code
     "PermanentRedirect": _WRONG_REGION,
     "AccessDenied": (
         "Nyckeln saknar behörighet till bucketen.",
-        "Rätta S3_BUCKET, eller ge nyckeln rätt att lista, läsa, skriva och ta bort i den.",
+        "Rätta KLUBBA_S3_BUCKET, eller ge nyckeln rätt att lista, läsa, skriva och ta bort i den.",
     ),
-    "NoSuchBucket": ("Bucketen finns inte.", "Skapa den, eller rätta S3_BUCKET."),
+    "NoSuchBucket": ("Bucketen finns inte.", "Skapa den, eller rätta KLUBBA_S3_BUCKET."),
     "RequestTimeTooSkewed": (
         "Datorns klocka avviker från fillagringens.",
         "Låt båda hämta tiden från en tidsserver (NTP).",
     ),
 }
-_REFUSED = "Fillagringen svarar med fel.", "Kontrollera S3_URL, dess lediga utrymme och dess logg."
+_REFUSED = (
+    "Fillagringen svarar med fel.",
+    "Kontrollera KLUBBA_S3_URL, dess lediga utrymme och dess logg.",
+)
 _VERSIONS_REMAIN = (
     "Nyckeln kan inte ta bort äldre versioner. Har bucketen versionshantering finns gallrade filer "
     "kvar tills en livscykelregel tar bort dem."
@@ -65,7 +74,7 @@ class S3Storage(Storage):
         self._clients: dict[int, Any] = {}  # by process: a fork must not share open connections
         self._lock = threading.Lock()
         self.location = f"{config.url}/{config.bucket}"
-        self.setting = "S3_BUCKET"
+        self.setting = "KLUBBA_S3_BUCKET"
 
     def list_names(self) -> list[str]:
         names = ((key, key.rpartition("/")[2]) for key in self._list_keys(""))

@@ -22,6 +22,6 @@ def create_storage(settings: Settings) -> Storage:
         from app.kernel.database.s3_storage import S3Storage  # noqa: PLC0415 -- an extra
     except ModuleNotFoundError as error:
         raise SettingsError(
-            f"S3_BUCKET kräver paketet boto3, men {error.name} saknas. {_INSTALL_ADVICE}"
+            f"KLUBBA_S3_BUCKET kräver paketet boto3, men {error.name} saknas. {_INSTALL_ADVICE}"
         ) from None
     return S3Storage(settings.s3)

@@ -95,9 +95,13 @@ def test_two_that_share_something_are_refused_and_a_third_is_not(
 
 
 def test_two_with_one_bucket_are_refused(fleet):
-    server = {"S3_URL": "https://s3.example", "S3_ACCESS_KEY": "key", "S3_SECRET_KEY": "secret"}
+    server = {
+        "KLUBBA_S3_URL": "https://s3.example",
+        "KLUBBA_S3_ACCESS_KEY": "key",
+        "KLUBBA_S3_SECRET_KEY": "secret",
+    }
     for name, bucket in (("a", "shared"), ("b", "shared"), ("c", "own")):
-        fleet.write(name, S3_BUCKET=bucket, **server)
+        fleet.write(name, KLUBBA_S3_BUCKET=bucket, **server)
 
     assert [bool(tenant.settings) for tenant in fleet.list_tenants()] == [False, False, True]
 

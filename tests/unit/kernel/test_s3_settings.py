@@ -1,4 +1,4 @@
-"""The S3_ variables give a whole bucket or stop the start. Nothing here contacts a server."""
+"""The KLUBBA_S3_ variables give a whole bucket or stop the start. Nothing here contacts a server."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from app.kernel.ops.startup import find_problems
 
 BASE = {"SECRET_KEY": "x" * 32, "DATABASE_URL": "postgresql://klubba@/klubba"}
 WHOLE = BASE | {
-    "S3_URL": "https://s3.drift.example",
-    "S3_BUCKET": "alvbygden",
-    "S3_REGION": "se-sto-1",
-    "S3_ACCESS_KEY": "ID123",
-    "S3_SECRET_KEY": "hemlig/nyckel+",
+    "KLUBBA_S3_URL": "https://s3.drift.example",
+    "KLUBBA_S3_BUCKET": "alvbygden",
+    "KLUBBA_S3_REGION": "se-sto-1",
+    "KLUBBA_S3_ACCESS_KEY": "ID123",
+    "KLUBBA_S3_SECRET_KEY": "hemlig/nyckel+",
 }
 
 
@@ -28,8 +28,12 @@ def test_without_the_variables_files_lie_on_disk():
 
 def test_values_are_read_as_they_are_meant(tmp_path):
     (tmp_path / "key").write_text("ur filen\n")
-    env = WHOLE | {"S3_URL": "S3.Drift.example/\r", "S3_BUCKET": ' "alvbygden"', "S3_REGION": ""}
-    env["S3_SECRET_KEY_FILE"] = str(tmp_path / "key")
+    env = WHOLE | {
+        "KLUBBA_S3_URL": "S3.Drift.example/\r",
+        "KLUBBA_S3_BUCKET": ' "alvbygden"',
+        "KLUBBA_S3_REGION": "",
+    }
+    env["KLUBBA_S3_SECRET_KEY_FILE"] = str(tmp_path / "key")
     environment.tidy(env)
 
     bucket = Settings.from_env(env).s3
@@ -42,17 +46,23 @@ def test_values_are_read_as_they_are_meant(tmp_path):
 @pytest.mark.parametrize(
     ("changes", "message"),
     [
-        ({"S3_URL": ""}, "ofullständiga: S3_URL saknas"),
-        ({"S3_BUCKET": "", "S3_SECRET_KEY": " "}, "S3_BUCKET, S3_SECRET_KEY saknas"),
-        ({"S3_URL": "s3://alvbygden"}, "S3_URL är ingen adress"),
-        ({"S3_URL": "https://s3.drift.example/alvbygden"}, "S3_URL är ingen adress"),
-        ({"S3_URL": "https://id:hemlig@s3.drift.example"}, "S3_URL är ingen adress"),
-        ({"S3_URL": "https://s3.drift.example:port"}, "S3_URL är ingen adress"),
-        ({"S3_URL": "http://s3.drift.example", "KLUBBA_ENV": "production"}, "låter andra läsa"),
-        ({"S3_BUCKET": "s3://alvbygden"}, "S3_BUCKET har ett ogiltigt värde"),
-        ({"S3_BUCKET": "älvbygden"}, "S3_BUCKET har ett ogiltigt värde"),
-        ({"S3_REGION": "Europe (Stockholm)"}, "S3_REGION har ett ogiltigt värde"),
-        ({"S3_ACCESS_KEY": "ID 123"}, "S3_ACCESS_KEY har ett ogiltigt värde"),
+        ({"KLUBBA_S3_URL": ""}, "ofullständiga: KLUBBA_S3_URL saknas"),
+        (
+            {"KLUBBA_S3_BUCKET": "", "KLUBBA_S3_SECRET_KEY": " "},
+            "KLUBBA_S3_BUCKET, KLUBBA_S3_SECRET_KEY saknas",
+        ),
+        ({"KLUBBA_S3_URL": "s3://alvbygden"}, "KLUBBA_S3_URL är ingen adress"),
+        ({"KLUBBA_S3_URL": "https://s3.drift.example/alvbygden"}, "KLUBBA_S3_URL är ingen adress"),
+        ({"KLUBBA_S3_URL": "https://id:hemlig@s3.drift.example"}, "KLUBBA_S3_URL är ingen adress"),
+        ({"KLUBBA_S3_URL": "https://s3.drift.example:port"}, "KLUBBA_S3_URL är ingen adress"),
+        (
+            {"KLUBBA_S3_URL": "http://s3.drift.example", "KLUBBA_ENV": "production"},
+            "låter andra läsa",
+        ),
+        ({"KLUBBA_S3_BUCKET": "s3://alvbygden"}, "KLUBBA_S3_BUCKET har ett ogiltigt värde"),
+        ({"KLUBBA_S3_BUCKET": "älvbygden"}, "KLUBBA_S3_BUCKET har ett ogiltigt värde"),
+        ({"KLUBBA_S3_REGION": "Europe (Stockholm)"}, "KLUBBA_S3_REGION har ett ogiltigt värde"),
+        ({"KLUBBA_S3_ACCESS_KEY": "ID 123"}, "KLUBBA_S3_ACCESS_KEY har ett ogiltigt värde"),
     ],
 )
 def test_half_or_bad_settings_are_refused(changes, message):

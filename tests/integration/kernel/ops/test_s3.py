@@ -180,14 +180,14 @@ def test_check_and_backup_ask_the_bucket(app, link, file, tmp_path):
     with link.cut():
         (result,) = check_files()
         refused = run(app, "backup", tmp_path / "kopia")
-    assert (result.state, "S3_URL" in result.advice) == (HealthState.STOPPED, True)
+    assert (result.state, "KLUBBA_S3_URL" in result.advice) == (HealthState.STOPPED, True)
     assert (refused.exit_code, list(tmp_path.iterdir())) == (1, [])
     assert "Fillagringen svarar inte." in refused.output
 
     get_storage().remove(file.sha256)
     (result,) = check_files()
     assert (result.state, "a.txt" in result.sentence) == (HealthState.STOPPED, True)
-    assert "Är S3_BUCKET rätt?" in run(app, "backup", tmp_path / "kopia").output
+    assert "Är KLUBBA_S3_BUCKET rätt?" in run(app, "backup", tmp_path / "kopia").output
 
 
 @pytest.mark.sqlite_only

@@ -134,10 +134,10 @@ def test_wrong_settings_are_named_and_never_taken_for_a_missing_file():
     s3.admin().delete_bucket(Bucket=bucket.bucket)
 
     for config, setting in (
-        (bucket, "S3_BUCKET"),
-        (replace(bucket, secret_key="fel"), "S3_SECRET_KEY"),
-        (replace(bucket, access_key="fel"), "S3_ACCESS_KEY"),
-        (replace(bucket, url=bucket.url.replace("http:", "https:")), "S3_URL"),
+        (bucket, "KLUBBA_S3_BUCKET"),
+        (replace(bucket, secret_key="fel"), "KLUBBA_S3_SECRET_KEY"),
+        (replace(bucket, access_key="fel"), "KLUBBA_S3_ACCESS_KEY"),
+        (replace(bucket, url=bucket.url.replace("http:", "https:")), "KLUBBA_S3_URL"),
     ):
         with pytest.raises(StorageUnavailableError) as refusal:
             S3Storage(config).get("0" * 64)
