@@ -37,6 +37,7 @@ VARIABLES = {
     "KLUBBA_DEVELOPER": ("1", "developer", True),
     "KLUBBA_ENV": ("production", "production", True),
     "KLUBBA_FILES": ("/srv/klubba/files", "storage_dir", Path("/srv/klubba/files")),
+    "KLUBBA_FLEET_NAME": ("alvbygden", "fleet_name", "alvbygden"),
     "KLUBBA_HOME": ("/srv/klubba", "storage_dir", Path("/srv/klubba/files")),
     "KLUBBA_LOGIN": (__file__, "login_file", Path(__file__)),
     "KLUBBA_METRICS_TOKEN": (SECRET, "metrics_token", SECRET),
@@ -69,7 +70,8 @@ VARIABLES = {
     "SMTP_SECURITY": ("tls", "smtp_security", "tls"),
     "SMTP_USERNAME": ("klubba", "smtp_username", "klubba"),
 }  # fmt: skip
-SERVER = {"PORT": "bind", "WEB_WORKERS": "workers", "LOG_LEVEL": "loglevel"}
+SERVER = {"PORT": "bind", "WEB_WORKERS": "workers", "LOG_LEVEL": "loglevel", "KLUBBA_BIND": "bind"}
+FLEET = {"KLUBBA_FLEET"}  # tests/server/test_fleet.py
 IN_FILES = {  # and where the secret in the file that is named ends up
     "KLUBBA_SEAL_PASSWORD_FILE": "seal.password",
     "KLUBBA_S3_SECRET_KEY_FILE": "s3.secret_key",
@@ -193,7 +195,7 @@ def test_every_released_variable_still_means_the_same(release, monkeypatch):
         if name in SERVER:
             monkeypatch.setenv(name, "9")
             assert "9" in str(runpy.run_path(str(ROOT / "gunicorn.conf.py"))[SERVER[name]])
-        assert name in {*VARIABLES, *SERVER, *IN_FILES}, "say above what it means"
+        assert name in {*VARIABLES, *SERVER, *IN_FILES, *FLEET}, "say above what it means"
 
 
 @pytest.mark.parametrize("written", ["två", "0", "-1"])

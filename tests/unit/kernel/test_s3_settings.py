@@ -1,4 +1,4 @@
-"""The KLUBBA_S3_ variables give a whole bucket or stop the start. Nothing here contacts a server."""
+"""The KLUBBA_S3_ variables give a whole bucket or stop the start. No server is contacted."""
 
 from __future__ import annotations
 
