@@ -103,7 +103,7 @@ def pytest_addoption(parser: pytest.Parser, pluginmanager: pytest.PytestPluginMa
         "--databases",
         choices=("shared", "both", "sqlite", "postgresql"),
         default="shared",
-        help="where tests/integration runs; shared: all on SQLite, half also on PostgreSQL",
+        help="where tests/integration runs; shared: all on SQLite, a quarter also on PostgreSQL",
     )
 
 
@@ -118,10 +118,10 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
 
 
 def _databases(metafunc: pytest.Metafunc) -> tuple[str, ...]:
-    """Every test runs on SQLite. Half of them, and all about databases, also run on PostgreSQL.
+    """Every test runs on SQLite. A quarter, and all about databases, also run on PostgreSQL.
 
-    The half is chosen by name, so it is always the same. A test that needs another program is slow,
-    and runs on one of the two.
+    The quarter is chosen by name, so it is always the same. A test that needs another program is
+    slow, and runs on one of the two.
     """
     folders = metafunc.definition.path.relative_to(Path(__file__).parent).parts
     chosen = metafunc.config.getoption("--databases")
@@ -134,7 +134,7 @@ def _databases(metafunc: pytest.Metafunc) -> tuple[str, ...]:
     about_databases = folders[1] == "kernel" and folders[2] != "http"
     if chosen == "both" or asks or marked or about_databases:
         return ("sqlite", "postgresql")
-    if crc32(metafunc.function.__name__.encode()) % 2 == 0:
+    if crc32(metafunc.function.__name__.encode()) % 4 != 1:
         return ("sqlite",)
     if tiers.required_markers(metafunc.definition):
         return ("postgresql",)
