@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import os
+import signal
 import sys
 from collections.abc import Sequence
 from importlib import import_module
@@ -14,6 +15,7 @@ import click
 
 from app import environment
 from app.command.running import fork
+from app.command.summaries import SUMMARIES
 from app.config import COMMAND
 
 if TYPE_CHECKING:
@@ -51,16 +53,25 @@ def _run_for(tenant: Tenant, arguments: Sequence[str]) -> int:
 
     process = fork(run)
     os.close(writer)
-    with os.fdopen(reader, errors="replace") as output:
-        for line in output:
-            click.echo(f"{tenant.name}: {line.rstrip()}")
-    process.join()
+    try:
+        with os.fdopen(reader, errors="replace") as output:
+            for line in output:
+                click.echo(f"{tenant.name}: {line.rstrip()}")
+    except BaseException:
+        process.terminate()
+        raise
+    finally:
+        process.join()
     return process.exitcode or 0
 
 
 @click.group("fleet")
 def commands() -> None:
     """Many associations at one operator (KLUBBA_FLEET)."""
+    # As for Ctrl-C, so that a lost terminal undoes a half-done add or leave.
+    for signum in (signal.SIGHUP, signal.SIGTERM):
+        if signal.getsignal(signum) is not signal.SIG_IGN:  # nohup
+            signal.signal(signum, signal.default_int_handler)
 
 
 @commands.command("add")
@@ -85,6 +96,11 @@ def commands() -> None:
     type=click.Path(exists=True, file_okay=False, path_type=Path),
     help="Take over an association from the folder that `fleet leave` wrote.",
 )
+@click.option(
+    "--backup",
+    type=click.Path(exists=True, file_okay=False, path_type=Path),
+    help="With --from: restore this earlier backup instead of the folder's own.",
+)
 @click.option("--seal", default="", metavar="HOLDER", help="Create the seal now, in this name.")
 def add(
     name: str,
@@ -93,12 +109,15 @@ def add(
     admin_url: str,
     settings_file: Path | None,
     source: Path | None,
+    backup: Path | None,
     seal: str,
 ) -> None:
     """Create an association: its folder, secret, database and settings."""
     from app.fleet import env_files, membership
     from app.kernel.ops import startup
 
+    if backup and not source:
+        raise click.UsageError("--backup kräver --from, eftersom en kopia saknar hemligheten.")
     register = _open_register()
     variables = env_files.read_env_file(settings_file) if settings_file else {}
     if url is not None:
@@ -106,11 +125,14 @@ def add(
             variables["KLUBBA_URL"] = environment.address(url)
         except ValueError:
             raise click.BadParameter(f"{url} är ingen adress.", param_hint="--url") from None
-    newcomer = membership.Newcomer(name, variables, admin_url, source, seal)
+    newcomer = membership.Newcomer(name, variables, admin_url, source, seal, backup)
     tenant = membership.add(register, newcomer, _run_for)
     click.echo(f"Förbundet {name} har lagts till i {tenant.file}. Starta om webben och worker.")
-    if source is None:
-        click.echo(startup.format_set_up_message(tenant.require_settings()))
+    settings = tenant.require_settings()
+    for problem in startup.find_problems(settings):
+        click.echo(f"VARNING: {problem.sentence} {problem.advice}", err=True)
+    if source is None and settings.production:
+        click.echo(startup.format_set_up_message(settings))
 
 
 @commands.command(
@@ -122,8 +144,11 @@ def each(command: tuple[str, ...]) -> None:
 
     A failure does not stop the rest, but gives exit status 1.
     """
-    if command[0] in {"fleet", "run", "web", "worker", "shell"}:
-        raise click.UsageError(f"{command[0]} går inte att köra för ett förbund i taget.")
+    if command[0] not in SUMMARIES.keys() - {"worker"}:
+        raise click.UsageError(f"{command[0]} är inget kommando för ett förbund i taget.")
+    targets = [word for word in command[1:] if not word.startswith("-")]
+    if command[0] == "backup" and targets and "{name}" not in targets[0]:
+        raise click.UsageError("Skriv {name} i sökvägen, så att varje förbund får en egen kopia.")
     tenants = _open_register().list_tenants()
     failed = [
         tenant.name
@@ -142,9 +167,15 @@ def list_associations(*, prometheus: bool) -> None:
     """Show each association's state. As a table, exit 1 when one cannot be served."""
     from app.fleet import status
 
-    statuses = [status.read_status(tenant) for tenant in _open_register().list_tenants()]
-    click.echo((status.format_prometheus if prometheus else status.format_table)(statuses))
-    if not prometheus and any(row.problem for row in statuses):
+    register = _open_register()
+    statuses = [status.read_status(tenant) for tenant in register.list_tenants()]
+    if prometheus:
+        click.echo(status.format_prometheus(statuses))
+        return
+    click.echo(status.format_table(statuses))
+    if unread := register.list_unread_files():
+        click.echo(f"Filer som inte läses: {', '.join(unread)}")
+    if any(row.problem for row in statuses):
         raise SystemExit(1)
 
 

@@ -68,7 +68,8 @@ def creating(admin_url: str, url: URL) -> Iterator[None]:
                 raise
     except (psycopg.errors.DuplicateObject, psycopg.errors.DuplicateDatabase):
         raise SettingsError(
-            f"Rollen eller databasen {url.database} finns redan i PostgreSQL. Välj ett annat namn."
+            f"Rollen eller databasen {url.database} finns redan i PostgreSQL. Välj ett annat namn, "
+            "eller ta bort dem med dropdb och dropuser om de är rester som ingen behöver."
         ) from None
     except psycopg.Error as error:
         raise SettingsError(

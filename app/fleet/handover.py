@@ -47,10 +47,8 @@ def write_settings(tenant: Tenant, own: Mapping[str, str], folder: Path) -> None
 
 def read_settings(folder: Path) -> dict[str, str]:
     """Return the variables of a handover. Those that name files can lead only into its folder."""
-    if not (folder / SETTINGS).is_file() or not (folder / BACKUP).is_dir():
-        raise SettingsError(
-            f"{folder} saknar {SETTINGS} eller {BACKUP}/. Ange mappen som fleet leave skapade."
-        )
+    if not (folder / SETTINGS).is_file():
+        raise SettingsError(f"{folder} saknar {SETTINGS}. Ange mappen som fleet leave skapade.")
     values = _select_portable(env_files.read_env_file(folder / SETTINGS))
     for name in values.keys() & _FILE_VARIABLES:
         file = folder.resolve() / KEYS / name

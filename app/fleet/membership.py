@@ -14,10 +14,19 @@ from app.config import SettingsError, data_home
 from app.documents.sealing.services import keys
 from app.factory import create_app
 from app.fleet import databases, env_files, handover
-from app.fleet.register import COMMON, NAME, NAME_RULE, Register, Tenant, refuse_sharing
+from app.fleet.register import (
+    COMMON,
+    NAME,
+    NAME_RULE,
+    Register,
+    Tenant,
+    refuse_bad_settings,
+    refuse_sharing,
+)
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
-from app.kernel.ops import startup
+from app.kernel.database.storage import get_storage
+from app.kernel.ops import backup, backup_database
 
 RunCommand = Callable[[Tenant, Sequence[str]], int]
 """Runs a command of ``klubba`` for an association, and returns its exit status."""
@@ -32,6 +41,7 @@ class Newcomer:
     admin_url: str = field(default="", repr=False)  # without it, SQLite or a given DATABASE_URL
     handover: Path | None = None
     seal_holder: str = ""
+    backup: Path | None = None  # restored instead of the handover's own
 
 
 def add(register: Register, newcomer: Newcomer, run: RunCommand) -> Tenant:
@@ -68,11 +78,7 @@ def add(register: Register, newcomer: Newcomer, run: RunCommand) -> Tenant:
 
 def _check_newcomer(register: Register, name: str, own: Mapping[str, str]) -> Tenant:
     *_, tenant = refuse_sharing([*register.list_tenants(), register.build_tenant(name, own)])
-    problems = startup.find_problems(tenant.require_settings())
-    if refused := [
-        f"{problem.sentence} {problem.advice}" for problem in problems if problem.refused
-    ]:
-        raise SettingsError("\n".join(refused))
+    refuse_bad_settings(tenant.require_settings())
     return tenant
 
 
@@ -93,13 +99,20 @@ def _creating_folder(folder: Path) -> Iterator[None]:
 
 
 def _fill(tenant: Tenant, newcomer: Newcomer, run: RunCommand) -> None:
-    command = ["db", "upgrade"]
+    settings, command = tenant.require_settings(), ["db", "upgrade"]
     if newcomer.handover:
-        command = ["restore", str(newcomer.handover / handover.BACKUP), "--verify"]
+        source = newcomer.backup or newcomer.handover / handover.BACKUP
+        is_dump = backup.read_manifest(source).database == backup_database.DUMP_FILENAME
+        if is_dump and settings.database_url.startswith("sqlite"):
+            raise SettingsError("Kopian är av en PostgreSQL-databas. Lägg till --postgresql.")
+        is_moved = newcomer.backup is None or "KLUBBA_URL" in newcomer.variables
+        command = ["restore", str(source), "--verify", *["--moved"] * is_moved]
     if run(tenant, command):
         raise SettingsError(f"Förbundet {tenant.name} har inte lagts till.")
-    if newcomer.seal_holder:
-        with create_app(tenant.require_settings()).app_context():
+    with create_app(settings).app_context():
+        if settings.s3:
+            get_storage().probe()
+        if newcomer.seal_holder:
             try:
                 keys.get_seal_key(newcomer.seal_holder)
             except DomainError as error:

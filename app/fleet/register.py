@@ -5,7 +5,7 @@ import os
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, MutableMapping
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -16,6 +16,7 @@ from sqlalchemy.exc import ArgumentError
 from app import environment
 from app.config import Settings, SettingsError, data_home
 from app.fleet import env_files
+from app.kernel.database import db
 from app.kernel.ops import startup
 
 COMMON = "common"
@@ -51,18 +52,16 @@ class Tenant:
     @contextmanager
     def hold_open(self) -> Iterator[None]:
         """Make ``fleet leave`` wait for the block. Raises ClosedError if it has begun."""
-        try:
-            descriptor = os.open(self.file, os.O_RDONLY)
-        except (FileNotFoundError, PermissionError):
-            raise ClosedError from None
-        try:
+        with ExitStack() as stack:
             try:
+                descriptor = os.open(self.file, os.O_RDONLY)
+                stack.callback(os.close, descriptor)
                 fcntl.flock(descriptor, fcntl.LOCK_SH | fcntl.LOCK_NB)
-            except BlockingIOError:
+            except (FileNotFoundError, BlockingIOError):
                 raise ClosedError from None
+            except PermissionError:
+                pass  # root has replaced the file; the settings are read, and leave refuses it
             yield
-        finally:
-            os.close(descriptor)
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,11 +98,19 @@ class Register:
         names = sorted(file.stem for file in self.folder.glob("[!.]*.env") if file.stem != COMMON)
         return refuse_sharing([self._read_tenant(name) for name in names])
 
+    def list_unread_files(self) -> list[str]:
+        """Return the files that look like settings but are not read, as after ``fleet leave``."""
+        return sorted(file.name for file in self.folder.glob("[!.]*.env?*"))
+
     def get_tenant(self, name: str) -> Tenant:
         tenants = {tenant.name: tenant for tenant in self.list_tenants()}
         if name not in tenants:
             known = ", ".join(tenants) or "inga"
-            raise SettingsError(f"Förbundet {name} finns inte i {self.folder}. Där finns: {known}.")
+            message = f"Förbundet {name} finns inte i {self.folder}. Där finns: {known}."
+            for file in self.list_unread_files():
+                if file.startswith(f"{name}.env"):
+                    message += f" Filen {file} läses bara om den heter {name}.env."
+            raise SettingsError(message)
         return tenants[name]
 
     def _read_tenant(self, name: str) -> Tenant:
@@ -128,7 +135,8 @@ class Register:
             return replace(tenant, problem=problem)
         try:
             settings = startup.load_settings(tenant.env)
-            make_url(settings.database_url)
+            if db.missing_sqlite_path(settings.database_url):  # perhaps DATABASE_URL is misspelt
+                refuse_bad_settings(settings)
         except SettingsError as error:
             return replace(tenant, problem=error.message)
         except (ArgumentError, ValueError):
@@ -138,6 +146,12 @@ class Register:
                 tenant, problem=f"{error.filename} går inte att läsa ({error.strerror})."
             )
         return replace(tenant, settings=settings)
+
+
+def refuse_bad_settings(settings: Settings) -> None:
+    """Raise SettingsError for what a new installation does not start with."""
+    if problems := [problem for problem in startup.find_problems(settings) if problem.refused]:
+        raise SettingsError(" ".join(f"{row.sentence} {row.advice}" for row in problems))
 
 
 def refuse_sharing(tenants: Iterable[Tenant]) -> list[Tenant]:

@@ -8,6 +8,7 @@ from contextlib import contextmanager
 from dataclasses import asdict
 from datetime import datetime
 from pathlib import Path
+from urllib.parse import urlsplit
 
 import click
 from flask import Flask, current_app
@@ -194,11 +195,14 @@ def _describe_backup(manifest: backup.Manifest) -> str:
 @click.command("restore")
 @click.argument("source", type=click.Path(path_type=Path, exists=True, file_okay=False))
 @click.option("--verify", is_flag=True, help="Verify log, files, signatures and secret afterwards.")
-def restore_command(source: Path, verify: bool) -> None:  # noqa: FBT001 -- click gives it so
+@click.option("--moved", is_flag=True, help="In a fleet: accept a backup from another address.")
+def restore_command(source: Path, *, verify: bool, moved: bool) -> None:
     """Put the backup SOURCE back, into an empty database and an empty directory or bucket.
 
     A backup of an older version is upgraded; one of SQLite can be put back in PostgreSQL.
     """
+    if settings().fleet_name and not moved:
+        _refuse_other_address(backup.read_manifest(source).url)
     with translate_errors(
         "Det gick inte att återställa", _nearest_existing_parent(settings().storage_dir)
     ):
@@ -208,6 +212,15 @@ def restore_command(source: Path, verify: bool) -> None:  # noqa: FBT001 -- clic
     if verify:
         with db.new_session(read_only=True) as session:
             _verify_copy(session, manifest.seal, secret_check.list_problems())
+
+
+def _refuse_other_address(url: str) -> None:
+    """One wrong folder name would put an authority's records under another's host name."""
+    if url and urlsplit(url).hostname != urlsplit(settings().base_url).hostname:
+        raise click.ClickException(
+            f"Säkerhetskopian togs på {url}, men det här förbundet finns på {settings().base_url}. "
+            "Välj förbundets egen kopia, eller lägg till --moved om det har bytt adress."
+        )
 
 
 @db_commands.command("copy")

@@ -4,6 +4,7 @@ import http.client
 import os
 import re
 import shlex
+import signal
 import subprocess
 import time
 from contextlib import closing
@@ -154,7 +155,7 @@ def machines(tmp_path):
     for process in (process for machine in both for process in machine.running.values()):
         process.terminate()
         process.wait()
-    for name in NAMES:
+    for name in (*NAMES, "alvbygden_2"):
         drop_association(name)
 
 
@@ -165,7 +166,7 @@ def connect(machine, name, **changes):
 
 def test_from_an_empty_machine_to_two_associations_an_upgrade_and_a_move(machines, tmp_path):
     first, second = machines
-    prepare, prepare_database, add, start, upgrade, leave, take_over = read_blocks()
+    prepare, prepare_database, add, start, upgrade, leave, take_over, restore = read_blocks()
 
     first.follow(prepare + prepare_database)
     printed = first.follow(add)
@@ -203,6 +204,14 @@ def test_from_an_empty_machine_to_two_associations_an_upgrade_and_a_move(machine
     seals = [machine.root / "var/lib/klubba/kustlandet/seal/seal.pem" for machine in machines]
     assert seals[0].read_bytes() == seals[1].read_bytes()
 
+    with Session(connect(first, "alvbygden")) as session, session.begin():
+        people.make_association(session).name = "Ändrat av misstag"
+    own, others = (min((tmp_path / "copies" / name).iterdir()) for name in NAMES)
+    refused = first.klubba("--for", "alvbygden", "restore", str(others))
+    assert (refused.returncode, "--moved" in refused.stderr) == (1, True)
+    first.follow([line.replace("BACKUP", own.name) for line in restore])
+    assert "Alvbygden" in first.get("alvbygden", "/logga-in")[1]
+
 
 def test_an_upgrade_of_all_goes_on_past_one_that_fails(tmp_path):
     fleet = Fleet(tmp_path)
@@ -228,3 +237,21 @@ def test_an_upgrade_of_all_goes_on_past_one_that_fails(tmp_path):
     assert upgraded.stderr.endswith("1 av 3 förbund: a.\n")
     assert list_up() == {"a": "0", "b": "1", "c": "1"}
     assert "--for" in klubba("db", "upgrade").stderr
+
+
+def test_a_lost_terminal_during_leave_opens_the_association_again(tmp_path):
+    fleet = Fleet(tmp_path)
+    fleet.create("a")
+    (tenant,) = fleet.list_tenants()
+    words = ("fleet", "leave", "a", str(tmp_path / "out"))
+
+    with tenant.hold_open(), processes.running(processes.KLUBBA, *words, env=fleet.env) as leaving:
+        deadline = time.monotonic() + 60
+        while tenant.file.exists():
+            assert time.monotonic() < deadline
+            time.sleep(0.05)
+        time.sleep(0.2)
+        os.kill(leaving.pid, signal.SIGHUP)
+        assert leaving.wait() == 1
+
+    assert (tenant.file.exists(), (tmp_path / "out").exists()) == (True, False)

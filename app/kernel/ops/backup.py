@@ -156,6 +156,7 @@ class Manifest:
     damaged: list[str]  # already corrupt when they were copied
     missing: list[str] = field(default_factory=list)  # referred to by a row, but already lost
     schema: str = ""  # the database's migration revision
+    url: str = ""  # the installation's public address
 
 
 def create_backup(
@@ -247,6 +248,7 @@ def _write_backup(
         damaged=damaged,
         missing=missing,
         schema=revision,
+        url=settings().base_url,
     )
     storage.write_file(folder / MANIFEST, json.dumps(asdict(manifest), ensure_ascii=False).encode())
     return manifest

@@ -111,6 +111,7 @@ def test_two_with_one_bucket_are_refused(fleet):
     [
         ("SMTP_PORT=post", "SMTP_PORT"),
         ("hemligt lösenord", "rad 3"),
+        ("DATABSE_URL=postgresql://a:hemligt@host/k", "Menas DATABASE_URL?"),
         ("DATABASE_URL=postgresql://a:hemligt@host:port/k", "DATABASE_URL"),
     ],
 )
