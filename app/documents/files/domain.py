@@ -151,6 +151,7 @@ SENTENCES = {
         "Filen kan inte göras om till PDF just nu, eftersom LibreOffice på servern inte fungerar."
     ),
     "documents.pdf_too_slow": "Filen tog för lång tid att göra om till PDF.",
+    "documents.pdf_killed": "Omvandlingen till PDF avbröts på servern. Minnet kan ha tagit slut.",
     "documents.pdf_failed": (
         "Filen gick inte att göra om till PDF. Den kan vara skadad eller skyddad med lösenord."
     ),

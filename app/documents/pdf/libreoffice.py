@@ -70,6 +70,8 @@ _COMPONENT_SUFFIXES = {
     "impress": (".pptx", ".odp"),
 }
 _PROBE_CONTENT = b"Klubba"  # any working installation can convert this
+# Exit statuses: negative for the launcher itself, above 128 when it reports on the real program.
+_KILLED = {-signal.SIGKILL, -signal.SIGTERM, 128 + signal.SIGKILL, 128 + signal.SIGTERM}
 _SHORT_TIMEOUT = 60  # seconds, for the probe and for previews
 
 
@@ -83,6 +85,10 @@ class ConverterUnavailableError(ConversionError, ServiceUnavailableError):
 
 class ConversionTimeoutError(ConversionError, RetryableError):
     """The conversion timed out."""
+
+
+class ConversionKilledError(ConversionError, RetryableError):
+    """Something else ended LibreOffice, as when memory runs out. It says nothing of the file."""
 
 
 class _ConversionTimeoutError(Exception):
@@ -100,6 +106,7 @@ def to_pdf(content: bytes, *, suffix: str, timeout: float = 120, options: str = 
             ``documents.pdf_no_part`` if its component for this file type is not,
             ``documents.pdf_program_down`` if it cannot convert anything.
         ConversionTimeoutError: ``documents.pdf_too_slow`` on timeout.
+        ConversionKilledError: ``documents.pdf_killed`` if something else ends LibreOffice.
         ConversionError: ``documents.pdf_failed`` if LibreOffice works but cannot read the file.
     """
     program = find_executable()
@@ -112,16 +119,16 @@ def to_pdf(content: bytes, *, suffix: str, timeout: float = 120, options: str = 
             )
     if suffix.lower() == ".docx":
         content = put_headers_first(content)
-    try:
-        # Try twice: the first run may have been killed by a restart.
-        pdf = _try_convert(program, content, suffix, timeout, options) or _try_convert(
-            program, content, suffix, timeout, options
-        )
-        if pdf:
-            return pdf
-        error: ConversionError = ConversionError("documents.pdf_failed")
-    except _ConversionTimeoutError:
-        error = ConversionTimeoutError("documents.pdf_too_slow")
+    error = ConversionError("documents.pdf_failed")
+    for _ in range(2):  # the first run may have been ended by a restart
+        try:
+            if pdf := _try_convert(program, content, suffix, timeout, options):
+                return pdf
+        except ConversionKilledError as killed:
+            error = killed
+        except _ConversionTimeoutError:
+            error = ConversionTimeoutError("documents.pdf_too_slow")
+            break
     raise error if _is_working(program) else ConverterUnavailableError("documents.pdf_program_down")
 
 
@@ -129,7 +136,7 @@ def _is_working(program: str) -> bool:
     """Tell whether LibreOffice can convert a file that is known to be good."""
     try:
         return bool(_try_convert(program, _PROBE_CONTENT, ".txt", _SHORT_TIMEOUT))
-    except _ConversionTimeoutError:
+    except (_ConversionTimeoutError, ConversionKilledError):
         return False
 
 
@@ -267,6 +274,7 @@ def _run_libreoffice(
             stdout=subprocess.DEVNULL,
             stderr=subprocess.DEVNULL,
             start_new_session=True,
+            env=os.environ | {"TMPDIR": str(folder)},  # or a killed one leaves its copies behind
         )
     except OSError as error:  # being upgraded, or out of memory
         raise ConverterUnavailableError("documents.pdf_program_down") from error
@@ -278,6 +286,8 @@ def _run_libreoffice(
         finally:
             with suppress(ProcessLookupError):  # also kills leftover children
                 os.killpg(process.pid, signal.SIGKILL)
+    if process.returncode in _KILLED:
+        raise ConversionKilledError("documents.pdf_killed")
 
 
 PROGRAM, FONTS = "LibreOffice", "Teckensnitt"

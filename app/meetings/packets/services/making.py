@@ -19,6 +19,7 @@ from app.documents.files import services as files
 from app.documents.files.domain import PDF, get_extension
 from app.documents.pdf import ConversionError, ConverterUnavailableError, to_pdf
 from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
+from app.documents.pdf.libreoffice import ConversionKilledError
 from app.documents.screening.services.scanning import scan_next_file
 from app.kernel.core import clock, errors
 from app.kernel.core.app_state import get_state
@@ -217,7 +218,6 @@ def copy_next() -> None:
     try:
         office_pdf(content, suffix)
     except ConversionError as error:
-        paused_until[sha256] = (
-            now + _AGAIN if isinstance(error, ConverterUnavailableError) else math.inf
-        )
+        is_machine = isinstance(error, ConverterUnavailableError | ConversionKilledError)
+        paused_until[sha256] = now + _AGAIN if is_machine else math.inf
         log.warning("En bilaga kan inte visas bland handlingarna. %s", errors.format_error(error))

@@ -28,6 +28,7 @@ from app.documents.pdf.libreoffice import (
     list_missing_components,
 )
 from app.kernel.core.errors import format_error
+from app.kernel.core.state_machine import RetryableError
 from app.kernel.database import storage
 from tests.unit.documents.files.files import presentation
 
@@ -135,6 +136,19 @@ def test_a_program_that_was_ended_by_a_restart_is_started_again(app, program, tm
     program(f'[ -e {once} ] || {{ touch {once}; kill $$; }}\nexec {shutil.which("soffice")} "$@"')
 
     assert "Hel text" in text_of(to_pdf(word("Hel text"), suffix=".docx"))
+
+
+@pytest.mark.parametrize("ending", ["kill -9 $$", "exit 137"])
+def test_a_program_that_is_killed_twice_blames_no_file_and_leaves_none(
+    app, program, temporary, ending
+):
+    real = shutil.which("soffice")
+    program(f'case "$*" in *.docx) touch "$TMPDIR/lu1.tmp"; {ending};; esac\nexec {real} "$@"')
+
+    with pytest.raises(RetryableError):
+        to_pdf(word("Hel text"), suffix=".docx")
+
+    assert list(temporary.iterdir()) == []
 
 
 HANGS = """setsid sh -c 'sleep 60' "$@" &\nsleep 60"""
