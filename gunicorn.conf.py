@@ -21,7 +21,7 @@ _port = os.environ.get("PORT", "8000")
 bind = f"[{_address}]:{_port}" if ":" in _address else f"{_address}:{_port}"
 worker_class = "gthread"
 workers = _processes(os.environ.get("WEB_WORKERS", ""))
-threads = 64 if _is_fleet else 4  # app.fleet.web shares them out
+threads = 96 if _is_fleet else 48  # most only wait: see app.kernel.http.admission
 preload_app = True
 timeout = 60
 graceful_timeout = 20
@@ -43,13 +43,15 @@ def on_starting(_server: Any) -> None:
 
 
 def post_worker_init(worker: Any) -> None:
-    """Let each web process note that it shows the notice board, also while nobody looks."""
+    """Let each web process watch the notice board and share its threads."""
     from app.decisions.notice_board.routes import public  # noqa: PLC0415 -- as above
+    from app.kernel.http.admission import Admission  # noqa: PLC0415
 
     if _is_fleet:
         worker.wsgi.start_watching(worker.sockets[0].sock)
     else:
         public.begin(worker.wsgi, worker.sockets[0].sock)
+        worker.wsgi = Admission(worker.wsgi)
 
 
 def when_ready(server: Any) -> None:

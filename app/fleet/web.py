@@ -3,8 +3,7 @@
 import socket
 import threading
 import time
-from collections.abc import Iterable, Iterator, MutableMapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Iterable, MutableMapping, Sequence
 from http import HTTPStatus
 from urllib.parse import urlsplit
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
@@ -14,12 +13,9 @@ from flask import Flask, Response
 from app.decisions.notice_board.routes import public as notice_board
 from app.fleet import loading
 from app.fleet.register import ClosedError, Register, Tenant
-from app.kernel.http import logs, warm_up
+from app.kernel.http import admission, logs, warm_up
 from app.kernel.text import lemmas
 
-_MAX_RUNNING = 4  # requests of one association, as when it has a server of its own
-_MAX_ADMITTED = 16  # running or waiting, of the process's 64 threads
-_OVERFLOW_WAIT = 1.0  # seconds that a request beyond those waits for its turn
 _POOL_SIZE = 2
 _IDLE_SECONDS = 300  # after which an association's database connections are closed
 
@@ -27,32 +23,20 @@ _UNKNOWN = "Det finns inget förbund på den här adressen.\n"
 _UNAVAILABLE = "Klubba är tillfälligt stängt för det här förbundet. Försök igen om en stund.\n"
 
 
-class _BusyError(Exception):
-    """The association's earlier requests are not finishing."""
-
-
 class _Site:
-    """An association's application, and its share of the process's threads."""
+    """An association's application, behind its own queues."""
 
     def __init__(self, tenant: Tenant, app: Flask) -> None:
-        self.tenant, self.app = tenant, app
-        self.used_at = 0.0
-        self._running = threading.Semaphore(_MAX_RUNNING)
-        self._admitted = threading.Semaphore(_MAX_ADMITTED)
+        self.tenant, self.app, self.used_at = tenant, app, 0.0
+        self.admit = admission.Admission(self._answer)
 
-    @contextmanager
-    def take_turn(self) -> Iterator[None]:
-        """Wait for a turn. A locked or vanished database must not tie up every thread."""
-        is_admitted = self._admitted.acquire(blocking=False)
-        if not self._running.acquire(timeout=None if is_admitted else _OVERFLOW_WAIT):
-            raise _BusyError
+    def _answer(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
+        self.used_at = time.monotonic()
         try:
-            yield
-        finally:
-            self.used_at = time.monotonic()
-            self._running.release()
-            if is_admitted:
-                self._admitted.release()
+            with self.tenant.hold_open():
+                return self.app(environ, start_response)
+        except ClosedError:
+            return _refuse_unknown()(environ, start_response)
 
 
 class Dispatcher:
@@ -71,16 +55,10 @@ class Dispatcher:
 
     def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
         host = _parse_host(environ.get("HTTP_HOST", ""))
-        is_known = host in self._hosts
         if site := self._sites.get(host):
-            try:
-                with site.take_turn(), site.tenant.hold_open():
-                    return site.app(environ, start_response)
-            except ClosedError:
-                is_known = False
-            except _BusyError:
-                pass
-        return _refuse(is_known=is_known)(environ, start_response)
+            return site.admit(environ, start_response)
+        refusal = admission.refuse(_UNAVAILABLE) if host in self._hosts else _refuse_unknown()
+        return refusal(environ, start_response)
 
     def start_watching(self, listening: socket.socket) -> None:
         """Start a web process's background threads; the boards take turns through the interval."""
@@ -107,12 +85,8 @@ def _parse_host(header: str) -> str:
         return ""
 
 
-def _refuse(*, is_known: bool) -> WSGIApplication:
-    headers = {"Cache-Control": "no-store"}
-    if not is_known:
-        return Response(_UNKNOWN, HTTPStatus.NOT_FOUND, headers, "text/plain")
-    headers["Retry-After"] = "60"
-    return Response(_UNAVAILABLE, HTTPStatus.SERVICE_UNAVAILABLE, headers, "text/plain")
+def _refuse_unknown() -> WSGIApplication:
+    return Response(_UNKNOWN, HTTPStatus.NOT_FOUND, {"Cache-Control": "no-store"}, "text/plain")
 
 
 def create_dispatcher(env: MutableMapping[str, str]) -> Dispatcher:

@@ -17,7 +17,7 @@ from sqlalchemy.orm import Mapped, Session, mapped_column
 
 from app.config import COMMAND
 from app.kernel.core import clock
-from app.kernel.database import db, time_limits
+from app.kernel.database import db, outages, time_limits
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Base
 from app.kernel.health import conditions
@@ -166,14 +166,17 @@ def monitor_forever(app: Flask) -> None:
     """Run the health checks forever: soon again after a failure, then with exponential backoff."""
     failed_runs = 0
     while True:
-        try:
-            with app.app_context():
+        with app.app_context():
+            try:
                 time_limits.use(time_limits.WORKER)
                 failed_runs = (
                     failed_runs + 1 if conditions.filter_stopped(run_checks_and_save()) else 0
                 )
-        except Exception:
-            log.exception("Det gick inte att spara vad kontrollen av installationen såg.")
+            except Exception as error:
+                if reason := outages.explain_error(error, None):
+                    log.warning("Kontrollen av installationen kunde inte sparas. %s", reason)
+                else:
+                    log.exception("Kontrollen av installationen kunde inte sparas.")
         time.sleep(60 * minutes_until_next_check(failed_runs))
 
 

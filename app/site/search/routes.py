@@ -13,6 +13,7 @@ from app.decisions.notice_board.domain import DecisionLine
 from app.funding.applications.policies import MANAGE_CALLS
 from app.kernel.core.errors import LimitReached, format_error
 from app.kernel.database import db
+from app.kernel.health import locks
 from app.kernel.http import rate_limits
 from app.kernel.http.authz import PUBLIC, current_actor, requires
 from app.kernel.http.web import ViewResponse
@@ -66,8 +67,9 @@ def index() -> ViewResponse:
         except LimitReached as error:
             page_with_words = render_template(_TEMPLATE, text=text, refusal=format_error(error))
             return page_with_words, HTTPStatus.TOO_MANY_REQUESTS
+    is_behind = False
     if text and actor and queries.list_stale(session):  # only drafts are stale
-        _refresh_index()
+        is_behind = not _refresh_index()
         session = db.session()
     words = queries.wanted(session, text)
     found = queries.find(session, actor, words, group.kinds if group else (), page=page)
@@ -90,18 +92,23 @@ def index() -> ViewResponse:
         else None,
         page=page,
         whole=queries.whole(session),
+        is_behind=is_behind,
         progress=progress,
         incomplete=files.list_incomplete(session) if progress and not words else [],
     )
 
 
-def _refresh_index() -> None:
+def _refresh_index() -> bool:
+    """Return False if a full disk or a busy database prevents it; the search goes on anyway."""
     db.close_session()  # it would go on reading the index as it was
     try:
+        if db.sqlite_path(db.engine()) and locks.is_database_locked():  # answers sooner
+            return False
         services.refresh_stale()
     except OperationalError:
-        # A full disk or a busy database is no reason to keep anybody from searching.
         log.warning("Sökningen kunde inte ta med det som senast skrevs i ett protokoll.")
+        return False
+    return True
 
 
 def _announced(words: list[WordToken]) -> list[DecisionLine]:

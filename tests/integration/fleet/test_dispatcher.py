@@ -7,6 +7,7 @@ from contextlib import closing
 from itertools import islice
 
 import pytest
+from flask import request
 from werkzeug.test import Client
 
 from app.config import SettingsError
@@ -19,15 +20,16 @@ def get(dispatcher, host, path="/halsa", **headers):
     return Client(dispatcher).get(path, headers={"Host": host, **headers}).status_code
 
 
-def hold_requests(app):
+def hold_requests(app, method="GET"):
     """Make requests wait in the application, as for a locked database, until the event is set."""
     has_entered, release = threading.Event(), threading.Event()
 
     def wait():
-        has_entered.set()
-        release.wait(60)
+        if request.method == method:
+            has_entered.set()
+            release.wait(60)
 
-    app.before_request(wait)
+    app.before_request_funcs[None].insert(0, wait)
     return has_entered, release
 
 
@@ -72,6 +74,21 @@ def test_an_association_whose_requests_hang_cannot_take_every_thread(fleet, serv
 
     assert refused == [503] * 14
     assert sum(future.result() == 200 for future in stuck) == 16
+
+
+def test_pages_answer_while_saves_hang(fleet, serve):
+    fleet.create("a")
+    dispatcher = serve()
+    has_entered, release = hold_requests(dispatcher.apps["a"], "POST")
+
+    with ThreadPoolExecutor(15) as threads:
+        for _ in range(14):
+            threads.submit(Client(dispatcher).post, "/logga-in", headers={"Host": "a.localhost"})
+        try:
+            assert has_entered.wait(30)
+            assert threads.submit(get, dispatcher, "a.localhost").result(30) == 200
+        finally:
+            release.set()
 
 
 def test_idle_connections_are_closed(fleet, serve):

@@ -69,7 +69,7 @@ def test_entering_an_association_leaves_none_of_the_processs_own_settings(fleet)
 @pytest.mark.parametrize(
     ("name", "first", "second"),
     [
-        ("KLUBBA_URL", "https://älv.example", "http://XN--LV-UIA.example.:8443/"),
+        ("KLUBBA_URL", "http://älv.example", "http://XN--LV-UIA.example.:8443/"),
         ("DATABASE_URL", "postgresql://a@localhost/k", "postgres://b@/k?host=/run/postgresql"),
         ("DATABASE_URL", "sqlite:///{tmp}/x/../k.db", "sqlite:///{tmp}/k.db"),
         ("SECRET_KEY", "s" * 40, "s" * 40),

@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+import sqlite3
+from contextlib import closing
+
 import pytest
 from sqlalchemy import select
 
+from app.kernel.health import locks
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.decision import decide
 from app.meetings.minutes.domain.decision_checks import decision_problems
@@ -74,6 +78,19 @@ def test_a_search_finds_what_was_just_autosaved_and_not_what_it_replaced(
 
     assert (count_hits(office, "fyrverkeri"), count_hits(office, "ballong")) == (0, 1)
     assert list_stale(db_session) == []
+
+
+@pytest.mark.sqlite_only
+def test_a_search_that_cannot_update_the_index_says_so(db_session, office, opened, monkeypatch):
+    monkeypatch.setattr(locks, "WAIT_MS", 10)
+    autosave(office, opened, notes="Om fyrverkeriet.")
+    db_session.commit()
+
+    with closing(sqlite3.connect(db_session.bind.url.database)) as holder:
+        holder.execute("BEGIN IMMEDIATE")
+        assert "inte sökbart ännu" in office.get("/sok?q=fyrverkeri").text
+
+    assert count_hits(office, "fyrverkeri") == 1
 
 
 def test_the_worker_indexes_what_was_autosaved(db_session, office, opened):

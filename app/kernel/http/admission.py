@@ -1,0 +1,63 @@
+"""Shares a web process's threads, so that requests that hang cannot keep all the others out.
+
+Reading and writing have a queue each: saves that wait for a lock leave pages and ``/halsa`` free.
+In a fleet each association has its own two.
+"""
+
+import threading
+import time
+from collections.abc import Iterable
+from http import HTTPStatus
+from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
+
+from flask import Response
+
+from app.kernel.database.db import SAFE_METHODS
+
+_MAX_RUNNING = 4
+_MAX_PATIENT = 16  # running or waiting; more are kept only while the queue moves
+_STALLED_SECONDS = 3.0
+_POLL_SECONDS = 0.5
+_BUSY = (
+    "Klubba hinner inte svara just nu, och inget har sparats. Gå tillbaka och försök igen om en "
+    "stund.\n"
+)
+
+
+class _Queue:
+    def __init__(self) -> None:
+        self._running = threading.Semaphore(_MAX_RUNNING)
+        self._patient = threading.Semaphore(_MAX_PATIENT)
+        self._moved_at = time.monotonic()
+
+    def run(
+        self, app: WSGIApplication, environ: WSGIEnvironment, start_response: StartResponse
+    ) -> Iterable[bytes]:
+        is_patient = self._patient.acquire(blocking=False)
+        while not self._running.acquire(timeout=None if is_patient else _POLL_SECONDS):
+            if time.monotonic() - self._moved_at > _STALLED_SECONDS:
+                return refuse(_BUSY)(environ, start_response)
+        self._moved_at = time.monotonic()
+        try:
+            return app(environ, start_response)
+        finally:
+            self._running.release()
+            if is_patient:
+                self._patient.release()
+
+
+class Admission:
+    """WSGI middleware. The server needs more threads than the two queues can hold."""
+
+    def __init__(self, app: WSGIApplication) -> None:
+        self._app, self._reading, self._writing = app, _Queue(), _Queue()
+
+    def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
+        queue = self._reading if environ["REQUEST_METHOD"] in SAFE_METHODS else self._writing
+        return queue.run(self._app, environ, start_response)
+
+
+def refuse(message: str) -> WSGIApplication:
+    """Answer 503 without the application, which may be what does not answer."""
+    headers = {"Cache-Control": "no-store", "Retry-After": "60"}
+    return Response(message, HTTPStatus.SERVICE_UNAVAILABLE, headers, "text/plain")
