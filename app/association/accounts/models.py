@@ -75,6 +75,10 @@ class User(Base):
     def bound_issuers(self) -> set[str]:
         return {binding.issuer for binding in self.bindings if binding.accepted_at}
 
+    @property
+    def has_only_bindings(self) -> bool:
+        return self.password_hash is None and bool(self.bindings)
+
     @hybrid_property
     def is_activated(self) -> bool:
         """Whether there is a way in: a password or an outside identity."""

@@ -13,8 +13,7 @@ from app.kernel.text.swedish import format_day
 
 _INVITATION = """Hej {name}
 
-{given} en inloggning till {association}. Öppna adressen nedan och välj ett lösenord. \
-Sedan loggar du in med din e-postadress.
+{given} en inloggning till {association}. Öppna adressen nedan och {choice}
 
 {link}
 
@@ -60,7 +59,11 @@ def send_invitation(session: Session, invitation: Invitation, *, link: str, by: 
     heading = "Din inloggning till {association}"
     given = f"{by} har gett dig" if by else "Du har fått"
     last_day = format_day(clock.local_date(invitation.expires_at))
-    _send(session, invitation, heading, _INVITATION, given=given, link=link, last_day=last_day)
+    choice = "välj ett lösenord. Sedan loggar du in med din e-postadress."
+    if providers := queries.name_password_alternatives(invitation.user):
+        choice = f"välj hur du vill logga in: med {providers}, eller med e-postadress och lösenord."
+    words = {"given": given, "choice": choice, "link": link, "last_day": last_day}
+    _send(session, invitation, heading, _INVITATION, **words)
 
 
 _FORGOTTEN = """Hej {name}
@@ -138,8 +141,7 @@ Med vänlig hälsning
 """
 _BOUND = """Hej {name}
 
-{provider} ({shown_name}) är nu kopplat till ditt konto hos {association} och kan användas för att \
-logga in."""
+Du kan nu logga in på ditt konto hos {association} med {provider} ({shown_name})."""
 _NAME_DIFFERS = """Hej {name}
 
 Någon vill koppla {provider} till ditt konto hos {association}. Namnet i e-legitimationen är \
@@ -162,7 +164,7 @@ def _send_about_binding(
 
 
 def send_bound(session: Session, binding: OutsideIdentity) -> None:
-    _send_about_binding(session, binding, "{provider} är kopplat till ditt konto", _BOUND)
+    _send_about_binding(session, binding, "Kopplingen till {provider} är klar", _BOUND)
 
 
 def send_name_differs(session: Session, binding: OutsideIdentity) -> None:

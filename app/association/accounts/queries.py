@@ -393,6 +393,13 @@ def list_providers() -> Sequence[Provider]:
     return cast("Sequence[Provider]", get_extension("login_providers"))
 
 
+def name_password_alternatives(login: User | None) -> str:
+    """Name the providers for an invitation's text; none for somebody who has a password."""
+    if login is not None and login.password_hash is not None:
+        return ""
+    return " eller med ".join(provider.name for provider in list_providers())
+
+
 def list_eids(session: Session, user_id: int) -> list[Provider]:
     """List the e-ID providers at which the login has an identity that counts."""
     providers = [provider for provider in list_providers() if provider.is_eid]

@@ -52,7 +52,7 @@ def test_the_chair_binds_logs_in_and_signs(app, open_house, oidc_process, clock)
         house.scripts = False
         chair = house.visitor(width=320)
         chair.look = lambda page: None  # axe is a script
-        chair.goto(urlsplit(link).path, "Välj ett lösenord")
+        chair.goto(urlsplit(link).path, "Välj hur du vill logga in")
         authenticate(chair, "Använd BankID", "Logga in")
         chair.told("Kansliet jämför namnen")
 

@@ -177,18 +177,22 @@ _HELPED = {
     "accounts.unbind_identity": "en extern inloggning togs bort",
     "accounts.invite": "inloggningen lämnades ut",
 }
+_HELPED_WITHOUT_PASSWORD = _HELPED | {"accounts.invite_again": "en ny inbjudan skickades"}
 HELP_OR_INVITATION = tuple(_HELPED)  # where two must act, it matters who gave the second a login
 HELP_ACTIONS = tuple(one for one in _HELPED if one != "accounts.invite")
 HELP_TOLD = timedelta(days=365)  # after what others did to a login, its signatures say so
 
 
-def assurance(how: str, helped: Iterable[tuple[str, date, str]]) -> str:
+def assurance(
+    how: str, helped: Iterable[tuple[str, date, str]], *, by_password: bool = True
+) -> str:
     """Return what is kept with a signature: how it was shown, and what others did to the login.
 
     ``helped`` holds (action, day, by whom).
     """
-    told = [f"{_HELPED[action]} {day.isoformat()} av {who}" for action, day, who in helped]
-    return "; ".join([how, *told])
+    wording = _HELPED if by_password else _HELPED_WITHOUT_PASSWORD
+    notes = [f"{wording[action]} {day.isoformat()} av {who}" for action, day, who in helped]
+    return "; ".join([how, *notes])
 
 
 def assurance_words(kept: str) -> str:

@@ -91,9 +91,14 @@ def _read_name(claims: Mapping[str, Any]) -> str:
 
 
 _TELL_OFFICE = "Försök igen, och kontakta kansliet om felet kvarstår."
+_HOW_TO_BIND = (
+    "Logga in med lösenord och gör kopplingen under Mitt konto, eller be kansliet om en inbjudan."
+)
+# A provider's name may begin in lower case, so no sentence begins with it.
 SENTENCES = {
     "outside.unavailable": (
-        "{provider} svarar inte just nu. Försök igen om en stund, eller välj ett annat sätt."
+        "Tjänsten för {provider} svarar inte just nu. Försök igen om en stund, eller välj ett "
+        "annat sätt."
     ),
     "outside.unknown_attempt": (
         "Legitimeringen påbörjades inte i den här webbläsaren. Börja om, och använd samma "
@@ -101,22 +106,33 @@ SENTENCES = {
     ),
     "outside.attempt_used": "Svaret har redan använts. Legitimera dig på nytt.",
     "outside.attempt_expired": "Det har gått mer än tio minuter. Legitimera dig på nytt.",
-    "outside.cancelled": "Legitimeringen hos {provider} avbröts.",
-    "outside.refused": f"{{provider}} godtog inte förbundets begäran. {_TELL_OFFICE}",
+    "outside.cancelled": "Legitimeringen med {provider} avbröts.",
+    "outside.refused": (
+        f"Tjänsten för {{provider}} godtog inte förbundets begäran. {_TELL_OFFICE}"
+    ),
     "outside.bad_token": f"Svaret från {{provider}} gick inte att kontrollera. {_TELL_OFFICE}",
     "outside.wrong_nonce": f"Svaret från {{provider}} gäller en annan begäran. {_TELL_OFFICE}",
     "outside.no_subject": "Svaret från {provider} anger inte vem du är. Kontakta kansliet.",
     "outside.personal_number": (
-        "{provider} använder personnumret som identitet, och det får inte sparas här. Kontakta "
-        "kansliet."
+        "Tjänsten för {provider} använder personnumret som identitet, och det får inte sparas här. "
+        "Kontakta kansliet."
     ),
     "outside.low_level": "E-legitimationen har för låg tillitsnivå. Använd en annan.",
     "outside.old_authentication": (
-        f"{{provider}} bad dig inte att legitimera dig på nytt. {_TELL_OFFICE}"
+        f"Tjänsten för {{provider}} bad dig inte att legitimera dig på nytt. {_TELL_OFFICE}"
     ),
-    "outside.unknown_identity": (
-        "{provider} är inte kopplat till något konto här. Logga in med lösenord och gör kopplingen "
-        "under Mitt konto, eller be kansliet om en inbjudan."
+    "outside.unknown_eid": (
+        f"Din e-legitimation är inte kopplad till något konto här. {_HOW_TO_BIND}"
+    ),
+    "outside.unknown_account": (
+        f"Ditt Microsoft-konto är inte kopplat till något konto här. {_HOW_TO_BIND}"
+    ),
+    "outside.invitation_used": (
+        "Länken har redan använts. Logga in med {providers}, eller be kansliet om en ny länk."
+    ),
+    "outside.invitation_waits": (
+        "Länken har redan använts. Kansliet jämför namnet i din e-legitimation med "
+        "personregistret, och du får e-post när du kan logga in."
     ),
     "outside.awaits_office": (
         "Namnet i e-legitimationen är ett annat än i personregistret. Kansliet jämför namnen, och "
@@ -131,6 +147,7 @@ SENTENCES = {
         "Det som du skulle bekräfta har ändrats. Läs det som gäller nu och bekräfta på nytt."
     ),
     "outside.not_confirmed": "Du har inte bekräftat med e-legitimation. Försök igen.",
+    "outside.confirmation_refused": "{reason}",
     "outside.not_bound": "Du har ingen sådan e-legitimation kopplad. Koppla den under Mitt konto.",
     "outside.opened_with_eid": (
         "Du är inloggad med e-legitimation, och den får inte användas för att skapa andra sätt att "

@@ -79,6 +79,7 @@ _REFUSED = 422
 _LAPSED = 410
 _TOO_MANY = 429
 KEPT_PREFIX = "kept-"
+LOGIN_VISIT = "login-visit"  # in the cookie: the visit to a provider that led to the login
 _PENDING = "pending-login"  # in the cookie, between the password and the second factor
 # What a login that lacks the second factor that the rules ask for may still do.
 _OPEN = {"static", "health"} | {
@@ -161,14 +162,17 @@ def _mark_seen(session_id: int) -> None:
 
 
 def start_session(signed: sessions.SignedInAs | sessions.SecondStep) -> None:
-    """Let the browser be signed in from now on, with nothing left of what it was before.
+    """Let the browser be signed in from now on, with nothing left but ``LOGIN_VISIT``.
 
     A login that waits for its second factor is only remembered, beside what there was.
     """
     if isinstance(signed, sessions.SecondStep):
         flask.session[_PENDING] = signed.token
         return
+    visit = flask.session.get(LOGIN_VISIT)
     flask.session.clear()
+    if visit:
+        flask.session[LOGIN_VISIT] = visit
     # A token that was made before the login belongs to the session that is gone.
     flask.g.pop("csrf_token", None)
     flask.session.permanent = True
@@ -398,5 +402,9 @@ def _invitation_page(token: str, form: InvitationForm) -> ViewResponse:
     user = invitation.user
     link = {"kind": "invitation", "token": token, "next": request.args.get("next")}
     return form.render(
-        "association/accounts/invitation.html", name=user.person.name, email=user.email, link=link
+        "association/accounts/invitation.html",
+        name=user.person.name,
+        email=user.email,
+        link=link,
+        alternatives=queries.name_password_alternatives(user),
     )

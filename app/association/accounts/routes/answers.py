@@ -11,14 +11,16 @@ from typing import TYPE_CHECKING, cast
 import flask
 from flask import Response, flash, g, render_template, request
 
-from app.association.accounts import queries
+from app.association.accounts import domain, queries
 from app.association.accounts.domain import outside
 from app.association.accounts.domain.outside import AttemptPurpose, Identity
 from app.association.accounts.domain.providers import Provider
 from app.association.accounts.forms import LoginForm, SecondStepForm
 from app.association.accounts.models import OutsideAttempt
 from app.association.accounts.routes import (
+    HOME,
     KEPT_PREFIX,
+    LOGIN_VISIT,
     continue_login,
     go,
     pages,
@@ -56,9 +58,10 @@ def outside_answer(provider_id: str) -> ViewResponse:
     reference = visits.compute_reference(request.args.get("state", ""))
     attempt = attempts.find(db.session(), reference)
     if attempt is None or attempt.provider != provider_id:
-        return _render_lapsed(DomainError("outside.unknown_attempt"))
+        is_finished = flask.session.get(LOGIN_VISIT) == _hash_state()
+        return _answer_lapsed(is_finished=is_finished)
     if attempt.used_at is not None:
-        return _render_lapsed(DomainError("outside.attempt_used"))
+        return _answer_lapsed(is_finished=True)
     purpose, continuation = attempt.purpose, attempts.read_continuation(attempt)
     if request.method != "POST":
         return render_template(
@@ -70,22 +73,42 @@ def outside_answer(provider_id: str) -> ViewResponse:
     try:
         return _finish(provider, attempt, continuation)
     except DomainError as error:
-        flash(format_error(error), "error")
-        return _go_back(purpose, continuation)
+        return _go_back(attempt, purpose, continuation, format_error(error))
 
 
-def _go_back(purpose: AttemptPurpose, continuation: Continuation) -> ViewResponse:
+def _go_back(
+    attempt: OutsideAttempt, purpose: AttemptPurpose, continuation: Continuation, reason: str
+) -> ViewResponse:
     if purpose is AttemptPurpose.SIGN:
-        return _repost(continuation)  # refused there too, on a page that has what was typed
+        with db.transaction() as session:
+            attempts.keep_refusal(session, attempt, reason)
+        return _repost(continuation)  # the form shows the reason, with what was typed
+    flash(reason, "error")
     if continuation.fields is not None:
         form = LoginForm(formdata=None, prefix="again")
         return form.render("association/accounts/login_again.html", **_kept_values(continuation))
     return go(visits.find_way_back(purpose, continuation))
 
 
-def _render_lapsed(error: DomainError) -> ViewResponse:
-    page = "association/accounts/outside_lapsed.html"
-    return render_template(page, reason=format_error(error)), HTTPStatus.GONE
+def _answer_lapsed(*, is_finished: bool) -> ViewResponse:
+    """Send on whoever is logged in; in silence after the browser's Back to a finished visit."""
+    code = "outside.attempt_used" if is_finished else "outside.unknown_attempt"
+    reason = format_error(DomainError(code))
+    if current_actor() is None:
+        page = render_template("association/accounts/outside_lapsed.html", reason=reason)
+        return page, HTTPStatus.GONE
+    if not is_finished:
+        flash(reason, "warning")  # or a signature begun in another browser would seem to be made
+    return go(HOME)
+
+
+def _hash_state() -> str:
+    return domain.hash_token(request.args.get("state", ""))
+
+
+def _start_session(login: sessions.SignedInAs | sessions.SecondStep) -> None:
+    flask.session[LOGIN_VISIT] = _hash_state()
+    start_session(login)
 
 
 def _repost(continuation: Continuation) -> Response:
@@ -139,7 +162,7 @@ def _log_in(
         attempts.use_up(attempt)
         writer_id = queries.user_behind(session, flask.session.get("_user_id", ""))
         login = identities.log_in(session, provider, identity, user_agent=request.user_agent.string)
-    start_session(login)
+    _start_session(login)
     if continuation.fields is None:
         return continue_login(continuation.target)
     if isinstance(login, sessions.SecondStep):
@@ -163,9 +186,9 @@ def _bind(
             if binding.accepted_at is not None:
                 login = identities.log_in(session, provider, identity, user_agent=user_agent)
     if login is not None:
-        start_session(login)
+        _start_session(login)
     if binding.accepted_at is None:
         flash(format_error(DomainError("outside.awaits_office")), "info")
         return go(continuation.target if attempt.user_id else flask.url_for("accounts.login"))
-    flash(f"{provider.name} är kopplat till ditt konto.", "success")
+    flash(f"Kopplingen till {provider.name} är klar.", "success")
     return continue_login(continuation.target) if login else go(continuation.target)

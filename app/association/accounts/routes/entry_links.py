@@ -2,6 +2,7 @@
 
 from flask import Blueprint, Response, render_template, request
 
+from app.association.accounts import queries
 from app.association.accounts.forms import InvitationForm
 from app.association.accounts.routes import continue_login, go, start_session
 from app.association.accounts.services import entry_links
@@ -49,5 +50,6 @@ def enter(token: str) -> ViewResponse:
         "association/accounts/invitation.html",
         name=person.name,
         email=email,
+        alternatives=queries.name_password_alternatives(person.user),
         link={"kind": "entry_link", "token": token, "next": target},
     )

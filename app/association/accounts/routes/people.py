@@ -120,7 +120,9 @@ def invite(person_id: int) -> ViewResponse:
             return render_template("association/accounts/invited.html", person=found, link=link)
         told = f"Inbjudan till {found.name} skickas nu."
         return flash_and_redirect(told, "accounts.person", person_id=person_id)
-    return form.render("association/accounts/invite.html", person=found)
+    user = queries.person_entity(db.session(), person_id).user
+    alternatives = queries.name_password_alternatives(user)
+    return form.render("association/accounts/invite.html", person=found, alternatives=alternatives)
 
 
 @pages.route(f"{_PEOPLE}/bjud-in", methods=GET_POST)

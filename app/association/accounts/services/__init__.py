@@ -244,10 +244,18 @@ def usable_invitation(session: Session, token: str) -> Invitation:
     if found is None or found.user.closed_at is not None:
         raise DomainError("accounts.invitation_unknown")
     if found.consumed_at is not None:
-        raise DomainError("accounts.invitation_used")
+        raise _explain_used_invitation(found.user)
     if found.expires_at <= clock.now():
         raise DomainError("accounts.invitation_expired")
     return found
+
+
+def _explain_used_invitation(user: User) -> DomainError:
+    if not user.has_only_bindings:
+        return DomainError("accounts.invitation_used")
+    if names := [binding.provider_name for binding in user.bindings if binding.accepted_at]:
+        return DomainError("outside.invitation_used", providers=" eller med ".join(names))
+    return DomainError("outside.invitation_waits")
 
 
 def use_invitation(

@@ -2,7 +2,7 @@
 
 import json
 import secrets
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from datetime import timedelta
 
 from cryptography.fernet import Fernet
@@ -33,6 +33,7 @@ class Continuation:
     fields: list[tuple[str, str]] | None = None  # the form to post there
     reference_field: str = ""  # the name of that form's field for the attempt's reference
     link_token: str = field(default="", repr=False)
+    refusal: str = ""  # why the answer confirmed nothing, for that form to show
 
 
 def _get_fernet() -> Fernet:
@@ -83,6 +84,13 @@ def find(session: Session, reference: str) -> OutsideAttempt | None:
 
 def read_continuation(attempt: OutsideAttempt) -> Continuation:
     return Continuation(**json.loads(decrypt(attempt.continuation)))
+
+
+def keep_refusal(session: Session, attempt: OutsideAttempt, reason: str) -> None:
+    session.refresh(attempt, with_for_update=True)
+    if attempt.used_at is None:
+        continuation = replace(read_continuation(attempt), refusal=reason)
+        attempt.continuation = encrypt(json.dumps(asdict(continuation)))
 
 
 def refuse_expired(attempt: OutsideAttempt) -> None:

@@ -78,8 +78,12 @@ def use(session: Session, actor: Actor, reference: str, bound_to: str) -> None:
     if attempt is None or attempt.user_id != actor.user_id:
         raise DomainError("outside.not_confirmed")
     session.refresh(attempt, with_for_update=True)
+    if attempt.used_at is not None:
+        raise DomainError("outside.attempt_used")
     if not attempt.pending_evidence:
-        raise DomainError("outside.attempt_used" if attempt.used_at else "outside.not_confirmed")
+        if reason := attempts.read_continuation(attempt).refusal:
+            raise DomainError("outside.confirmation_refused", reason=reason)
+        raise DomainError("outside.not_confirmed")
     attempts.refuse_expired(attempt)
     if attempt.bound_to != bound_to:
         raise DomainError("outside.other_document")

@@ -26,7 +26,7 @@ def log_in(
 ) -> sessions.SignedInAs | sessions.SecondStep:
     binding = queries.find_binding(session, provider.issuer, identity.subject)
     if binding is None or binding.user.closed_at is not None:
-        raise DomainError("outside.unknown_identity", provider=provider.name)
+        raise DomainError("outside.unknown_eid" if provider.is_eid else "outside.unknown_account")
     if binding.accepted_at is None:
         raise DomainError("outside.awaits_office")
     let_in = sessions.open_for if identity.has_two_factors else sessions.admit

@@ -134,7 +134,8 @@ class Client:
         subjects: Sequence[str] = (),
     ) -> str:
         """Return where to send the browser. The last three are given for a signature."""
-        metadata = self._get_discovery().metadata
+        # A recent answer shows that the provider is up; if not, the browser's own error is shown.
+        metadata = self._get_discovery(_RETRY_AFTER).metadata
         parameters: dict[str, Any] = {
             "client_id": self.provider.client,
             "response_type": "code",

@@ -34,6 +34,8 @@ def load_clients(settings: Settings) -> dict[str, Client]:
         return {}
     try:
         sections = tomllib.loads(path.read_text("utf-8-sig"))
+    except UnicodeDecodeError:
+        raise _refuse(path, "filen har fel teckenkodning. Spara den som UTF-8.") from None
     except (OSError, ValueError) as error:
         raise _refuse(path, f"filen går inte att läsa som TOML ({error}). Rätta den.") from None
     if faults := list_faults(sections, production=settings.production):
@@ -101,8 +103,8 @@ def _check_answer(client: Client) -> CheckResult:
     try:
         client.discover()
     except oidc.UnavailableError as error:
-        sentence = f"{provider.name} går inte att använda. {error.cause}"
+        sentence = f"Tjänsten för {provider.name} går inte att använda. {error.cause}"
         advice = f"Kontrollera issuer under [{provider.id}] i KLUBBA_LOGIN, och fråga leverantören."
         return CheckResult(_PART, HealthState.WARNING, sentence, advice)
-    sentence = f"{provider.name} svarar. Returadress: {client.return_url}"
+    sentence = f"Tjänsten för {provider.name} svarar. Returadress: {client.return_url}"
     return CheckResult(_PART, HealthState.OK, sentence)

@@ -281,13 +281,16 @@ def confirm_strongly(
 
 
 def build_assurance(session: Session, user: User, how: str) -> str:
-    return domain.assurance(how, _help(session, user, domain.HELP_ACTIONS))
+    return domain.assurance(
+        how, _help(session, user, domain.HELP_ACTIONS), by_password=how != "eid"
+    )
 
 
 def with_help_noted(session: Session, actor: Actor, sentence: str) -> str:
     """Return a sentence of the log with what others have lately done to the actor's login."""
     user = queries.user(session, actor.user_id)
-    return domain.assurance(sentence, _help(session, user, domain.HELP_OR_INVITATION))
+    helped = _help(session, user, domain.HELP_OR_INVITATION)
+    return domain.assurance(sentence, helped, by_password=not user.has_only_bindings)
 
 
 def _help(session: Session, user: User, actions: tuple[str, ...]) -> list[tuple[str, date, str]]:

@@ -62,9 +62,44 @@ def test_an_invitation_binds_once_and_needs_no_password(
     assert (bo.user.password_hash, late.get(link).status_code) == (None, 410)
     assert queries.person(db_session, bo.id).login is LoginState.ACTIVE
     assert bo.id in can_log_in(db_session)
-    assert outbox()[-1].heading == "BankID är kopplat till ditt konto"
+    assert outbox()[-1].heading == "Kopplingen till BankID är klar"
     with pytest.raises(DomainError, match="login_used"):
         services.remove_person(db_session, actor=None, person_id=bo.id)
+
+
+def test_an_invitation_offers_providers_first_unless_there_is_a_password(
+    provider, client, new_client, db_session, office, bo, outbox
+):
+    names = "med BankID eller med Freja eller med Konto hos Älvby kommun"
+    office_page = f"/forbundet/personer/{bo.id}/bjud-in"
+    link, browser = invite(db_session, bo), new_client()
+    page = browser.get(link)
+    assert page.heading == "Välj hur du vill logga in"
+    assert page.text.index("Använd BankID") < page.text.index('name="password"')
+    assert names in outbox()[-1].body
+    assert names in client.get(office_page).words
+
+    browser.post(link, data=NEW_PASSWORD)
+
+    assert "lösenordet som du valde" in browser.get(link).words
+    assert new_client().get(invite(db_session, bo)).heading == "Välj ett lösenord"
+    assert "och välj ett lösenord. Sedan loggar du in med din e-postadress." in outbox()[-1].body
+    assert "väljer själv ett lösenord." in client.get(office_page).words
+
+
+def test_no_text_assumes_a_password(provider, client, new_client, db_session, office, bo):
+    link, browser = invite(db_session, bo), new_client()
+    provider.visit(browser, find_button(browser, link), sub="bo", name="Bosse Bergström")
+    assert "du får e-post när du kan logga in" in browser.get(link).words
+    assert "när kansliet har jämfört namnen" in client.get(f"/forbundet/personer/{bo.id}").words
+
+    identities.approve(db_session, actor=office, person_id=bo.id, binding_id=bo.user.bindings[0].id)
+    provider.visit(browser, EID, sub="bo")
+    invite(db_session, bo, office)
+
+    assert "Logga in med BankID, eller be kansliet" in browser.get(link).words
+    assert "Avsluta den och kontakta kansliet." in browser.get("/mitt-konto").words
+    assert "; en ny inbjudan skickades " in strong.build_assurance(db_session, bo.user, "eid")
 
 
 def test_the_link_in_a_request_to_sign_binds_and_then_gives_no_password(
@@ -213,7 +248,7 @@ def test_closing_or_resetting_ends_the_bindings(provider, new_client, db_session
     act(db_session, actor=office, person_id=asa.person_id)
     invite(db_session, asa.person)
 
-    assert "inte kopplat till något konto" in provider.visit(new_client(), EID).words
+    assert "e-legitimation är inte kopplad" in provider.visit(new_client(), EID).words
     assert bind(db_session, asa).accepted_at is not None
 
 

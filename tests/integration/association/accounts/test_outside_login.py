@@ -75,7 +75,7 @@ REFUSALS = [
     ("bad_token", {"token": {"alg": "RS512"}}),
     ("bad_token", {"token": {"key": "next", "kid": "first"}}),
     ("personal_number", {"sub": "SE:191212121212"}),
-    ("unknown_identity", {"sub": "namesake", "claims": {"email": "asa@alvbygden.example"}}),
+    ("unknown_eid", {"sub": "namesake", "claims": {"email": "asa@alvbygden.example"}}),
     ("bad_token", {"answers": {"/token": {"id_token": "nothing"}}}),
     ("cancelled", {"error": "access_denied"}),
     ("refused", {"error": "server_error"}),
@@ -103,7 +103,7 @@ def test_state_and_code_work_once_and_in_one_browser(provider, client, new_clien
     for browser in (stranger, new_client()):
         assert shows(browser.post(first), "unknown_attempt")
     assert shows(client.post(first.replace("/eid/", "/plain/")), "unknown_attempt")
-    assert shows(come_back(client, first), "unknown_identity")
+    assert shows(come_back(client, first), "unknown_eid")
     assert shows(come_back(client, first), "attempt_used")
 
     provider.set_scene()
@@ -114,8 +114,37 @@ def test_state_and_code_work_once_and_in_one_browser(provider, client, new_clien
 
     third = provider.authenticate(client.post(EID))
     come_back(client, third)
-    assert client.post(third).status_code == 410
+    assert client.post(third).location == "/oversikt"
+    assert stranger.post(third).status_code == 410
     assert len(list_logins(db_session)) == 1
+
+
+def test_back_after_a_login_goes_on_and_another_browsers_answer_is_explained(
+    provider, client, new_client
+):
+    provider.set_scene()
+    own, foreign = (provider.authenticate(browser.post(EID)) for browser in (client, new_client()))
+    come_back(client, own)
+
+    for path, is_explained in ((own, False), (foreign, True)):
+        assert client.get(path).location == "/oversikt"
+        page = client.get("/mitt-konto")
+        assert shows(page, "unknown_attempt") is is_explained
+        assert not shows(page, "attempt_used")
+
+
+def test_nobody_is_sent_to_a_provider_that_has_stopped(provider, client, clock):
+    provider.set_scene()
+    assert "Refresh" in client.post(EID).headers
+    provider.set_scene(down="/eid")
+    clock.move(minutes=1)
+
+    assert shows(client.post(EID), "unavailable")
+
+
+def test_no_sentence_begins_with_a_providers_name():
+    for sentence in outside.SENTENCES.values():
+        assert ". {provider" not in f". {sentence}"
 
 
 def test_an_attempt_expires_and_is_removed(provider, client, db_session, clock):
@@ -179,7 +208,7 @@ def test_entra_is_known_by_tenant_and_oid_only(provider, client, db_session, asa
     for code, scene in (
         ("bad_token", STAFF | {"token": {"iss": other_tenant}}),
         ("no_subject", {"sub": OID}),
-        ("unknown_identity", {"claims": {"oid": "another", "email": asa.email}}),
+        ("unknown_account", {"claims": {"oid": "another", "email": asa.email}}),
     ):
         assert shows(provider.visit(client, ENTRA, **scene), code, "Konto hos Älvby kommun")
     assert list_logins(db_session) == []

@@ -102,6 +102,15 @@ def test_each_fault_is_named(write, tmp_path):
 
 
 @pytest.mark.sqlite_only
+@pytest.mark.parametrize("encoding", ["cp1252", "utf-16"])
+def test_a_file_in_another_encoding_is_to_be_saved_as_utf8(tmp_path, encoding):
+    path = tmp_path / "login.toml"
+    path.write_text('[alvby]\nname = "konto hos Älvby kommun"\n', encoding)
+    with pytest.raises(SettingsError, match="Spara den som UTF-8"):
+        load_clients(settings_for("sqlite://", tmp_path, login_file=path))
+
+
+@pytest.mark.sqlite_only
 def test_each_application_has_its_own_providers_and_a_fault_stops_the_start(
     make_app, write, app, db_session
 ):

@@ -140,6 +140,15 @@ def test_a_faulty_answer_signs_nothing(provider, chair, db_session, world):
     assert list_signatures(db_session) == []
 
 
+@pytest.mark.both_databases
+def test_a_cancelled_signature_gives_its_reason_once_where_the_focus_is(provider, chair):
+    page = provider.visit(chair, PAGE, read_form(chair), error="access_denied")
+
+    (summary,) = (row for row in page.tree.iter("div") if "data-error-summary" in row.attrib)
+    assert "Legitimeringen med BankID avbröts." in "".join(summary.itertext())
+    assert (page.words.count("avbröts"), "Försök igen" in page.words) == (1, False)
+
+
 def test_minutes_that_are_locked_anew_meanwhile_are_not_signed(
     provider, chair, db_session, world, version, clock
 ):
