@@ -11,7 +11,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 DB_MODULE = "app/kernel/database/db.py"
-NOT_AREAS = {"kernel", "devtools", "command"}
+NOT_AREAS = {"kernel", "devtools", "command", "fleet"}
 SHARED_TEMPLATES = {"layouts", "components", "errors", "emails", "devtools"}
 MODULES = {
     "__init__", "wiring", "domain", "models", "queries", "policies", "services", "forms", "routes",
