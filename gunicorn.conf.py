@@ -44,12 +44,14 @@ def on_starting(_server: Any) -> None:
 
 def post_worker_init(worker: Any) -> None:
     """Let each web process watch the notice board and share its threads."""
-    from app.decisions.notice_board.routes import public  # noqa: PLC0415 -- as above
+    from app.command import first_views  # noqa: PLC0415 -- as above
+    from app.decisions.notice_board.routes import public  # noqa: PLC0415
     from app.kernel.http.admission import Admission  # noqa: PLC0415
 
     if _is_fleet:
         worker.wsgi.start_watching(worker.sockets[0].sock)
     else:
+        first_views.touch_process(worker.wsgi)
         public.begin(worker.wsgi, worker.sockets[0].sock)
         worker.wsgi = Admission(worker.wsgi)
 

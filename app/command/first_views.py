@@ -5,6 +5,7 @@ That compiles their SQL statements for every web process, which is most of a fir
 
 import logging
 import os
+from contextlib import suppress
 
 from flask import Flask, g, request
 from sqlalchemy.exc import SQLAlchemyError
@@ -37,6 +38,13 @@ def render_pages(app: Flask) -> list[str]:
     finally:
         app.extensions["engine"].dispose()  # a connection must not be shared by processes
     return rendered
+
+
+def touch_process(app: Flask) -> None:
+    """Let a forked web process open its connection, and copy the memory that a page writes to."""
+    with suppress(Exception):  # ``render_pages`` has logged it
+        if _PAGES[0] in _list_paths(app):
+            _render(app, _PAGES[0])
 
 
 def _list_paths(app: Flask) -> list[str]:

@@ -3,6 +3,7 @@
 The unit is the processor time of the list of meetings in the same association.
 """
 
+import statistics
 import time
 from collections import Counter, deque
 from collections.abc import Iterator
@@ -26,7 +27,7 @@ from app.site.search import services as search
 UNIT_PATH = "/sammantraden"
 OVERVIEW_BUDGET, SLOWEST_BUDGET = 5, 8  # units
 YEARS = 20
-_LISTED = 10
+_LISTED, _REMEASURED, _TURNS = 10, 40, 7
 _SKIPPED = {"static"}
 
 
@@ -125,26 +126,41 @@ def list_growing(young: list[PageCost], old: list[PageCost]) -> dict[str, tuple[
     return {name: (before[name], n) for name, n in after.items() if n > before.get(name, n)}
 
 
+def _measure_units(app: Flask, client: FlaskClient, path: str) -> float:
+    """Alternate the page with the unit, since a machine's speed drifts during a crawl."""
+    return statistics.median(
+        measure_page(app, client, path, 1)[0].ms / measure_page(app, client, UNIT_PATH, 2)[0].ms
+        for _ in range(_TURNS)
+    )
+
+
+def _rank(app: Flask, client: FlaskClient, costs: list[PageCost]) -> dict[PageCost, float]:
+    """Return the slowest page of the slowest kinds, and Översikt, with their units."""
+    pages = sorted((c for c in costs if c.is_page and c.status == 200), key=lambda c: c.ms)
+    kinds = sorted({cost.endpoint: cost for cost in pages}.values(), key=lambda c: -c.ms)
+    chosen = [*kinds[:_REMEASURED], *(cost for cost in pages if cost.path == "/oversikt")]
+    units = {cost: _measure_units(app, client, cost.path) for cost in chosen}
+    return dict(sorted(units.items(), key=lambda pair: -pair[1]))
+
+
 def measure(folder: Path) -> list[str]:
     """Return the lines of the report."""
-    costs = []
+    runs = []
     for count in (1, YEARS):
         app = create_association(folder / f"crawl-{count}", count)
         app.config["PROPAGATE_EXCEPTIONS"] = False
         client = bench.signed_in(app)
-        costs.append(list(crawl(app, client)))
-    young, old = costs
-    unit = measure_page(app, client, UNIT_PATH, 30)[0].ms
-    pages = sorted((c for c in old if c.is_page and c.status == 200), key=lambda c: c.ms)
-    slowest = {cost.endpoint: cost for cost in pages}
-    ranked = sorted(slowest.values(), key=lambda cost: -cost.ms)
-    listed = dict.fromkeys([*ranked[:_LISTED], *(c for c in pages if c.path == "/oversikt")])
-    earlier = {cost.endpoint: cost.ms for cost in sorted(young, key=lambda c: c.ms)}
+        runs.append((app, client, list(crawl(app, client))))
+    (young_app, young_client, young), (_, _, old) = runs
+    units = _rank(app, client, old)
+    listed = [cost for n, cost in enumerate(units) if n < _LISTED or cost.path == "/oversikt"]
+    earlier = {cost.endpoint: cost.path for cost in sorted(young, key=lambda c: c.ms)}
     growing = ", ".join(f"`{n}` ({a} to {b})" for n, (a, b) in list_growing(young, old).items())
     failing = sorted({f"`{cost.endpoint}`" for cost in old if cost.status >= 500})
-    over = sum(cost.ms > SLOWEST_BUDGET * unit for cost in ranked)
+    over = sum(value > SLOWEST_BUDGET for value in units.values())
+    kinds = {cost.endpoint for cost in old if cost.is_page and cost.status == 200}
     lines = [
-        f"{len(slowest)} kinds of pages; the unit was {unit:.1f} ms.",
+        f"{len(kinds)} kinds of pages.",
         f"{over} take more than {SLOWEST_BUDGET} units. Översikt may take {OVERVIEW_BUDGET}.",
         f"Statements grow with the data in: {growing or 'none'}.",
         f"Errors: {', '.join(failing) or 'none'}.",
@@ -153,6 +169,7 @@ def measure(folder: Path) -> list[str]:
         "|---|---:|---:|---:|",
     ]
     for cost in listed:
-        before, after = earlier.get(cost.endpoint, 0) / unit, cost.ms / unit
-        lines.append(f"| `{cost.path}` | {before:.1f} | {after:.1f} | {cost.statements} |")
+        path = earlier.get(cost.endpoint)
+        before = f"{_measure_units(young_app, young_client, path):.1f}" if path else "–"
+        lines.append(f"| `{cost.path}` | {before} | {units[cost]:.1f} | {cost.statements} |")
     return lines
