@@ -75,6 +75,7 @@ def _create_template(folder: Path, secret: str) -> tuple[list[str], str]:
     with app.app_context():
         with db.new_transaction() as session:
             loading.load(session)
+            session.execute(text("DELETE FROM totp"))  # no copy has the secret that opens them
         mark = None
         while mark != (mark := read_change_mark()):  # until the worker has nothing left to do
             worker.run_round(settings, create_mailer(settings))
@@ -163,6 +164,7 @@ def measure(folder: Path, count: int) -> bool:
             for _ in range(SAMPLES)
         ]
         alone, together = (statistics.quantiles(ms, n=20)[-1] for ms in zip(*pairs, strict=True))
+        time.sleep(75)  # the last reads wrote to the logins, which the worker follows up
         before = _processor_seconds(background.pid)
         time.sleep(LONGEST_REST)
         idle = 100 * (_processor_seconds(background.pid) - before) / LONGEST_REST

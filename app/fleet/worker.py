@@ -28,6 +28,7 @@ from app.kernel.text import lemmas
 
 LONGEST_REST = 600  # seconds between two looks for work, when nothing changes
 _SHORTEST_REST = 60  # the shortest delay before a job or an e-mail is tried again
+_BACKOFF = 5  # each rest is so many times as long as the quiet before it
 _HEARTBEAT_INTERVAL = 180  # a worker counts as stopped after 300
 _CHECK_INTERVAL = 30 * 60  # a stored health report counts for an hour
 _PERIODIC_PAUSES = 6  # pauses between two rounds of the periodic tasks, however much changes
@@ -57,7 +58,7 @@ class _Task:
         elif changed_at > self.started_at:
             gap = self.shortest_gap
         else:
-            gap = min(max(self.started_at - changed_at, _SHORTEST_REST), LONGEST_REST)
+            gap = min(max(_BACKOFF * (self.started_at - changed_at), _SHORTEST_REST), LONGEST_REST)
         return now - self.started_at >= gap
 
 

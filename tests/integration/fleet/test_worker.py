@@ -113,4 +113,4 @@ def test_work_is_looked_for_after_a_change_and_then_ever_more_seldom():
             starts.append(now)
             task.started_at = now
 
-    assert starts == [1, 61, 122, 244, 488, 976, 1576, 2176, 2501, 2561, 2622, 2744, 2988]
+    assert starts == [1, 61, 366, 966, 1566, 2166, 2501, 2561, 2866]
