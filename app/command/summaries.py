@@ -23,7 +23,7 @@ SUMMARIES = {
     "ledger": "Show a year's budget, grants, payments, books and forecast for each activity.",
     "meeting": "Whole meetings as files (docs/meeting.schema.json).",
     "restore": (
-        "Put the backup SOURCE back, into an empty database and an empty directory of files."
+        "Put the backup SOURCE back, into an empty database and an empty directory or bucket."
     ),
     "sealing": "The seal of the association.",
     "search": "The index of the search.",
