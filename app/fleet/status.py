@@ -10,7 +10,7 @@ from sqlalchemy import func, select, text
 from sqlalchemy.orm import Session
 
 from app.config import SettingsError
-from app.documents.files.models import FileVersion
+from app.documents.files.queries import sum_stored_bytes
 from app.factory import create_app
 from app.fleet.register import Tenant
 from app.kernel.core import clock
@@ -85,8 +85,7 @@ def _read_database(status: Status) -> Status:
 
 
 def _measure_size(session: Session) -> int:
-    files = select(FileVersion.sha256, FileVersion.size).distinct().subquery()
-    size = int(session.scalar(select(func.sum(files.c.size))) or 0)
+    size = sum_stored_bytes(session)
     if file := db.sqlite_path(db.engine()):
         return size + file.stat().st_size
     return size + int(session.scalar(text("SELECT pg_database_size(current_database())")))

@@ -10,7 +10,7 @@ from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
 from flask import Flask, Response
 
-from app.decisions.notice_board.routes import public as notice_board
+from app.decisions.notice_board.wiring import watch_boards
 from app.fleet import loading
 from app.fleet.register import ClosedError, Register, Tenant
 from app.kernel.http import admission, logs, warm_up
@@ -61,10 +61,8 @@ class Dispatcher:
         return refusal(environ, start_response)
 
     def start_watching(self, listening: socket.socket) -> None:
-        """Start a web process's background threads; the boards take turns through the interval."""
-        interval = notice_board.EVERY.total_seconds()
-        for index, site in enumerate(self._sites.values()):
-            notice_board.begin(site.app, listening, delay=interval * index / len(self._sites))
+        """Start a web process's background threads."""
+        watch_boards(list(self.apps.values()), listening)
         threading.Thread(target=self._close_idle_forever, name="idle", daemon=True).start()
 
     def _close_idle_forever(self) -> None:

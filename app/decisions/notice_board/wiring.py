@@ -1,5 +1,8 @@
 """Registers the notice board package with the application."""
 
+import socket
+from collections.abc import Sequence
+
 from flask import Flask
 
 from app.association.organisation.services import board_used
@@ -41,3 +44,9 @@ def init_app(app: Flask) -> None:
         permission=PUBLIC,
         covers=("notices.",),
     )
+
+
+def watch_boards(apps: Sequence[Flask], listening: socket.socket) -> None:
+    """Watch the boards of a fleet from this web process, spread through the interval."""
+    for index, app in enumerate(apps):
+        public.begin(app, listening, delay=public.EVERY.total_seconds() * index / len(apps))

@@ -91,3 +91,9 @@ def list_checksums(session: Session) -> list[ChecksumRow]:
         )
     )
     return [ChecksumRow(**row._asdict(), logged=logged_hashes.get(row.id)) for row in rows]
+
+
+def sum_stored_bytes(session: Session) -> int:
+    """Count equal files once, as the storage keeps them."""
+    files = select(FileVersion.sha256, FileVersion.size).distinct().subquery()
+    return int(session.scalar(select(func.sum(files.c.size))) or 0)
