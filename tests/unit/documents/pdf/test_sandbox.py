@@ -1,5 +1,6 @@
 """In a fleet, the programs that open strangers' files see nothing of any association."""
 
+import shutil
 import socket
 import subprocess
 
@@ -50,7 +51,7 @@ def test_libreoffice_and_tesseract_work_in_it():
 @pytest.mark.libreoffice
 @pytest.mark.tesseract
 def test_without_bubblewrap_neither_runs(tmp_path, monkeypatch):
-    for program in (libreoffice.find_executable(), "/usr/bin/tesseract"):
+    for program in (libreoffice.find_executable(), shutil.which("tesseract")):
         (tmp_path / program.rpartition("/")[2]).symlink_to(program)
     monkeypatch.setenv("PATH", str(tmp_path))
 
