@@ -46,7 +46,7 @@ lint: dev
 	$(BIN)/python -m app.devtools.docs --check
 	@$(BIN)/python -m tests.architecture.shape
 
-bench: dev  ## Measure pages and documents against their floors (docs/benchmarks.md)
+bench: dev  ## Measure pages and documents against their floors (docs/development/benchmarks.md)
 	$(BIN)/klubba bench
 	$(BIN)/python -m tests.crowd
 	$(BIN)/python -m tests.fleet_load
@@ -61,7 +61,7 @@ mutants: dev  ## Measure what the unit tests of the domains miss: make mutants m
 	$(BIN)/mutmut run $(foreach name,$(m),"app.$(if $(wildcard app/$(name)/),$(name).*,*.$(name)).domain*")
 	@$(BIN)/mutmut results | grep -v "not checked" || echo "The unit tests notice every change."
 
-docs: dev  ## Write docs/rules.md, docs/permissions.csv and docs/state/ anew
+docs: dev  ## Write docs/reference/rules.md, docs/reference/permissions.csv and docs/reference/state/ anew
 	$(BIN)/python -m app.devtools.docs
 
 migration: dev  ## Write the next migration from the models: make migration m="add case number"

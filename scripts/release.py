@@ -112,7 +112,7 @@ def store(stored: Path, work: Path) -> None:
     (stored / f"meeting-{day}.json").write_bytes(_run(home, "", "meeting", "export", day))
     (stored / "application.json").write_bytes(_run(home, "", "application", "export", name))
     for schema in ("meeting.schema.json", "application.schema.json"):
-        (stored / schema).write_bytes((ROOT / "docs" / schema).read_bytes())
+        (stored / schema).write_bytes((ROOT / "docs/reference" / schema).read_bytes())
 
 
 def _back_up(stored: Path, home: Path, address: str) -> None:

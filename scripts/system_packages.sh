@@ -28,7 +28,7 @@ need pdftoppm poppler-utils "the tests that look at a document's pages are skipp
 need pdfsig poppler-utils "the tests that check a seal with another program fail"
 need initdb postgresql "the integration tests on PostgreSQL are skipped"
 need bwrap bubblewrap "the tests of the fleet's sandbox are skipped"
-need nginx nginx-light "the tests of the proxy in docs/nginx.conf are skipped"
+need nginx nginx-light "the tests of the proxy in docs/operations/install/nginx.conf are skipped"
 need npm npm "the tests of OpenID Connect are skipped"
 if ! tesseract --list-langs 2>/dev/null | grep -qx swe; then
     packages="$packages tesseract-ocr tesseract-ocr-swe"

@@ -5,7 +5,7 @@ Each text is the first sentence of the command's own help. A test keeps the two 
 
 SUMMARIES = {
     "accounts": "Inloggningar.",
-    "application": "Whole applications (docs/application.schema.json).",
+    "application": "Whole applications (docs/reference/application.schema.json).",
     "approvers": "Attestanter.",
     "archive": "Archive packages of attested documents.",
     "audit": "The log's chain of seals, and everything that can be verified.",
@@ -21,7 +21,7 @@ SUMMARIES = {
     "documents": "The Word documents and their templates.",
     "import": "Move in an office's own lists and papers; all or nothing.",
     "ledger": "Show a year's budget, grants, payments, books and forecast for each activity.",
-    "meeting": "Whole meetings as files (docs/meeting.schema.json).",
+    "meeting": "Whole meetings as files (docs/reference/meeting.schema.json).",
     "restore": (
         "Put the backup SOURCE back, into an empty database and an empty directory or bucket."
     ),

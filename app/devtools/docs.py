@@ -29,7 +29,7 @@ Written from the table in `{module}` with `make docs`.
 ```mermaid
 {diagram}```
 """
-_GUIDE = Path("docs/mallar.md")  # its tables of fields, after what is written by hand
+_GUIDE = Path("docs/reference/mallar.md")  # its tables of fields, after what is written by hand
 _START = "\n## Fält i "
 _WORDS = {
     Empty.GAP: "ska vara ifyllt",
@@ -78,17 +78,17 @@ def machines() -> Iterator[tuple[str, StateMachine[Any, Any, Any]]]:
 def written(app: Flask) -> dict[Path, str]:
     """Return the content of every generated document, by its path in the repository."""
     found = {
-        Path("docs/rules.md"): rules.render_markdown(),
-        Path("docs/permissions.csv"): as_csv(app),
+        Path("docs/reference/rules.md"): rules.render_markdown(),
+        Path("docs/reference/permissions.csv"): as_csv(app),
         _GUIDE: _guide((ROOT / _GUIDE).read_text()),
         **{
-            Path(f"docs/{form.key}.schema.json"): f"{text}\n"
+            Path(f"docs/reference/{form.key}.schema.json"): f"{text}\n"
             for form in (APPLICATION, MEETING)
             if (text := json.dumps(exchange.build_schema(form), ensure_ascii=False, indent=2))
         },
     }
     for module, machine in machines():
-        path = Path(f"docs/state/{machine.name}.md")
+        path = Path(f"docs/reference/state/{machine.name}.md")
         found[path] = _STATE.format(name=machine.name, module=module, diagram=machine.to_mermaid())
     return found
 
@@ -96,7 +96,7 @@ def written(app: Flask) -> dict[Path, str]:
 def differences(app: Flask, root: Path = ROOT) -> list[str]:
     """List the committed documents that are not what the code says now."""
     wanted = written(app)
-    kept = {path.relative_to(root) for path in (root / "docs/state").glob("*.md")}
+    kept = {path.relative_to(root) for path in (root / "docs/reference/state").glob("*.md")}
     stale = [f"{path} is no longer written" for path in sorted(kept - wanted.keys())]
     for path, text in wanted.items():
         if not (root / path).exists() or (root / path).read_text() != text:

@@ -1,4 +1,4 @@
-"""What a release offers to those outside: what may never stop answering (docs/compatibility.md).
+"""The public interface of a release, which must keep working (docs/development/releasing.md).
 
 ``python -m app.devtools.offered NUMBER`` writes it beside what that release stored; the tests hold
 every later version against it.

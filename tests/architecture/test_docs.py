@@ -56,19 +56,21 @@ def test_a_stale_or_superfluous_document_is_found(shared_app, tmp_path):
         (tmp_path / path).write_text(text)
     assert docs.differences(shared_app, tmp_path) == []
 
-    (tmp_path / "docs/rules.md").write_text("| K7 | senast fredag |")
-    (tmp_path / "docs/permissions.csv").unlink()
-    (tmp_path / "docs/state/old.md").write_text("")
+    (tmp_path / "docs/reference/rules.md").write_text("| K7 | senast fredag |")
+    (tmp_path / "docs/reference/permissions.csv").unlink()
+    (tmp_path / "docs/reference/state/old.md").write_text("")
 
     assert docs.differences(shared_app, tmp_path) == [
-        "docs/state/old.md is no longer written",
-        "docs/rules.md is not what the code says",
-        "docs/permissions.csv is not what the code says",
+        "docs/reference/state/old.md is no longer written",
+        "docs/reference/rules.md is not what the code says",
+        "docs/reference/permissions.csv is not what the code says",
     ]
 
 
 def test_every_variable_is_told_of_in_the_manual():
-    told = set(re.findall(r"\w+", (shape.ROOT / "docs" / "settings.md").read_text("utf-8")))
+    told = set(
+        re.findall(r"\w+", (shape.ROOT / "docs/operations/configuration.md").read_text("utf-8"))
+    )
 
     assert [name for name in offered.variables() if name not in told] == []
 
@@ -125,7 +127,9 @@ def test_every_id_stands_once_in_the_table():
 def test_the_glossary_names_classes_that_exist():
     text = "\n".join(texts(shape.ROOT / "app"))
     defined = set(re.findall(r"^class (\w+)", text, re.MULTILINE))
-    named = set(re.findall(r"`([A-Z]\w+)`", (shape.ROOT / "docs/glossary.md").read_text()))
+    named = set(
+        re.findall(r"`([A-Z]\w+)`", (shape.ROOT / "docs/development/glossary.md").read_text())
+    )
 
     assert len(named) > 40
     assert named <= defined

@@ -118,7 +118,7 @@ def test_the_rollback_of_the_guide_gives_back_the_original(
         store(session, 1)
     installation.extensions["engine"].dispose()
     rename_and_crash(database, "Efter uppgraderingen")
-    guide = (ROOT / "docs" / "production.md").read_text("utf-8")
+    guide = (ROOT / "docs/operations/upgrade.md").read_text("utf-8")
     steps = re.findall(r"### SQLite, from the copy.*?```sh\n(.*?)```", guide, re.DOTALL)[0]
 
     def roll_back(copy: str) -> int:
@@ -203,7 +203,7 @@ def test_no_copy_is_taken_of_a_new_database(installation: Flask, database: Path)
 
 
 def test_the_guides_copy_from_a_checkout_never_overwrites_a_database(tmp_path: Path):
-    guide = (ROOT / "docs" / "production.md").read_text("utf-8")
+    guide = (ROOT / "docs/operations/upgrade.md").read_text("utf-8")
     steps = re.findall(r"### Moving to an installed.*?```sh\n(.*?)```", guide, re.DOTALL)[0]
     old, home = tmp_path / "CHECKOUT/var/klubba.sqlite3", tmp_path / "home"
     old.parent.mkdir(parents=True)

@@ -26,7 +26,7 @@ def list_packages(path):
 def test_the_image_installs_the_documented_packages():
     documented = list_packages("docs/operations/fleet.md")
 
-    assert documented == list_packages("docs/production.md") | {"bubblewrap"}
+    assert documented == list_packages("docs/operations/install.md") | {"bubblewrap"}
     assert list_packages("Containerfile") == documented - ON_THE_HOST | IN_FULL_DEBIAN
 
 

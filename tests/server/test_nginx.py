@@ -57,7 +57,7 @@ def front(app, db_session, tmp_path):
         address = f"https://{NAME}:{secure}"
         production = {"KLUBBA_ENV": "production", "KLUBBA_URL": address, "KLUBBA_PROXIES": "1"}
         server = stack.enter_context(gunicorn.running(settings, **production))
-        text = (ROOT / "docs" / "nginx.conf").read_text("utf-8")
+        text = (ROOT / "docs/operations/install/nginx.conf").read_text("utf-8")
         for before, after in (
             ("listen 80;", f"listen 127.0.0.1:{plain};"),
             ("listen 443 ssl;", f"listen 127.0.0.1:{secure} ssl;"),

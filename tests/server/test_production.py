@@ -18,7 +18,7 @@ from app.documents.pdf import libreoffice
 from tests.server.test_command import free_port
 from tests.support import database, processes
 
-FILES = ROOT / "docs" / "production"
+FILES = ROOT / "docs/operations/install"
 PROGRAM = f"{sys.executable} -P -m app.command"
 
 
@@ -112,7 +112,7 @@ def wait_for(address: str, running: list[processes.Process]) -> None:
 
 
 def test_the_page_installs_what_check_looks_for():
-    page = (ROOT / "docs" / "production.md").read_text("utf-8")
+    page = (ROOT / "docs/operations/install.md").read_text("utf-8")
     installed = re.search(r"apt install ((?:.+\\\n)*.+)", page)[1].split()
 
     assert {package for package, _ in libreoffice._METRIC_COMPATIBLE.values()} <= set(installed)

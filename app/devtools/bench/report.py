@@ -23,7 +23,7 @@ from app.devtools.bench import (
     start,
 )
 
-LOG = ROOT / "docs" / "benchmarks.md"
+LOG = ROOT / "docs/development/benchmarks.md"
 MEASURED = "## Pages and documents"
 
 
@@ -46,7 +46,7 @@ def main() -> None:
 
 
 def note(rows: Sequence[BenchRow], every_page: Sequence[str] = ()) -> None:
-    """Print the table, and put it in the place of the last one in docs/benchmarks.md."""
+    """Print the table, and replace the previous one in docs/development/benchmarks.md."""
     head = [
         MEASURED,
         "",

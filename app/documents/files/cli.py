@@ -19,8 +19,8 @@ _MEETING_SLUG = re.compile(r"(\d{4}-\d\d-\d\d)-[a-z0-9-]+")
 
 _AFTER_IMPORT = (
     "Mallar från version 0.1.0 kan ha inaktuell text, som Klubba inte kan upptäcka. Gå igenom "
-    "avsnittet ”Mallar från en tidigare version” i docs/mallar.md. Ta bort en importerad fil om du "
-    "vill använda standardmallen."
+    "avsnittet ”Mallar från en tidigare version” i docs/reference/mallar.md. "
+    "Ta bort en importerad fil om du vill använda standardmallen."
 )
 
 

@@ -1,8 +1,8 @@
 """Word template engine: pure functions of bytes and data, with no business rules.
 
-A template is an ordinary Word file with fields in braces (see docs/mallar.md). It is compiled once
-and cached by content (``preprocessor`` annotates the XML, ``compiler`` splits it into literals and
-steps). After that, rendering costs little more than writing the file.
+A template is an ordinary Word file with fields in braces (see docs/reference/mallar.md). It is
+compiled once and cached by content (``preprocessor`` annotates the XML, ``compiler`` splits it into
+literals and steps). After that, rendering costs little more than writing the file.
 
     rendered = render(template, context, properties=properties, vocabulary=PROTOKOLL.vocabulary)
     faults = validate_template(template, PROTOKOLL.vocabulary, required=PROTOKOLL.required)

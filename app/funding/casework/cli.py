@@ -11,7 +11,9 @@ from app.kernel import cli
 from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import db
 
-commands = AppGroup("application", help="Whole applications (docs/application.schema.json).")
+commands = AppGroup(
+    "application", help="Whole applications (docs/reference/application.schema.json)."
+)
 
 
 @commands.command("export")

@@ -18,7 +18,7 @@ class DomainError(Exception):
 
 
 class LimitReached(DomainError):  # noqa: N818 -- an expected outcome, like NotFound
-    """Something has been done too often. Becomes a 429; docs/limits.md lists the limits."""
+    """A rate limit was reached. Becomes a 429; docs/reference/limits.md lists the limits."""
 
 
 class NotFound(Exception):  # noqa: N818 -- an expected outcome, not a failure

@@ -1,4 +1,4 @@
-"""Limits on what a stranger or a self-made login can cause; docs/limits.md lists them."""
+"""Limits on what a stranger or a self-made login can cause; docs/reference/limits.md lists them."""
 
 import ipaddress
 from collections.abc import Sequence

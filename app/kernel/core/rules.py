@@ -1,4 +1,4 @@
-"""The legal and customary rules that Klubba enforces; the source of docs/rules.md. Pure.
+"""The legal and customary rules that Klubba enforces; the source of docs/reference/rules.md. Pure.
 
 Each id is cited, after the word rule, in the code that enforces it and in the test that guards it.
 None of this is legal advice. Whatever the charter or the rules of procedure may decide is a
@@ -682,7 +682,7 @@ def known_ids() -> frozenset[str]:
 
 
 def render_markdown() -> str:
-    """Render the contents of docs/rules.md."""
+    """Render the contents of docs/reference/rules.md."""
     lines = [
         "# Regler som Klubba håller reda på",
         "",

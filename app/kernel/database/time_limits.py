@@ -1,4 +1,4 @@
-"""How long the database may be waited for (docs/operations.md).
+"""How long the database may be waited for (docs/operations/monitoring.md).
 
 PostgreSQL waits for ever unless told otherwise. The limits are settings of a connection, and are
 sent only when it is lent to another kind of work than last time, so pages pay no statement.

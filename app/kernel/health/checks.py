@@ -53,7 +53,8 @@ def check_database() -> Iterator[CheckResult]:
     # No warning: the fault is very rare, and a distribution may have fixed it in an older version.
     if dialect.name == "sqlite" and (dialect.server_version_info or ()) < _SQLITE_WAL_RESET_FIXED:
         message += (
-            " Före version 3.51.3 kan ett mycket ovanligt fel skada databasen (docs/production.md)."
+            " Före version 3.51.3 kan ett mycket ovanligt fel skada databasen "
+            "(docs/operations/install.md)."
         )
     yield CheckResult(DATABASE, HealthState.OK, message)
 

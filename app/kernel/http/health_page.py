@@ -1,4 +1,4 @@
-"""``/halsa``, for load balancers and monitors (docs/operations.md)."""
+"""``/halsa``, for load balancers and monitors (docs/operations/monitoring.md)."""
 
 import logging
 

@@ -130,7 +130,7 @@ def explain_oauth_demand(host: str) -> str:
     """Say that no password will be accepted, whether it is right or not."""
     return (
         f"{host} tar inte längre emot lösenord. Använd OAuth i stället (SMTP_OAUTH_CLIENT_ID, "
-        "se docs/mail.md)."
+        "se docs/operations/email.md)."
     )
 
 

@@ -425,7 +425,7 @@ def _digest(path: Path, *, flush: bool = False) -> str:
 
 CHECK_NAME = "Säkerhetskopia"
 MAX_AGE = timedelta(days=2)
-_ADVICE = "Låt datorn ta en varje natt, till en annan disk (docs/backup.md)."
+_ADVICE = "Låt datorn ta en varje natt, till en annan disk (docs/operations/backup.md)."
 
 
 def read_last_backup() -> Any:

@@ -1,4 +1,4 @@
-"""The installation's figures in Prometheus's text format (docs/operations.md)."""
+"""The installation's figures in Prometheus's text format (docs/operations/monitoring.md)."""
 
 import json
 from collections.abc import Iterator

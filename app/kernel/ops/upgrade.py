@@ -27,7 +27,7 @@ from app.kernel.ops import backup_database, schema
 _POSTGRESQL_ADVICE = (
     "PostgreSQL-databaser kopieras inte automatiskt. För att kunna återgå till den tidigare "
     f"versionen krävs en säkerhetskopia som togs med den versionen ({COMMAND} backup). "
-    "Se docs/production.md."
+    "Se docs/operations/upgrade.md."
 )
 
 log = logging.getLogger(__name__)

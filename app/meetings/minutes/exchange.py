@@ -1,6 +1,6 @@
 """A whole meeting as one JSON file, out of one association's register and into another's.
 
-The file is described by ``docs/meeting.schema.json``, which is written from the table here. Rows
+``docs/reference/meeting.schema.json`` describes the file and is generated from the table here. Rows
 are moved as they are: a frozen, attested meeting stays frozen and attested, with the same bytes and
 signatures. Exporting what was imported gives the same file again, byte for byte.
 """

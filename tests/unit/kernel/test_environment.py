@@ -66,7 +66,7 @@ def test_a_secret_that_can_be_guessed_is_found(secret):
 
 
 def test_the_secret_of_the_manuals_example_counts_as_none():
-    example = (ROOT / "docs" / "production" / "klubba.env").read_text("utf-8")
+    example = (ROOT / "docs/operations/install/klubba.env").read_text("utf-8")
     secret = re.search("SECRET_KEY='(.+)'", example)[1]
 
     assert environment.is_guessable(secret)

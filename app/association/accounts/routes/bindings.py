@@ -18,7 +18,7 @@ from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 
-# The proxy keeps no log of addresses under /svara/ (docs/nginx.conf).
+# The proxy does not log /svara/ (docs/operations/security.md).
 _BY_LINK = "/svara/koppla/<any(invitation, entry_link):kind>/<token>"
 _OWN = "/mitt-konto/kopplingar"
 

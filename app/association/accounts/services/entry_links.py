@@ -18,7 +18,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import absolute_url
 
-PATH = "/svara/konto"  # the proxy keeps no log of addresses under /svara/ (docs/nginx.conf)
+PATH = "/svara/konto"  # the proxy does not log /svara/ (docs/operations/security.md)
 _TOKEN_BYTES = 32  # the length that the outbox recognises and encrypts
 
 _FIRST_TIME = (

@@ -1,4 +1,4 @@
-"""The one formula for Prognos. ``docs/ledger.md`` states it in words."""
+"""The one formula for Prognos. ``docs/reference/ledger.md`` states it in words."""
 
 from collections.abc import Callable, Iterator, Sequence
 

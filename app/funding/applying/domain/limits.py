@@ -1,4 +1,4 @@
-"""What one applicant may send in a day; docs/limits.md lists these."""
+"""What one applicant may send in a day; docs/reference/limits.md lists these."""
 
 from app.kernel.core.limits import DAY, Limit
 

@@ -24,7 +24,7 @@ from app.kernel.database import db
 from app.kernel.mail import outbox
 from app.kernel.text.swedish import format_day
 
-PATH = "/svara/medverka"  # the proxy keeps no log of addresses under /svara/ (docs/nginx.conf)
+PATH = "/svara/medverka"  # the proxy does not log /svara/ (docs/operations/security.md)
 _TOKEN_BYTES = 32  # the length that the outbox recognises and encrypts
 
 # Goes to any address, so it holds nothing that an applicant has typed.

@@ -29,7 +29,7 @@ from app.kernel.core.settings import absolute_url
 if TYPE_CHECKING:
     from app.association.organisation.queries import SeatRow
 
-PATH = "/svara/yttrande"  # the proxy keeps no log of addresses under /svara/ (docs/nginx.conf)
+PATH = "/svara/yttrande"  # the proxy does not log /svara/ (docs/operations/security.md)
 _TOKEN_BYTES = 32  # the length that the outbox recognises and encrypts
 
 

@@ -1,6 +1,6 @@
 """The national indicators, their questions, scales and groups: what a new survey starts from. Pure.
 
-Indicators and questions are those of ``SOURCE``; docs/surveys.md says where they were read.
+Indicators and questions are those of ``SOURCE``; docs/reference/surveys.md has the citation.
 """
 
 from dataclasses import dataclass

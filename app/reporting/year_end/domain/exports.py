@@ -1,6 +1,6 @@
 """What the national tools ask for, what Klubba answers, and what is carried over. Pure.
 
-Neither tool's own form or manual has been at hand: docs/exports.md says what rests on what.
+Not tested against either tool; docs/reference/reporting.md lists the sources.
 """
 
 import math

@@ -41,7 +41,7 @@ from tests.factories.applications import VAGEN_VIDARE, create_application
 from tests.factories.people import create_person, create_world
 from tests.integration.meetings.minutes.exchange_help import changed, emptied
 
-SCHEMA = ROOT / "docs" / "application.schema.json"
+SCHEMA = ROOT / "docs/reference/application.schema.json"
 
 
 @pytest.fixture

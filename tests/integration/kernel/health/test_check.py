@@ -173,4 +173,4 @@ def test_an_sqlite_with_the_wal_reset_bug_is_mentioned(
     (result,) = checks.check_database()
 
     assert result.state is HealthState.OK
-    assert ("docs/production.md" in result.sentence) is is_affected
+    assert ("docs/operations/install.md" in result.sentence) is is_affected

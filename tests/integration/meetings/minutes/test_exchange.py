@@ -24,7 +24,7 @@ from tests.integration.meetings.minutes.exchange_help import changed, emptied
 from tests.unit.documents.files.files import PDF
 
 HELD = cycle.HELD
-SCHEMA = ROOT / "docs" / "meeting.schema.json"
+SCHEMA = ROOT / "docs/reference/meeting.schema.json"
 
 
 def round_trip(app, session, database, day: date = HELD) -> tuple[bytes, bytes]:
