@@ -40,7 +40,7 @@ _HAS_TURNED = "() => !window.turning && !document.querySelector('[data-rows-page
 _UNFOLD = "document.querySelector('.entry-open .entry-more')?.setAttribute('open', '')"
 _ROW_PAGES = re.compile(r"/(dagordning|protokoll/skriv|narvaro/jav)\b")
 
-OVERVIEW = re.compile(r"^(Mån|Tis|Ons|Tors|Fre|Lör|Sön)dag \d")  # the day is its heading
+OVERVIEW = re.compile(r"^Att göra$")
 
 
 def open_own(page: Page) -> None:

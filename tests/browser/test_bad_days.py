@@ -108,7 +108,7 @@ def test_ones_own_text_can_replace_the_other_and_the_other_is_still_in_the_event
 
     expect(helena.field(NOTES)).to_have_text("Styrelsen tackar LSG.")
     expect(helena.page.get_by_text("som inte hann sparas")).to_have_count(0)
-    helena.page.get_by_text("Så här stod det innan").first.click()
+    helena.page.get_by_text("Tidigare lydelse").first.click()
     helena.told("Frågan tas upp igen i maj.")
 
 

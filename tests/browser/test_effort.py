@@ -180,10 +180,10 @@ def set_up(director, without=""):
 
 
 def read_people(director, counter, board, group=()):
-    director.link("Flytta in")
+    director.link("Importera")
     director.page.get_by_role("radio", name="Personer och platser").check()
     counter.choose_file(director.field("Filer"), "Personer.docx", list_in_word(board, group))
-    director.press("Läs och visa")
+    director.press("Förhandsgranska")
     if group:
         director.page.locator(".understood").get_by_label("Uppdrag").locator(
             "visible=true"
@@ -198,7 +198,7 @@ def open_call(director):
     director.link("Skriv en utlysning")
     director.fill("Rubrik", "Medel 2027")
     director.fill("Vad man kan söka för", "Insatser som ger samordnat stöd.")
-    pick(director, "Filen är ansökan")
+    pick(director, "Ansökan som bilaga")
     director.press("Spara utlysningen")
     director.press("Publicera utlysningen")
 
@@ -236,7 +236,7 @@ def apply(applicant, klubba):
     applicant.field("Filer").set_input_files(file)
     applicant.press("Lägg till bilagan")
     applicant.link("Kontrollera hela ansökan")
-    applicant.link("Gå till inskickning")
+    applicant.link("Granska och skicka in")
     applicant.choose("Jag har läst igenom ansökan och får skicka in den för organisationen")
     applicant.press("Skicka in ansökan")
 

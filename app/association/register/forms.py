@@ -37,7 +37,7 @@ class FilterForm(Form):
     text = SearchField("Sök i diariet", filters=[cleaning.clean_query])
     year = SelectField("År", coerce=_number, validate_choice=False)
     state = SelectField(
-        "Läge",
+        "Status",
         choices={
             "": "Alla",
             **{str(state): word for state, word in domain.STATE_WORDS.items()},

@@ -55,7 +55,7 @@ def index() -> ViewResponse:
 def ongoing() -> ViewResponse:
     """List the open cases, without those of the meetings themselves."""
     waits = {k: v for found in services.case_deadlines(db.session()) for k, v in found.items()}
-    return _list_page(CaseFilter(), "Pågår", waits, empty="Inga ärenden pågår")
+    return _list_page(CaseFilter(), "Pågående", waits, empty="Inga ärenden pågår")
 
 
 @pages.get("/avslutade")
@@ -69,17 +69,19 @@ def closed() -> ViewResponse:
 @requires(domain.READ_REGISTER)
 def of_meetings() -> ViewResponse:
     """List the cases that keep summonses and minutes."""
-    return _list_page(CaseFilter(), "Sammanträden", empty="Inga sammanträden är planerade")
+    return _list_page(CaseFilter(), "Sammanträdesärenden", empty="Inga sammanträden är planerade")
 
 
 @pages.get("/oregistrerat")
 @requires(domain.READ_REGISTER)
 def unregistered() -> ViewResponse:
     """List the cases in which something waits to be registered."""
-    return _list_page(CaseFilter(), "Oregistrerat", empty="Ingen ansökan väntar på att registreras")
+    return _list_page(
+        CaseFilter(), "Att diarieföra", empty="Ingen ansökan väntar på att registreras"
+    )
 
 
-_COUNTED = ("Pågår", "Oregistrerat")  # what there is to do; the other tabs only grow
+_COUNTED = ("Pågående", "Att diarieföra")  # what there is to do; the other tabs only grow
 
 
 @cache
@@ -87,10 +89,10 @@ def _tabs() -> dict[str, ColumnElement[bool]]:
     """Return which cases each tab has, by its label."""
     meetings = queries.one_of(services.meeting_cases())
     return {
-        "Pågår": (Case.state == CaseState.OPEN) & ~meetings,
+        "Pågående": (Case.state == CaseState.OPEN) & ~meetings,
         "Avslutade": (Case.state == CaseState.CLOSED) & ~meetings,
-        "Sammanträden": meetings,
-        "Oregistrerat": queries.one_of(services.unregistered_cases()),
+        "Sammanträdesärenden": meetings,
+        "Att diarieföra": queries.one_of(services.unregistered_cases()),
     }
 
 
@@ -104,6 +106,7 @@ def _list_page(
     counts = queries.counted(session, *(tabs[one] for one in _COUNTED))
     return render_template(
         "association/register/index.html",
+        heading=tab or "Alla ärenden",
         wanted=wanted,
         cases=found[: queries.PAGE],
         waits=waits,

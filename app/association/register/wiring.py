@@ -8,10 +8,10 @@ from app.kernel.core import errors
 from app.kernel.http import menu
 
 _TABS = (
-    ("Pågår", "registry.ongoing", ()),
+    ("Pågående", "registry.ongoing", ()),
     ("Avslutade", "registry.closed", ()),
-    ("Sammanträden", "registry.of_meetings", ()),
-    ("Oregistrerat", "registry.unregistered", ()),
+    ("Sammanträdesärenden", "registry.of_meetings", ()),
+    ("Att diarieföra", "registry.unregistered", ()),
     ("Alla ärenden", "registry.index", ("registry.",)),
 )
 

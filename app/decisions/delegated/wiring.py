@@ -26,7 +26,7 @@ def init_app(app: Flask) -> None:
     menu.add_item(
         app,
         "Möten",
-        "Utanför sammanträde",
+        "Delegationsbeslut",
         "delegation.index",
         order=23,
         permission=domain.READ_DELEGATED,

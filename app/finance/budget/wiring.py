@@ -13,9 +13,9 @@ from app.kernel.http import menu
 from app.meetings.agenda.queries import budget_cases
 
 _PLACES = (
-    ("Läget", "outlook", 36, ()),
+    ("Budgetuppföljning", "outlook", 36, ()),
     ("Budget", "budget", 37, ("consultation.",)),
-    ("Bidrag", "contributions", 38, ()),
+    ("Medlemsbidrag", "contributions", 38, ()),
 )
 
 

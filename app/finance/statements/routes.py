@@ -24,7 +24,7 @@ def _title(found: Statements) -> str:
 @pages.get("/bokslut")
 @requires(SEE_STATEMENTS)
 def year(year: int) -> ViewResponse:
-    """Show the tables as the books are today, and "Stämmer det?"."""
+    """Show the tables as the books are today, and "Avstämning"."""
     found = queries.closing(db.session(), known_year(year))
     return render_template(
         "finance/statements/year.html", found=found, title=_title(found), chapters=found.chapters

@@ -55,7 +55,7 @@ class CallForm(EditForm):
         description="En tom rad delar stycken. Börja en rad med - för en punkt.",
     )
     criteria = PrintedTextField(
-        "Vad som vägs in",
+        "Bedömningskriterier",
         limit=10_000,
         description="Det som styrelsen och beredningen ser till när de bedömer ansökningarna.",
     )

@@ -46,7 +46,7 @@ def init_app(app: Flask) -> None:
     menu.add_item(
         app,
         menu.PUBLIC_PAGES,
-        "Beviljat",
+        "Beviljade insatser",
         "grants.index",
         order=85,
         permission=PUBLIC,

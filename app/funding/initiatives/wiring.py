@@ -20,7 +20,7 @@ def init_app(app: Flask) -> None:
     menu.add_item(
         app,
         "Ansökningar",
-        "Beviljade insatser",
+        "Insatser",
         "followup.index",
         order=31,
         permission=domain.SEE_INITIATIVES,

@@ -233,7 +233,7 @@ def situation_context(
         "organ": body,
         "datum": today.isoformat(),
         "dnr": "",
-        "rubrik": f"Läget i insatserna {found.year}",
+        "rubrik": f"Insatsuppföljning {found.year}",
         "inledning": f"{opening} {found.summary}".strip(),
         "insatser": [
             {

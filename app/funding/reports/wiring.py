@@ -31,7 +31,7 @@ def init_app(app: Flask) -> None:
     menu.add_item(
         app,
         "Ansökningar",
-        "Läget",
+        "Insatsuppföljning",
         "results.situation",
         order=32,
         permission=domain.SEE_ALL,

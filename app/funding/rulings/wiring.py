@@ -21,5 +21,10 @@ def init_app(app: Flask) -> None:
     applicant_letters.subscribe(extracts.list_decision_letters)
     applicant_contacts.subscribe(extracts.list_applicant_contacts)
     menu.add_item(
-        app, "Ekonomi", "Ram", "applications.frame", order=40, permission=policies.FOLLOW_MONEY
+        app,
+        "Ekonomi",
+        "Ram för insatser",
+        "applications.frame",
+        order=40,
+        permission=policies.FOLLOW_MONEY,
     )

@@ -47,7 +47,7 @@ class Menu(NamedTuple):
     user_links: tuple[MenuLink, ...]
 
 
-SECTIONS = ("Översikt", "Möten", "Ansökningar", "Ekonomi", "Året", "Diarium")
+SECTIONS = ("Översikt", "Möten", "Ansökningar", "Ekonomi", "Verksamhetsår", "Diarium")
 USER_MENU = "Under namnet"  # opened from the user's initials
 PUBLIC_PAGES = "Publika sidor"
 

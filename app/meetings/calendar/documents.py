@@ -75,5 +75,5 @@ def short_day(day: date, *, weekday: bool = False) -> str:
 
 
 def _duty(duty: Duty) -> Context:
-    done = f"{duty.done_on.isoformat()}, {duty.reference}" if duty.done_on else ""
+    done = f"{duty.done_on.isoformat()}, {duty.shown_reference}" if duty.done_on else ""
     return {"uppgift": duty.heading, "senast": short_day(duty.due_on), "gjort": done}

@@ -213,8 +213,13 @@ class Duty:
     reference: str = ""
     earlier: bool = False  # its day had passed when the association began here
 
+    @property
+    def shown_reference(self) -> str:
+        return NOT_OURS_LABEL if self.reference == NOT_OURS else self.reference
 
-NOT_OURS = "Gäller inte oss"
+
+NOT_OURS = "Gäller inte oss"  # stored in a duty's reference
+NOT_OURS_LABEL = "Inte aktuellt"
 
 
 def duties(

@@ -291,7 +291,7 @@ def plan_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     day = queries.first_waiting(session, today) if is_office(actor, None) else None
     if day is None or day - today > _WAITS:
         return []
-    text = f"Fastställ årsplanen för {day.year}, så att dagarna blir sammanträden"
+    text = f"Fastställ sammanträdesplanen för {day.year}, så att dagarna blir sammanträden"
     return [
         Task(text, url_for("planning.year", year=day.year), max(day - _BEFORE_THE_SUMMONS, today))
     ]

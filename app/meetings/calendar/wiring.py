@@ -14,8 +14,8 @@ def init_app(app: Flask) -> None:
     hooks.tasks.subscribe(routes.duty_tasks)
     menu.add_item(
         app,
-        "Året",
-        "Årsplan",
+        "Verksamhetsår",
+        "Sammanträdesplan",
         "planning.this_year",
         order=50,
         permission=domain.SEE_PLAN,

@@ -49,7 +49,7 @@ def init_app(app: Flask) -> None:
     menu.add_item(
         app,
         "Möten",
-        "Beslut",
+        "Beslutsförteckning",
         "minutes.latest_decisions",
         order=21,
         permission=READ_DECISIONS,

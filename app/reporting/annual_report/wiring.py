@@ -45,8 +45,8 @@ def init_app(app: Flask) -> None:
     worker.periodic_tasks.subscribe(worker.throttle(sending.close_answered))
     menu.add_item(
         app,
-        "Året",
-        "Dokument",
+        "Verksamhetsår",
+        "Årets dokument",
         "annual_report.index",
         order=49,
         permission=READ_DOCUMENT,

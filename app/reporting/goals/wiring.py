@@ -19,7 +19,7 @@ def init_app(app: Flask) -> None:
     public_offers.subscribe(documents.offers)
     menu.add_item(
         app,
-        "Året",
+        "Verksamhetsår",
         "Mål",
         "social_accounts.this_year",
         order=59,

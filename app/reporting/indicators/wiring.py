@@ -18,7 +18,7 @@ def init_app(app: Flask) -> None:
     services.public_offers.subscribe(documents.initiative_offers)
     menu.add_item(
         app,
-        "Året",
+        "Verksamhetsår",
         "Indikatorer",
         "indicators.index",
         order=54,

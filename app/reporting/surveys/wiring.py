@@ -18,7 +18,7 @@ def init_app(app: Flask) -> None:
     initiative_panels.subscribe(links.panel)
     menu.add_item(
         app,
-        "Året",
+        "Verksamhetsår",
         "Enkäter",
         "surveys.index",
         order=52,

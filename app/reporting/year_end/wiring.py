@@ -17,8 +17,8 @@ def init_app(app: Flask) -> None:
     errors.register_messages(SENTENCES)
     menu.add_item(
         app,
-        "Året",
-        "Årets gång",
+        "Verksamhetsår",
+        "Årsöversikt",
         "year.index",
         order=45,
         permission=SEE_YEAR,

@@ -92,7 +92,7 @@ class When(StrEnum):
     SOON = "Den här veckan och nästa"
     MEETING = "Inför sammanträdet"
     LATER = "Längre fram"
-    ANY_TIME = "När det passar"
+    ANY_TIME = "Utan sista datum"
 
 
 def when(task: Task, today: date, meeting: date | None) -> When:

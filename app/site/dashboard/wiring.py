@@ -12,7 +12,7 @@ def init_app(app: Flask) -> None:
     for order, label, endpoint, needed, covers in (
         (10, "Att göra", "overview.index", SEE_OVERVIEW, ("overview.", "letters.")),
         (11, "Väntar på andra", "overview.waiting", REMIND_OTHERS, ()),
-        (12, "Nytt", "overview.news", FOLLOW_OTHERS, ()),
+        (12, "Senaste händelser", "overview.news", FOLLOW_OTHERS, ()),
     ):
         menu.add_item(
             app, "Översikt", label, endpoint, order=order, permission=needed, covers=covers

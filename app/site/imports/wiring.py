@@ -20,7 +20,7 @@ def init_app(app: Flask) -> None:
     menu.add_item(
         app,
         menu.USER_MENU,
-        "Flytta in",
+        "Importera",
         "moving_in.index",
         order=73,
         permission=domain.MOVE_IN,

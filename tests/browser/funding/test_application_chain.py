@@ -162,7 +162,7 @@ def submit(fatima):
     fatima.told("Inget saknas. Ansökan går att skicka in.")
     fatima.link("Läs igenom ansökan", "")
     fatima.page.go_back()
-    fatima.link("Gå till inskickning", "Skicka in ansökan")
+    fatima.link("Granska och skicka in", "Skicka in ansökan")
     fatima.choose("Jag har läst igenom ansökan och får skicka in den för organisationen")
     fatima.press("Skicka in ansökan", "")
     fatima.told(re.compile("ärendenummer"))
@@ -356,7 +356,7 @@ def sign(signer):
 
 def write_the_letter(helena):
     workspace(helena)
-    helena.told("Beviljad till en del")
+    helena.told("Delvis beviljad")
     helena.link("Skriv beslutsmeddelandet", "Beslutsmeddelande om")
     helena.told(LETTER)
     with helena.page.expect_download() as taken:
@@ -391,14 +391,14 @@ def agree(helena):
 
 
 def the_initiative_exists(helena):
-    helena.place("Ansökningar", "Beviljade insatser", "Insatser")
+    helena.place("Ansökningar", "Insatser", "Insatser")
     helena.link(NAME, NAME)
     helena.told(re.compile("320"))
 
 
 def the_public_reads(house):
     anyone = house.visitor()
-    anyone.goto("/beviljade-insatser", "Beviljade insatser")
+    anyone.goto("/beviljade-insatser", "Insatser")
     anyone.told(NAME)
     anyone.told(re.compile("320"))
 

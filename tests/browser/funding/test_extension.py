@@ -93,7 +93,7 @@ def apply(fatima):
     fatima.fill("Medfinansiering, 2018", "240 000")
     fatima.told(SAME)
     fatima.press("Spara och fortsätt", "Kontrollera ansökan")
-    fatima.link("Gå till inskickning", "Skicka in ansökan")
+    fatima.link("Granska och skicka in", "Skicka in ansökan")
     fatima.told(SAME)
     fatima.choose("Jag har läst igenom ansökan och får skicka in den för organisationen")
     fatima.press("Skicka in ansökan", "")

@@ -35,7 +35,7 @@ def test_a_citizen_finds_a_decision_and_follows_those_to_come(
     page.get_by_role("link", name="Prenumerera").click()
     page.get_by_label("Din e-postadress").fill("eva@post.example")
     page.get_by_role("button", name="Prenumerera").click()
-    expect(page.get_by_role("heading", level=1)).to_have_text("Vi har skickat ett brev")
+    expect(page.get_by_role("heading", level=1)).to_have_text("Kontrollera din e-post")
 
     with app.app_context(), Session(app.extensions["engine"]) as session:
         [body] = session.scalars(

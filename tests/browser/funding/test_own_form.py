@@ -71,7 +71,7 @@ def test_an_applicant_answers_a_short_form(open_house, clock, tmp_path):
     paste_the_budget(fatima)
 
     fatima.goto(f"{draft}/kontroll", "Kontrollera ansökan")
-    fatima.link("Gå till inskickning", "Skicka in ansökan")
+    fatima.link("Granska och skicka in", "Skicka in ansökan")
     fatima.choose("Jag har läst igenom ansökan och får skicka in den för organisationen")
     fatima.press("Skicka in ansökan")
     fatima.told(re.compile("ärendenummer"))

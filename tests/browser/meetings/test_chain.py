@@ -51,16 +51,16 @@ def test_a_meeting_goes_from_an_empty_agenda_to_a_posted_notice(open_house, cloc
 
 
 def open_cases(helena):
-    helena.menu("Diarium", "Diarium")
+    helena.menu("Diarium", "Pågående")
     for heading, counterpart in (
         ("Ansökan om medfinansiering, Vägen vidare", "Medlefors folkhögskola"),
         (SUS, "Försäkringskassan"),
     ):
-        helena.link("Lägg upp ett ärende", "Lägg upp ett ärende")
+        helena.link("Skapa ärende", "Skapa ärende")
         helena.fill("Ärendemening", heading)
         helena.fill("Avsändare eller mottagare", counterpart)
-        helena.press("Lägg upp ärendet", heading)
-        helena.menu("Diarium", "Diarium")
+        helena.press("Skapa ärendet", heading)
+        helena.menu("Diarium", "Pågående")
 
 
 def plan(helena):
@@ -273,7 +273,7 @@ def take_extract(helena):
     helena.goto(f"/sammantraden/{DAY}/efter", "Efter mötet")
     helena.link(re.compile("^Protokollsutdrag"), "Protokollsutdrag")
     helena.choose(f"§ 10 {SUS}")
-    helena.press("Gör utdraget som Word", "Protokollsutdrag")
+    helena.press("Skapa protokollsutdrag", "Protokollsutdrag")
     with helena.page.expect_download() as taken:
         helena.page.get_by_role("link", name=re.compile(r"\.docx")).click()
     words = text_of(taken.value.path().read_bytes())
@@ -281,7 +281,7 @@ def take_extract(helena):
     assert "bevilja Medlefors" not in words
     for clause in SUS_DECISION:
         assert clause in words
-    helena.place("Möten", "Beslut", "Beslutsförteckning 2017")
+    helena.place("Möten", "Beslutsförteckning", "Beslutsförteckning 2017")
     helena.told(re.compile("ställa sig bakom förslaget"))
 
 

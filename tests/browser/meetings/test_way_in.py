@@ -68,7 +68,7 @@ def test_a_stranger_asks_for_a_link_and_begins(app, open_house, clock, scripts):
     eva.press("Skicka länken till mig", "Börja på en ansökan")
     eva.told("Fyll i efternamnet.")
     eva.fill("Efternamn", "Ek")
-    eva.press("Skicka länken till mig", "Vi har skickat ett brev")
+    eva.press("Skicka länken till mig", "Kontrollera din e-post")
 
     link = letter_to(app, "eva.ek@skolan.example")
     eva.goto(link, "Börja på er ansökan")
@@ -94,7 +94,7 @@ def test_the_office_sends_in_what_came_on_paper(open_house, clock, scripts):
     helena.goto("/ansokningar/1", "Vägen vidare")
     helena.link("Fyll i ansökan", "Kontrollera ansökan")
     helena.told("Ansökan är komplett")
-    helena.link("Gå till inskickning", "Skicka in ansökan")
+    helena.link("Granska och skicka in", "Skicka in ansökan")
     helena.choose("Svaren är inskrivna så som de står i ansökan")
     helena.fill("Kom in", "2017-02-13")
     helena.press("Skicka in ansökan", "Skicka in ansökan")

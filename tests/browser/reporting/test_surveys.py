@@ -72,7 +72,7 @@ def test_a_paper_bundle_is_typed_in_pasted_and_put_right(
     page.goto("/enkater")
     page.get_by_role("link", name="Enkät 2017").click()
     page.get_by_role("table").get_by_role("link", name="Deltagare, pågående").click()
-    page.get_by_role("link", name="Skriv in en bunt").click()
+    page.get_by_role("link", name="Registrera papperssvar").click()
     women, men = (page.get_by_role("group", name=one, exact=True) for one in ("Kvinnor", "Män"))
 
     women.get_by_label("Antal blanketter").fill("5")

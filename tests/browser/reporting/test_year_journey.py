@@ -63,14 +63,14 @@ def read_in_books(helena):
     helena.place("Ekonomi", "Bokföring", "Bokföring")
     file = {"name": "2017.se", "mimeType": "text/plain", "buffer": sie(2017)}
     helena.field("Fil från den som bokför").set_input_files(file)
-    helena.press("Läs filen", "Är det här förbundets bok")
+    helena.press("Läs filen", "Är det här förbundets bokföring")
     helena.press("Ja, gå vidare", "vart hör de?")
     helena.press("Spara placeringen")
     helena.press("Använd bokföringen", "Bokföring")
 
 
 def open_document(helena, title):
-    helena.place("Året", "Dokument", "Årets dokument")
+    helena.place("Verksamhetsår", "Årets dokument", "Årets dokument")
     helena.link(title, title)
 
 

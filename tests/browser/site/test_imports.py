@@ -96,11 +96,11 @@ def set_up(tuva):
 
 
 def move_in(tuva, folder):
-    tuva.link("Flytta in", "Flytta in")
+    tuva.link("Importera", "Importera")
     drop(tuva, folder / "Protokoll")
     tuva.told("Välj vad du vill flytta in")  # the dropped files wait for it
     tuva.page.get_by_role("radio", name="Tidigare protokoll").check()
-    tuva.press("Läs och visa vad som står", REVIEW)
+    tuva.press("Förhandsgranska", REVIEW)
     for kind, name in (("Personer", moving.BOARD_LIST.name), ("Diarium", "Diarium 2025.xlsx")):
         tuva.press("Lägg till fler filer")
         tuva.page.get_by_role("radio", name=kind).check()
@@ -176,11 +176,11 @@ def test_a_list_is_corrected_saved_and_taken_back(open_house, clock, tmp_path, s
     log_in(tuva, ADDRESS)
     (tmp_path / "fler.txt").write_text("Bo Alm, ersättare 1, AF, bo@af.example, från 2025-01-01")
 
-    tuva.own("Flytta in")
+    tuva.own("Importera")
     tuva.page.get_by_role("radio", name="Personer").check()
     pick(tuva, "Filer", tmp_path / "fler.txt")
     tuva.fill("Eller klistra in", "Namn\tRoll\tPart\tFrån\nAnna Karin Ek\tKassör\tFK\t2025-01-01")
-    tuva.press("Läs och visa vad som står", REVIEW)
+    tuva.press("Förhandsgranska", REVIEW)
     anna = tuva.page.get_by_role("group", name="Anna Karin Ek")
     tuva.page.get_by_label("Kassör", exact=True).select_option("Ledamot")
     anna.get_by_label("Efternamn").fill("Ek")
@@ -195,5 +195,5 @@ def test_a_list_is_corrected_saved_and_taken_back(open_house, clock, tmp_path, s
 
     tuva.page.go_back()
     tuva.link("Ta tillbaka inflyttningen", "Ta tillbaka inflyttningen?")
-    tuva.press("Ta tillbaka inflyttningen", "Flytta in")
+    tuva.press("Ta tillbaka inflyttningen", "Importera")
     tuva.told("Tillbakatagen")

@@ -99,7 +99,9 @@ def edit_person(person_id: int) -> ViewResponse:
         if followed is not None:
             if (form.email.data or "").lower() != found.email.lower():
                 _warn_of_shared_address(person_id, form.email.data or "")
-            letters = " Brev som inte kom fram kan skickas igen från Översikt." if followed else ""
+            letters = (
+                " E-post som inte kom fram kan skickas igen från Översikt." if followed else ""
+            )
             told = f"Uppgifterna är sparade.{letters}"
             return flash_and_redirect(told, "accounts.person", person_id=person_id)
     return form.render("association/accounts/person_form.html", person=found)

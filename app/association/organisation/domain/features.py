@@ -11,7 +11,7 @@ LABELS = {
     Feature.MEETINGS: "Möten",
     Feature.APPLICATIONS: "Ansökningar och insatser",
     Feature.MONEY: "Budget och bokföring",
-    Feature.YEAR: "Året",
+    Feature.YEAR: "Verksamhetsår",
 }
 DESCRIPTIONS = {
     Feature.MEETINGS: "Kallelse, protokoll, justering och anslag.",
@@ -20,7 +20,7 @@ DESCRIPTIONS = {
     ),
     Feature.MONEY: "Medlemsbidrag, budget, ram för insatser och uppföljning mot bokföringen.",
     Feature.YEAR: (
-        "Årsplan, årsredovisning, enkäter, indikatorer och mål. "
+        "Sammanträdesplan, årsredovisning, enkäter, indikatorer och mål. "
         "Kräver Möten samt Budget och bokföring."
     ),
 }

@@ -99,7 +99,7 @@ BY_HEADING = {
             "Minsta antal enkätsvar som visas", _CHOICE, "svar", 3, 50
         ),
     },
-    "Året": {
+    "Verksamhetsår": {
         "interim_report": SettingDescription("Förbundet gör en delårsrapport", _CHARTER),
         "equity_percent": SettingDescription("Gräns för eget kapital", _CHOICE, "procent", 0, 100),
     },
@@ -145,7 +145,7 @@ _FEATURES = {
     "Ansökningar": Feature.APPLICATIONS,
     "Rapporter": Feature.APPLICATIONS,
     "smallest_answers": Feature.YEAR,
-    "Året": Feature.YEAR,
+    "Verksamhetsår": Feature.YEAR,
 }
 
 

@@ -197,7 +197,7 @@ APPLICANT_WORDS = {
 }
 OUTCOME_WORDS = {
     ApplicationOutcome.GRANTED: "Beviljad",
-    ApplicationOutcome.GRANTED_IN_PART: "Beviljad till en del",
+    ApplicationOutcome.GRANTED_IN_PART: "Delvis beviljad",
     ApplicationOutcome.REJECTED: "Avslagen",
 }
 
@@ -213,7 +213,7 @@ SETTLED = ENDED | {_S.DECIDED}
 GRANTED = frozenset({ApplicationOutcome.GRANTED, ApplicationOutcome.GRANTED_IN_PART})
 
 
-DECLINED_WORD = "Avstådd"
+DECLINED_WORD = "Sökanden har avstått"
 
 
 def applicants_word(

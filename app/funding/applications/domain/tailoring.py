@@ -302,5 +302,5 @@ START_WORDS = {
     Start.WHOLE: "Hela formuläret",
     Start.SHORT: "Kort formulär",
     Start.IDEA: "Idé",
-    Start.FILE: "Filen är ansökan",
+    Start.FILE: "Ansökan som bilaga",
 }

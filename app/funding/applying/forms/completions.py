@@ -32,7 +32,7 @@ class CompletionForm(NumbersForm):
         description="Den sökande påminns tre dagar före och två dagar efter.",
     )
     message = PrintedTextField(
-        "Något mer att säga", limit=_MOST, description="Står efter punkterna i begäran."
+        "Övrig information", limit=_MOST, description="Står efter punkterna i begäran."
     )
 
     @classmethod
@@ -81,7 +81,7 @@ class WholeForm(NumbersForm):
     asks = RadioField("Frågor", [InputRequired("Välj vilka frågor ansökan ska svara på.")])
     due_on = DateField("Svar senast", "Fyll i senast vilken dag ansökan ska ha kommit.")
     message = LongTextField(
-        "Något mer att säga",
+        "Övrig information",
         limit=_MOST,
         default="Vi vill att ni går vidare med idén. Det ni redan har skrivit följer med.",
     )

@@ -34,7 +34,7 @@ class CallFacts:
 _LABELS = {
     "title": "Rubrik",
     "text": "Vad man kan söka för",
-    "criteria": "Vad som vägs in",
+    "criteria": "Bedömningskriterier",
 }
 
 

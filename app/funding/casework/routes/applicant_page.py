@@ -50,7 +50,7 @@ STATE_MARKS = {
 _ASKED_OF_THEM = {Act.COMPLETE, Act.SIGN}
 _NEXT = {
     Act.SUBMIT: NextStep(
-        "Gå till inskickning",
+        "Granska och skicka in",
         "applications.submit",
         "Inget saknas. Läs igenom ansökan och skicka in den.",
     ),

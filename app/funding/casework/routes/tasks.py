@@ -234,7 +234,8 @@ def _position(session: Session, one: Preparation) -> Task:
 def deadlines(session: Session) -> dict[int, CaseDeadline]:
     """Return what the applications' cases wait for, for the register's list."""
     found = {
-        one.application_id: CaseDeadline("Avtal saknas") for one in after_decision.to_agree(session)
+        one.application_id: CaseDeadline("Överenskommelse saknas")
+        for one in after_decision.to_agree(session)
     }
     for one in after_decision.without_letter(session):
         found[one.application_id] = CaseDeadline("Ge besked", next_working_day(one.recorded_on))

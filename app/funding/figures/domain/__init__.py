@@ -69,7 +69,7 @@ class Listing(StrEnum):
     REFERRER = "referrer"
 
 
-LISTING_WORDS = {Listing.REASON: "Varför de slutade", Listing.REFERRER: "Vem som remitterade"}
+LISTING_WORDS = {Listing.REASON: "Avslutsorsak", Listing.REFERRER: "Remittent"}
 
 
 class Common(StrEnum):

@@ -45,7 +45,7 @@ def list_columns(year: int | str = "året") -> list[tuple[str, str, bool]]:
     return [
         (Measure.GRANTED.heading(year), "granted", True),
         (Measure.PAID_FOR_YEAR.heading(year), "paid", True),
-        ("På väg", "approved", False),
+        ("Under utbetalning", "approved", False),
         (Measure.RETURNED.heading(year), "returned", False),
         ("Kvar", "free", True),
         ("Väntar på överenskommelse", "unsigned", False),

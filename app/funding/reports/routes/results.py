@@ -171,7 +171,7 @@ def excel() -> ViewResponse:
     """Give a row for each initiative."""
     found = _situation(queries.every_schedule(db.session()))
     return _workbook(
-        f"Läget i insatserna {found.year}",
+        f"Insatsuppföljning {found.year}",
         documents.situation_table(found, read_year(db.session(), found.year)),
     )
 

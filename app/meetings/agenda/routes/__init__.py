@@ -98,7 +98,7 @@ class Tab(NamedTuple):
 TABS = (
     Tab("Dagordning", (("meetings.workspace", _EVERY),), ("meetings.", "reading.")),
     Tab(
-        "Deltagare",
+        "Kallade och närvaro",
         (
             ("meetings.invitees", UNSENT),
             ("meetings.replies", frozenset({_S.SUMMONED})),

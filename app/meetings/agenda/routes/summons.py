@@ -103,7 +103,7 @@ def remind_unopened(day: date) -> ViewResponse:
     wanted = request.form.get("wanted") == "1"
     with db.transaction() as session:
         summoning.set_reminder(session, actor=require_actor(), meeting=meeting, wanted=wanted)
-    words = "Påminnelsen är påslagen." if wanted else "Påminnelsen är avslagen."
+    words = "Påminnelsen är påslagen." if wanted else "Påminnelsen är avstängd."
     return flash_and_redirect(words, "meetings.summons", day=day)
 
 

@@ -8,7 +8,7 @@ from enum import StrEnum
 from app.finance.statements.domain import PaperKind
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
 from app.kernel.text.swedish import format_day
-from app.meetings.calendar.domain import NOT_OURS, Duty, DutyKind
+from app.meetings.calendar.domain import NOT_OURS, NOT_OURS_LABEL, Duty, DutyKind
 from app.reporting.annual_report.domain import DocumentState, has_reached, path
 
 SEE_YEAR = permission("year.see", is_office, is_board, is_auditor)
@@ -129,7 +129,7 @@ class Step:
 def _by_duty(stage: Stage, duty: Duty, *, begun: bool, passed: bool) -> Step:
     """Return a step that nothing in Klubba has finished, as the year's duty knows it."""
     if duty.reference == NOT_OURS and not begun:
-        return Step(stage, "skipped", note=NOT_OURS)
+        return Step(stage, "skipped", note=NOT_OURS_LABEL)
     if duty.done_on and duty.reference != NOT_OURS:
         return Step(stage, "done", duty.done_on)
     if passed or (duty.earlier and not begun):
@@ -159,8 +159,8 @@ def _planning(facts: Facts) -> Iterator[Step]:
         yield replace(budget, stage=Stage.PLAN, day=day, opens_on=talks.remind_from)
     passed = settled or (facts.today.year >= facts.year and not facts.consulting)
     step = _by_duty(Stage.CONSULTATION, talks, begun=facts.consulting, passed=passed)
-    if step.state == "skipped" and budget.note == NOT_OURS:
-        step = replace(step, note=NOT_OURS)
+    if step.state == "skipped" and budget.note == NOT_OURS_LABEL:
+        step = replace(step, note=NOT_OURS_LABEL)
     yield replace(step, opens_on=date.min) if begun else step
     yield replace(budget, opens_on=date.min) if begun else budget
 
@@ -170,7 +170,7 @@ def _interim(facts: Facts) -> Step:
     if written and written.adopted_on:
         return Step(Stage.INTERIM, "done", written.adopted_on)
     if not (written or facts.wants_interim):
-        return Step(Stage.INTERIM, "skipped", note=NOT_OURS)
+        return Step(Stage.INTERIM, "skipped", note=NOT_OURS_LABEL)
     earlier = not written and facts.began_on > date(facts.year, 10, 31)
     if facts.is_over or facts.is_booked or earlier:
         return Step(

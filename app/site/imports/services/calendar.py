@@ -28,7 +28,7 @@ def _known(saving: Saving, row: ImportRow) -> str:
             hours.starts_at == row["starts_at"]
             or max(hours.starts_at, row["starts_at"]) < min(hours.ends_at, row["ends_at"])
         ):
-            return f"Sammanträdet {hours.held_on} finns redan i årsplanen."
+            return f"Sammanträdet {hours.held_on} finns redan i sammanträdesplanen."
     return ""
 
 

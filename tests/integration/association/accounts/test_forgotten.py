@@ -24,7 +24,7 @@ def test_a_link_in_a_letter_leads_to_a_new_password(client, asa, outbox):
     assert links["Glömt lösenordet?"] == PAGE
     page = asked(client, asa.email.upper())
 
-    assert page.heading == "Titta i din e-post"
+    assert page.heading == "Kontrollera din e-post"
     (mail,) = outbox()
     assert mail.recipient == asa.email
     client.post(link_in(mail), data={"password": NEW, "again": NEW})

@@ -59,7 +59,7 @@ def test_the_address_is_corrected_in_the_register_and_the_letter_follows(
     saved = office.post(
         f"/forbundet/personer/{siv.id}/andra", data={**form, "email": RIGHT}, follow_redirects=True
     )
-    assert "Brev som inte kom fram kan skickas igen från Översikt." in saved.words
+    assert "E-post som inte kom fram kan skickas igen från Översikt." in saved.words
     assert letter.failed_at  # nothing leaves by itself
     assert RIGHT in office.get("/brev").words
     sent = office.post(f"/brev/{letter.id}/igen", follow_redirects=True)

@@ -143,7 +143,7 @@ class TestSeats:
             "role": Role.AUDITOR,
             "valid_from": "2017-01-01",
         }
-        assert client.get("/forbundet/kansli/ny").heading == "Lägg till ett uppdrag"
+        assert client.get("/forbundet/kansli/ny").heading == "Lägg till uppdrag"
         assert client.post("/forbundet/kansli/ny", data=form).status_code == 303
         assert "Bo Almqvist Revisor" in client.get("/forbundet/kansli").words
 

@@ -50,9 +50,9 @@ def register(session, case: Case, **values) -> None:
 def test_an_empty_register_says_what_to_do_first(office):
     page = office.get("/diarium")
 
-    assert page.heading == "Diarium"
+    assert page.heading == "Alla ärenden"
     assert "Diariet är tomt" in page.words
-    assert "Lägg upp ett ärende" in page.words
+    assert "Skapa ärende" in page.words
 
 
 @pytest.mark.both_databases
@@ -115,7 +115,7 @@ def test_the_tabs_share_the_cases_between_them(office, db_session, world, case):
         assert [one for one in every if one.number in words] == listed, tab
 
     page = office.get("/diarium/pagar")
-    assert {"Pågår 3", "Avslutade", "Oregistrerat 1"} <= {a.text for a in page.tree.iter("a")}
+    assert {"Pågående 3", "Avslutade", "Att diarieföra 1"} <= {a.text for a in page.tree.iter("a")}
     assert "Registrera senast" in page.words
 
 
@@ -222,7 +222,7 @@ def test_two_who_edit_the_same_case_see_both_texts(office, db_session, case):
     assert page.value("heading") == "Min"
     saved = office.post(address(case, "/andra"), data=page.form(), follow_redirects=True)
     assert saved.heading == "2017/0001 Min"
-    assert "Så här stod det innan Ärendemening Deras" in saved.words
+    assert "Tidigare lydelse Ärendemening Deras" in saved.words
 
 
 def test_a_case_is_closed_and_opened_again(office, case):
@@ -387,7 +387,7 @@ def test_an_auditor_reads_but_does_not_write(auditor, db_session, case):
     register(db_session, case)
 
     assert "Registrera en handling" not in auditor.get(address(case)).words
-    assert "Lägg upp ett ärende" not in auditor.get("/diarium").words
+    assert "Skapa ärende" not in auditor.get("/diarium").words
     for path in ("/diarium/nytt", address(case, "/andra"), address(case, "/ny-handling")):
         assert auditor.get(path).status_code == 403
     assert auditor.post(address(case, "/avsluta")).status_code == 403

@@ -86,7 +86,7 @@ def office(db_session, client, sign_in, clock):
 @pytest.mark.both_databases
 def test_the_kommuns_file_gives_the_printed_tables_of_2018(office):
     asked = office.bring((DATA / KOMMUN).read_bytes())
-    assert asked.heading == "Är det här förbundets bok för 2018?"
+    assert asked.heading == "Är det här förbundets bokföring för 2018?"
     assert "222000-0001, som inte är förbundets" in asked.words
 
     placing = office.send(asked)
@@ -165,7 +165,7 @@ def test_rule_place_a_book_is_used_only_when_every_account_has_a_line(office):
     again = office.send(placing)
     assert "Ett konto saknar ännu rad" in again.text
     assert again.heading == "4 konton, 1 nytt: vart hör det?"
-    assert "Placera det som är nytt" in office.client.get("/bokforing/filer/1").words
+    assert "Koppla nya konton" in office.client.get("/bokforing/filer/1").words
     assert office.client.post("/bokforing/filer/1/anvand", data=again.form()).status_code == 422
     assert office.send(again, rad_9010="cash").status_code == 422
 
@@ -307,7 +307,7 @@ def test_rule_books_a_year_that_opens_otherwise_than_the_last_closed_is_warned_o
 def test_a_list_without_a_period_is_asked_for_it_and_sent_twice_is_one_book(office):
     content = b"Konto;Saldo\n1930;300\n3980;-1000\n4010;700"
     assert "Välj en fil" in office.client.post("/bokforing").words
-    assert office.bring(content).heading == "Är det här förbundets bok, och för vilket år?"
+    assert office.bring(content).heading == "Är det här förbundets bokföring, och för vilket år?"
     assert office.send(office.bring(content)).status_code == 422
 
     office.use(content, "2016-12-31")

@@ -106,7 +106,7 @@ class TestCheckAndPreview:
         ask_for_completion(db_session, application)
         page = client.get(f"/ansokningar/{application.id}/forhandsgranska")
         assert "Ändringarna är inte inskickade." in page.words
-        assert "Gå till inskickning" not in page.words
+        assert "Granska och skicka in" not in page.words
 
     def test_an_empty_draft_can_be_looked_at(self, client, db_session, fatima):
         application = create_application(db_session, applicant=fatima, answers={})

@@ -100,7 +100,7 @@ class TestPublicPages:
 class TestTheLink:
     def test_from_a_name_to_a_draft(self, client, db_session, call, outbox):
         assert ask(client, call).headers["Location"] == f"/sok-medel/{call.id}/brevet"
-        assert client.get(f"/sok-medel/{call.id}/brevet").heading == "Vi har skickat ett brev"
+        assert client.get(f"/sok-medel/{call.id}/brevet").heading == "Kontrollera din e-post"
         (mail,) = outbox()
         assert mail.recipient == "fatima@medlefors.example"
         assert db_session.scalar(select(User).where(User.email == mail.recipient)) is None

@@ -39,7 +39,7 @@ class TestOwnPage:
         call = open_call(db_session)
         application = create_application(db_session, applicant=fatima, call_id=call.id)
         page = self.page(client, application)
-        assert "Gå till inskickning" in page.words
+        assert "Granska och skicka in" in page.words
         assert "fredag 31 mars 2017" in page.words
 
     def test_one_that_waits_says_what_is_planned(self, client, db_session, fatima, world):

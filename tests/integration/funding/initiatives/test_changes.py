@@ -390,7 +390,7 @@ def test_rule_frame_a_referral_is_told_and_a_declined_grant_gives_its_room_back(
     assert (story.frame, agreement.state) == ({}, "given_up")
     for client in (story.owner, story.office):
         for address in (here, "/ansokningar?vy=tabell"):
-            assert "Avstådd" in client.get(address).words
+            assert "Sökanden har avstått" in client.get(address).words
     assert "Sökanden avstod" in story.owner.get("/beviljade-insatser").words
     (mail,) = (one for one in outbox() if one.heading == "Ni har avstått: Vägen vidare")
     assert mail.attachments[0]["filename"] == "Anmälan om avstående Vägen vidare.docx"
@@ -420,7 +420,7 @@ def test_a_declined_grant_is_told_to_the_board_once(applied):
         "lägga meddelandet till handlingarna",
     )
     assert (declined_unnoted(session), story.frame, made.outcome) == ([], {}, "granted")
-    assert "Avstådd" in story.office.get(f"/ansokningar/{made.id}").words
+    assert "Sökanden har avstått" in story.office.get(f"/ansokningar/{made.id}").words
 
 
 def test_the_public_reads_of_changes_without_new_money_unless_the_initiative_is_marked(story):

@@ -332,7 +332,7 @@ def test_rule_o3_a_marked_request_shows_its_sums_and_not_its_words(desk):
         assert answers == [403, 200]
     assert "100 000 kr" in desk.chair.get("/utbetalningar/insatser").words
     (year,) = sheet(desk.chair.get("/utbetalningar/insatser.xlsx"))
-    assert (year["På väg, kr"], year["Kvar, kr"]) == (50_000, 50_000)
+    assert (year["Under utbetalning, kr"], year["Kvar, kr"]) == (50_000, 50_000)
 
 
 def test_a_list_holds_only_the_payments_that_its_button_showed(desk):

@@ -362,4 +362,4 @@ def test_a_member_reads_what_the_call_weighs(client, sign_in, db_session, world,
     application.call = open_call(db_session, criteria="Nytta för flera parter.")
     sign_in(client, world.group_users[0])
     page = client.get(page_of(application, "/yttrande"))
-    assert "Det här vägs in Nytta för flera parter." in page.words
+    assert "Bedömningskriterier Nytta för flera parter." in page.words

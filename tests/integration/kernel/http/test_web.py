@@ -88,14 +88,14 @@ def browser(small):
 @pytest.mark.parametrize(
     ("name", "status", "heading"),
     [
-        ("400", 400, "Sidan hade blivit för gammal"),
+        ("400", 400, "Formuläret har gått ut"),
         ("403", 403, "Du har inte tillgång"),
         ("404", 404, "Sidan finns inte"),
         ("missing", 404, "Sidan finns inte"),
         ("409", 409, ""),
         ("stale", 409, ""),
         ("413", 413, "Filen är för stor"),
-        ("415", 415, "Sidan hade blivit för gammal"),
+        ("415", 415, "Formuläret har gått ut"),
         ("429", 429, ""),
         ("rule", 422, ""),
         ("crash", 500, ""),

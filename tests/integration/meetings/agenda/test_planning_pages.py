@@ -63,7 +63,7 @@ class TestPlanning:
         assert saved.status_code == 303
         assert "Malå" in office.get(DAY).words
         events = office.get(f"{DAY}/andra").words.partition("Händelser")[2]
-        assert "Så här stod det innan Plats Norsjö kommunalhus" in events
+        assert "Tidigare lydelse Plats Norsjö kommunalhus" in events
 
     def test_the_year_lists_the_next_meeting_first_and_groups_the_others(
         self, office, db_session, world, meeting

@@ -42,8 +42,8 @@ def test_a_tab_says_where_one_is(office, db_session, world, seed):
     for address, words in (
         (DAY, "Dagordning"),
         (f"{DAY}/dagordning", "Dagordning"),
-        (f"{DAY}/svar", "Deltagare"),
-        (f"{DAY}/kallade", "Deltagare"),
+        (f"{DAY}/svar", "Kallade och närvaro"),
+        (f"{DAY}/kallade", "Kallade och närvaro"),
         (f"{DAY}/kallelse", "Kallelse"),
         (f"{DAY}/handelser", "Händelser"),
     ):

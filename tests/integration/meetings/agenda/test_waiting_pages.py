@@ -393,5 +393,5 @@ def test_a_member_finds_the_way_to_wish_and_the_times_on_the_meetings_page(
 
     words = as_user(world.board_users[0]).get(DAY).words
 
-    assert "Önska ett ärende" in words
+    assert "Föreslå ett ärende" in words
     assert "Nytt lokalavtal Beslut, ca kl. 09.00" in words

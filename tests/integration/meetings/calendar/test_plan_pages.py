@@ -179,4 +179,4 @@ def test_a_duty_that_does_not_concern_the_association_is_put_aside(office, world
 
     done = office.post(form.get("action"))
 
-    assert "Gäller inte oss" in office.get(done.location).words
+    assert "Inte aktuellt" in office.get(done.location).words

@@ -150,7 +150,7 @@ def test_two_people_who_save_the_same_paragraph_both_see_both_texts(
     assert opened.facts.at(6).background == "Båda"
     assert opened.facts.at(6).notes == "Bara min"
     events = office.get(f"{WRITE}?oppen=6").words.partition("Händelser i paragrafen")[2]
-    assert "Så här stod det innan" in events
+    assert "Tidigare lydelse" in events
     assert "Ordförandens text" in events
     assert opened.facts.at(6).clauses[3] == "ordförandens sats"
 

@@ -62,9 +62,9 @@ class TestMaking:
         assert int(answer.headers["Content-Length"]) == len(answer.data)
 
         add("Ny bilaga.pdf")
-        assert "Paketet är gammalt" not in office.get(PACKET).words, "it is what others read"
+        assert "Handlingarna har ändrats" not in office.get(PACKET).words, "it is what others read"
         make.send_summons(db_session, world, meeting)
-        assert "Paketet är gammalt" in office.get(PACKET).words
+        assert "Handlingarna har ändrats" in office.get(PACKET).words
         assert "Gammalt" in office.get(f"{DAY}/kallelse").words
         assert "Läs de senaste handlingarna" in member.get(PACKET).words
 
@@ -83,7 +83,7 @@ class TestMaking:
         make.send_summons(db_session, world, meeting)
         assert "Inget paket är gjort" in member.get(PACKET).words
         assert member.get(f"{PACKET}.pdf").status_code == 404
-        assert "Paketet är gammalt" in office.get(PACKET).words
+        assert "Handlingarna har ändrats" in office.get(PACKET).words
 
 
 def test_what_went_wrong_is_told_and_it_can_be_asked_for_again(

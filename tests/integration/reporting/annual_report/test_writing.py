@@ -93,7 +93,7 @@ def test_own_sections_are_added_moved_and_removed(office, db_session, world, ref
     assert stale.status_code == 422
     assert "Goda exempel" in office.get(f"{own}/ta-bort").heading
     office.post(f"{own}/ta-bort")
-    assert "Så här stod det innan Text Ett exempel." in office.get(REPORT).words
+    assert "Tidigare lydelse Text Ett exempel." in office.get(REPORT).words
     assert refusal(writing.remove_section, found, section_id=first) == "usual_section"
     assert refusal(writing.add_section, found, heading=" ", level=1, after_id=first) == "no_heading"
 

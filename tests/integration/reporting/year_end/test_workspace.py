@@ -51,7 +51,7 @@ def read_in(session, office, text, ends_on):
 def test_the_door_opens_on_the_year_whose_report_is_to_be_written(client, sign_in):
     sign_in(client, Role.DIRECTOR)
     page = client.get("/aret", follow_redirects=True)
-    assert page.heading == "Året 2016"
+    assert page.heading == "Årsöversikt 2016"
     assert "Skriv årsredovisningen" in page.words
     assert "började använda bokföringen för 2016" in page.words
     assert "Börja med budgeten" not in page.words

@@ -44,7 +44,7 @@ def test_the_page_shows_the_check_the_seal_and_the_packages(office, db_session, 
 
     page = office.get("/arkiv")
 
-    assert "Allt var som det lämnades." in page.text
+    assert "Inga avvikelser." in page.text
     assert "3 underskrifter" in page.text
     assert head.sha256[:8] in page.text
     assert "Fullständigt" in page.text

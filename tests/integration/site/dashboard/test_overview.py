@@ -61,7 +61,8 @@ def test_an_office_with_nothing_planned_is_told_what_to_do_first(
 ) -> None:
     sign_in(client, world.director)
     page = client.get("/oversikt")
-    assert page.heading == "Onsdag 15 februari 2017"
+    assert page.heading == "Att göra"
+    assert "Onsdag 15 februari 2017" in page.words
     assert "Inget sammanträde är planerat" in page.words
     assert "Inget har ändrats." in page.words
 

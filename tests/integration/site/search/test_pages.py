@@ -79,12 +79,12 @@ def test_the_public_finds_nothing_that_is_not_published(new_client, sign_in, db_
 
 
 def test_the_page_says_so_while_the_index_is_being_filled(office, db_session):
-    assert "Allt går inte att hitta ännu" in office.get("/sok").words
+    assert "Sökindexet uppdateras" in office.get("/sok").words
     db_session.commit()
 
     services.fill()
 
-    assert "Allt går inte att hitta ännu" not in office.get("/sok").words
+    assert "Sökindexet uppdateras" not in office.get("/sok").words
 
 
 def test_a_day_that_does_not_exist_is_found_as_it_was_written(office, db_session):

@@ -85,7 +85,7 @@ def test_a_state_is_a_word_and_a_shape_and_an_outcome_goes_before_it(values, wor
 def test_the_applicant_sees_no_more_than_that_it_is_prepared_rule_dec():
     assert listed(state=ApplicationState.READY_FOR_BOARD).applicants_word == "Under beredning"
     decided = listed(state=ApplicationState.DECIDED, outcome=ApplicationOutcome.GRANTED_IN_PART)
-    assert decided.applicants_word == "Beviljad till en del"
+    assert decided.applicants_word == "Delvis beviljad"
 
 
 def test_an_exported_row_has_a_cell_for_every_head_and_real_money_and_days():
