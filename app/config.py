@@ -334,8 +334,8 @@ def _oauth(env: Mapping[str, str]) -> OAuthSettings:
         )
     if not env.get("SMTP_USERNAME"):
         raise SettingsError(
-            "SMTP_OAUTH_CLIENT_ID kräver SMTP_USERNAME. Skriv adressen till brevlådan som breven "
-            "skickas från."
+            "SMTP_OAUTH_CLIENT_ID kräver SMTP_USERNAME. Skriv adressen till brevlådan som "
+            "meddelandena skickas från."
         )
     return made
 
@@ -413,7 +413,7 @@ def _smtp_security(env: Mapping[str, str], *, production: bool) -> str:
     if not value:
         raise SettingsError(f"SMTP_SECURITY={written} betyder ingenting. {_SECURE}")
     if value == "none" and production:
-        raise SettingsError(f"SMTP_SECURITY=none låter andra läsa brev och lösenord. {_SECURE}")
+        raise SettingsError(f"SMTP_SECURITY=none låter andra läsa e-post och lösenord. {_SECURE}")
     return value
 
 

@@ -41,7 +41,7 @@ def again(message_id: int) -> ViewResponse:
     """Send one of them again, to the address that the register has now."""
     with db.transaction() as session:
         address = services.send_again(session, actor=require_actor(), message_id=message_id)
-    return flash_and_redirect(f"Brevet skickas igen till {address}.", "letters.index")
+    return flash_and_redirect(f"Meddelandet skickas igen till {address}.", "letters.index")
 
 
 @pages.post("/<int:message_id>/behovs-inte")
@@ -50,7 +50,7 @@ def not_needed(message_id: int) -> ViewResponse:
     """Take one of them off the list."""
     with db.transaction() as session:
         services.set_aside(session, actor=require_actor(), message_id=message_id)
-    return flash_and_redirect("Brevet är borttaget från listan.", "letters.index")
+    return flash_and_redirect("Meddelandet är borttaget från listan.", "letters.index")
 
 
 def letter_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
@@ -58,5 +58,5 @@ def letter_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     number = queries.number_undelivered(session) if actor.may(SEND_AGAIN) else 0
     if not number:
         return []
-    what = pluralize(number, "ett brev", "brev")
+    what = pluralize(number, "ett meddelande", "brev")
     return [Task(f"Skicka om {what} som inte kom fram", url_for("letters.index"))]

@@ -23,7 +23,7 @@ def send_again(session: Session, *, actor: Actor | None, message_id: int) -> str
     found = queries.letter(session, message_id)
     if found.failed_at is not None:
         outbox.resend(found)
-        sentence = f"skickade brevet ”{found.heading}” igen till {found.recipient}"
+        sentence = f"skickade meddelandet ”{found.heading}” igen till {found.recipient}"
         _note(session, actor, found, "sent_again", sentence)
     return found.recipient
 
@@ -36,5 +36,5 @@ def set_aside(session: Session, *, actor: Actor | None, message_id: int) -> None
     """
     found = queries.letter(session, message_id)
     if outbox.dismiss(found):
-        sentence = f"noterade att brevet ”{found.heading}” till {found.recipient} inte behövs"
+        sentence = f"noterade att meddelandet ”{found.heading}” till {found.recipient} inte behövs"
         _note(session, actor, found, "set_aside", sentence)

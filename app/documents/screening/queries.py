@@ -60,7 +60,7 @@ def scan_generated_documents(
     return [
         finding
         for context in contexts
-        for finding in scan_data(context, place=place, where="Brevet")
+        for finding in scan_data(context, place=place, where="Meddelandet")
     ]
 
 

@@ -323,7 +323,7 @@ def send_out_form(members: Iterable[Member], emails: Mapping[int, str], **data: 
 class AddressForm(VersionForm):
     """Where a reminder or a new link goes."""
 
-    email = EmailField("E-post", "Skriv adressen som mejlet ska gå till.")
+    email = EmailField("E-post", "Skriv adressen som e-postmeddelandet ska gå till.")
 
 
 class AnswerForm(InlineConflictForm):

@@ -321,7 +321,9 @@ def view_by_link(session: Session, token: str) -> models.MemberView:
     """Return the place that a link opens; raises NotFound."""
     found = session.scalar(select(models.MemberView).filter_by(token_hash=hash_token(token)))
     if found is None:
-        raise NotFound("Länken gäller inte. Använd den i det senaste mejlet, eller fråga kansliet.")
+        raise NotFound(
+            "Länken gäller inte. Använd den i det senaste e-postmeddelandet, eller fråga kansliet."
+        )
     return found
 
 

@@ -98,7 +98,7 @@ def if_sent(application: models.Application, told: str) -> str:
     if any(one.email for one in notifications.recipients(db.session(), application)):
         return told
     flash(
-        "Det är registrerat i ärendet, men inget brev har gått: ingen hos den sökande har en "
+        "Det är registrerat i ärendet, men ingen e-post har skickats: ingen hos den sökande har en "
         "e-postadress. Hämta dokumentet och skicka det själv.",
         "warning",
     )

@@ -25,7 +25,7 @@ class DismissForm(NumbersForm):
         "Skäl",
         "Skriv varför ansökan avskrivs. Den sökande får läsa det.",
         limit=_MOST,
-        description="Den sökande får skälet i ett brev, och det står i ärendet.",
+        description="Den sökande får skälet med e-post, och det står i ärendet.",
     )
 
 

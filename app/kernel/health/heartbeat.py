@@ -83,12 +83,12 @@ def worker_health(session: Session, beat: Heartbeat | None) -> CheckResult:
     # A new installation gets a few minutes to start the worker.
     since = beat.at if beat else session.scalar(select(func.min(AuditEntry.at)))
     if since is None or abs(clock.now() - since) < _WORKER_TIMEOUT:
-        message = "Brev, PDF:er och bevakning sköts." if beat else "Inget har behövt göras ännu."
+        message = "E-post, PDF:er och bevakning sköts." if beat else "Inget har behövt göras ännu."
         return CheckResult(WORKER_COMPONENT, HealthState.OK, message)
     silence = (
         f"har inte hörts av sedan {format_datetime(since)}" if beat else "har aldrig varit igång"
     )
-    message = f"Bakgrundsarbetet {silence}: brev, PDF:er och bevakning står stilla."
+    message = f"Bakgrundsarbetet {silence}: e-post, PDF:er och bevakning står stilla."
     return CheckResult(WORKER_COMPONENT, HealthState.STOPPED, message, f"Starta {COMMAND} worker.")
 
 

@@ -30,7 +30,7 @@ _CONTROL = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\x7f\ufffe\uffff\ud800-\udfff]
 _CONTROL_PICTURES = re.compile("[\u2400-\u2421]")
 MAX_TEXT_LENGTH = 100_000
 MAX_PASSWORD_LENGTH = 200  # characters; hashing more would only cost time
-_INVALID_EMAIL = "Mejl kan inte skickas till den adressen. Kontrollera den."
+_INVALID_EMAIL = "E-post kan inte skickas till den adressen. Kontrollera den."
 
 
 def clean_text(text: str | None) -> str | None:

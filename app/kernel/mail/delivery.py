@@ -55,7 +55,7 @@ def _send(session: Session, settings: Settings, mailer: Mailer, message: OutboxM
     try:
         mailer.send(build_message(message, sender=settings.mail_from, storage=get_storage()))
     except HaltedError as halted:
-        log.warning("Brevet %s väntar. %s", message.message_id, halted)
+        log.warning("Meddelandet %s väntar. %s", message.message_id, halted)
         with db.committing(session):
             reason = (
                 str(halted)
@@ -68,7 +68,9 @@ def _send(session: Session, settings: Settings, mailer: Mailer, message: OutboxM
             _postpone_all(session, halted)
         return halted.only_this_message
     except StorageUnavailableError as error:
-        log.warning("Brevet %s väntar. %s", message.message_id, outages.explain_error(error, None))
+        log.warning(
+            "Meddelandet %s väntar. %s", message.message_id, outages.explain_error(error, None)
+        )
         with db.committing(session):
             outbox.release(message, outages.STORAGE_MESSAGE, retry_after=_STORAGE_RETRY_DELAY)
     except RefusedError as error:
@@ -81,7 +83,7 @@ def _send(session: Session, settings: Settings, mailer: Mailer, message: OutboxM
     except TemporaryError as error:
         return _record_failure(session, message, str(error))
     except (OSError, ValueError) as error:
-        return _record_failure(session, message, f"Brevet gick inte att sätta ihop: {error}")
+        return _record_failure(session, message, f"Meddelandet gick inte att sätta ihop: {error}")
     else:
         _record_sent(session, message, saved_as_file=mailer.saves_to_file)
     return True
@@ -96,7 +98,7 @@ def _record_sent(session: Session, message: OutboxMessage, *, saved_as_file: boo
         except DBAPIError:
             if delay is None:
                 raise
-            log.exception("Brevet %s har skickats, och det noteras strax.", message.message_id)
+            log.exception("Meddelandet %s har skickats, och det noteras strax.", message.message_id)
             time.sleep(delay)
         else:
             return
@@ -105,7 +107,7 @@ def _record_sent(session: Session, message: OutboxMessage, *, saved_as_file: boo
 def _record_failure(
     session: Session, message: OutboxMessage, error: str, *, final: bool = False
 ) -> bool:
-    log.warning("Brevet %s skickades inte. %s", message.message_id, error)
+    log.warning("Meddelandet %s skickades inte. %s", message.message_id, error)
     with db.committing(session):
         if final:
             outbox.mark_refused(message, error)
@@ -117,6 +119,6 @@ def _record_failure(
 def _postpone_all(session: Session, halted: HaltedError) -> None:
     if not halted.retry_after:
         return  # shutting down: the next worker can continue at once
-    log.warning("Inga brev kan skickas. %s", halted)
+    log.warning("Ingen e-post kan skickas. %s", halted)
     with db.committing(session):
         outbox.postpone(session, str(halted), until=clock.now() + halted.retry_after)

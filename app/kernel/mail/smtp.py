@@ -85,7 +85,7 @@ def _greet_and_start_tls(client: smtplib.SMTP, settings: Settings) -> None:
         if not client.has_extn("starttls"):
             raise HaltedError(
                 f"{settings.smtp_host} erbjuder inte STARTTLS på port {settings.smtp_port}, och "
-                "brev lämnas bara krypterade. Ange SMTP_SECURITY=tls och den port som hör till, "
+                "e-post lämnas bara krypterad. Ange SMTP_SECURITY=tls och den port som hör till, "
                 f"oftast {_IMPLICIT_TLS_PORT}."
             )
         client.starttls(context=create_ssl_context(settings))
@@ -418,7 +418,7 @@ class SmtpMailer(Mailer):
             self._drop_connection()
         if self._disconnect_count > 1:
             self._disconnect_count = 1
-            raise HaltedError(f"{self._settings.smtp_host} bryter förbindelsen när brev lämnas.")
+            raise HaltedError(f"{self._settings.smtp_host} bryter förbindelsen när e-post lämnas.")
         try:
             self._server = self._connect_and_log_in()
         except HaltedError as error:
@@ -463,7 +463,7 @@ class SmtpMailer(Mailer):
             self._send_envelope(server, smtp_envelope, len(content))
             self._send_data(server, smtp_envelope, content)
         except CONNECTION_ERRORS as error:
-            reason = f"{self._settings.smtp_host} bröt förbindelsen innan brevet var lämnat."
+            reason = f"{self._settings.smtp_host} bröt förbindelsen innan meddelandet var lämnat."
             raise self._handle_disconnect(TemporaryError(reason)) from error
         except (RefusedError, TemporaryError):
             self._disconnect_count = 0

@@ -114,7 +114,7 @@ def classify_sender_reply(reply: Reply, sender: str, host: str) -> MailError:
     if reply.is_too_big:
         return RefusedError(_explain_too_big(reply))
     if not reply.is_permanent_failure:
-        return HaltedError(f"{host} tar inte emot brev just nu. {_quote_reply(reply)}")
+        return HaltedError(f"{host} tar inte emot e-post just nu. {_quote_reply(reply)}")
     if halted := _classify_account_reply(reply, sender, host):
         return halted
     if reply.code == 530 or reply.enhanced_status == "7.57":  # noqa: PLR2004 -- RFC 4954
@@ -165,11 +165,11 @@ def classify_recipient_reply(reply: Reply, address: str, host: str) -> MailError
     """Classify a failed RCPT TO."""
     if not reply.is_permanent_failure:
         return TemporaryError(
-            f"Servern kunde inte ta emot brev till {address} just nu. {_quote_reply(reply)}"
+            f"Servern kunde inte ta emot e-post till {address} just nu. {_quote_reply(reply)}"
         )
     if _RELAY_DENIED.search(reply.text) or reply.enhanced_status == "7.54":
         return HaltedError(
-            f"{host} skickar inte vidare brev till {address.rpartition('@')[2]}. Den som sköter "
+            f"{host} skickar inte vidare e-post till {address.rpartition('@')[2]}. Den som sköter "
             f"e-postservern behöver tillåta det för Klubba. {_quote_reply(reply)}",
             retry_after=timedelta(minutes=30),
             only_this_message=True,
@@ -187,8 +187,8 @@ def _explain_refusal(reply: Reply, address: str) -> str:
         (detail == "1.3" or code in {501, 553}, f"Adressen {address} är felskriven."),
         (is_unknown, f"Mottagarens server känner inte adressen {address}."),
         (_MAILBOX_FULL.search(reply.text), f"Brevlådan {address} är full."),
-        (detail.startswith("7."), f"Mottagarens server vill inte ta emot brev till {address}."),
-        (True, f"Mottagarens server tar inte emot brev till {address}."),
+        (detail.startswith("7."), f"Mottagarens server vill inte ta emot e-post till {address}."),
+        (True, f"Mottagarens server tar inte emot e-post till {address}."),
     )
     return next(reason for applies, reason in reasons if applies)
 
@@ -196,7 +196,9 @@ def _explain_refusal(reply: Reply, address: str) -> str:
 def classify_data_reply(reply: Reply, sender: str, host: str) -> MailError:
     """Classify a failed DATA command or a rejection of the message content."""
     if not reply.is_permanent_failure:
-        return TemporaryError(f"Servern kunde inte ta emot brevet just nu. {_quote_reply(reply)}")
+        return TemporaryError(
+            f"Servern kunde inte ta emot meddelandet just nu. {_quote_reply(reply)}"
+        )
     if halted := _classify_account_reply(reply, sender, host):
         return halted
     if _SENDER_DENIED.search(reply.text) or reply.enhanced_status in {"1.7", "1.8"}:
@@ -209,7 +211,7 @@ def classify_data_reply(reply: Reply, sender: str, host: str) -> MailError:
 def size_limit_error(size: int, limit: int) -> RefusedError:
     """Build the error for a message above the server's advertised SIZE limit, in bytes."""
     return RefusedError(
-        f"Brevet är för stort: {_format_megabytes(size)} med bilagor, och e-postservern tar "
+        f"Meddelandet är för stort: {_format_megabytes(size)} med bilagor, och e-postservern tar "
         f"emot högst {_format_megabytes(limit)}."
     )
 
@@ -219,7 +221,7 @@ def _format_megabytes(size: int) -> str:
 
 
 def _explain_too_big(reply: Reply) -> str:
-    return f"Brevet är för stort för e-postservern. {_quote_reply(reply)}"
+    return f"Meddelandet är för stort för e-postservern. {_quote_reply(reply)}"
 
 
 def _quote_reply(reply: Reply) -> str:

@@ -10,8 +10,8 @@ from enum import StrEnum
 OUTAGE_PREFIX = "E-posten står stilla: "
 """Prefix of ``last_error`` when the cause is an outage of our mail service, not the recipient."""
 UNCERTAIN_NOTE = (
-    "Det är oklart om brevet kom fram: förbindelsen bröts när servern skulle svara att den hade "
-    "tagit emot det."
+    "Det är oklart om meddelandet kom fram: förbindelsen bröts när servern skulle svara att den "
+    "hade tagit emot det."
 )
 """The ``last_error`` of a message that was transmitted in full but got no reply. Retried once."""
 SAVED_AS_FILE_NOTE = "Sparat som fil, för ingen e-postserver är inställd."
@@ -109,7 +109,9 @@ SENT = DeliveryStatus(MailState.SENT)
 def _format_error(error: str) -> str:
     """Format an error for users. Earlier versions stored the Python repr of the SMTP reply."""
     match = _SMTP_REPLY_REPR.search(error)
-    return f"Servern tog inte emot brevet. Svaret var: {match[1]} {match[3]}" if match else error
+    return (
+        f"Servern tog inte emot meddelandet. Svaret var: {match[1]} {match[3]}" if match else error
+    )
 
 
 def summarize(statuses: Iterable[DeliveryStatus]) -> str:
@@ -121,4 +123,6 @@ def summarize(statuses: Iterable[DeliveryStatus]) -> str:
         for state in MailState
         if counts[state] and state not in omitted
     ]
-    return ", ".join([f"{counts[MailState.SENT]} av {counts.total()} brev har gått iväg", *others])
+    return ", ".join(
+        [f"{counts[MailState.SENT]} av {counts.total()} meddelanden har gått iväg", *others]
+    )

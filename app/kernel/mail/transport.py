@@ -62,7 +62,7 @@ def create_mailer(settings: Settings) -> Mailer:
 
 COMPONENT = "E-post"
 _CHECK_TIMEOUT = 3.0  # seconds, per server reply
-_QUEUED_ADVICE = "Breven väntar, och skickas av sig själva när det är åtgärdat."
+_QUEUED_ADVICE = "Meddelandena väntar, och skickas av sig själva när det är åtgärdat."
 
 
 @conditions.component(COMPONENT)
@@ -73,7 +73,7 @@ def check_mail() -> Iterator[CheckResult]:
         if config.production:
             yield CheckResult(COMPONENT, HealthState.STOPPED, NO_SERVER_MESSAGE, _QUEUED_ADVICE)
         else:
-            summary = f"Brev skickas inte, utan sparas som filer i {get_mail_folder(config)}."
+            summary = f"E-post skickas inte, utan sparas som filer i {get_mail_folder(config)}."
             yield CheckResult(
                 COMPONENT, HealthState.WARNING, summary, "Ange en e-postserver i SMTP_HOST."
             )
@@ -84,7 +84,7 @@ def check_mail() -> Iterator[CheckResult]:
     except MailError as error:
         yield CheckResult(COMPONENT, HealthState.STOPPED, str(error), _QUEUED_ADVICE)
     else:
-        yield _outbox_condition(f"{config.smtp_host} tar emot brev från {config.mail_from}")
+        yield _outbox_condition(f"{config.smtp_host} tar emot e-post från {config.mail_from}")
     finally:
         mailer.close()
 
@@ -105,8 +105,8 @@ def _outbox_condition(summary: str) -> CheckResult:
     reason, retry_at = outage
     advice = (
         f"Nästa försök är kl. {retry_at.astimezone(clock.STOCKHOLM):%H.%M}. Har inställningarna "
-        "ändrats? Starta om worker, så skickas breven genast."
+        "ändrats? Starta om worker, så skickas meddelandena genast."
     )
     return CheckResult(
-        COMPONENT, HealthState.WARNING, f"{summary}, men brev väntar: {reason}", advice
+        COMPONENT, HealthState.WARNING, f"{summary}, men meddelanden väntar: {reason}", advice
     )

@@ -72,13 +72,13 @@ def _check_production(config: Settings) -> Iterator[SettingProblem]:
     if config.smtp_security == "none" and config.smtp_host:
         yield SettingProblem(
             "SMTP_SECURITY",
-            "SMTP_SECURITY=none: brev och lösenord skickas så att andra kan läsa dem.",
+            "SMTP_SECURITY=none: e-post och lösenord skickas så att andra kan läsa dem.",
             "Skriv SMTP_SECURITY=starttls eller SMTP_SECURITY=tls.",
         )
     if config.smtp_host and "." not in config.mail_from.rpartition("@")[2]:
         yield SettingProblem(
             "MAIL_FROM",
-            f"Brev skickas från {config.mail_from}, dit inga svar når.",
+            f"E-post skickas från {config.mail_from}, dit inga svar når.",
             "Skriv MAIL_FROM= och en adress som någon läser och som e-postservern låter oss "
             "skicka från.",
             refused=False,
@@ -108,10 +108,10 @@ def _check_base_url(config: Settings) -> Iterator[SettingProblem]:
     example = "Skriv KLUBBA_URL=https:// och det namn som besökare ska använda."
     if _is_unset(config, "KLUBBA_URL"):
         if config.base_url and not is_local:  # detected by ``base_url``
-            sentence = f"KLUBBA_URL saknas: länkar i brev leder till {config.base_url}."
+            sentence = f"KLUBBA_URL saknas: länkar i e-post leder till {config.base_url}."
             example = f"Skriv KLUBBA_URL={config.base_url} om det är rätt adress."
         else:
-            sentence = "KLUBBA_URL saknas: länkar i brev och på anslagstavlan leder ingenstans."
+            sentence = "KLUBBA_URL saknas: länkar i e-post och på anslagstavlan leder ingenstans."
         yield SettingProblem("KLUBBA_URL", sentence, example)
     elif not environment.origin(config.base_url):
         yield SettingProblem(

@@ -186,7 +186,7 @@ class CorrectionForm(Form):
 class SendForm(forms.ConfirmForm):
     """Who gets the document; :func:`send_form` gives it a row for each."""
 
-    message = LongTextField("Eget meddelande", limit=4000, description="Står sist i brevet.")
+    message = LongTextField("Eget meddelande", limit=4000, description="Står sist i meddelandet.")
     release_reason = forms.ApprovalReasonField()
     offered: Mapping[str, Recipient]
 

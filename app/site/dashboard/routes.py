@@ -128,7 +128,7 @@ def _first_steps(session: Session) -> list[dict[str, Any]]:
     has_mail = progress.mail and bool(settings().smtp_host)  # mail kept as files reaches nobody
     steps += [
         ("Bjud in ledamöterna att logga in", url_for("accounts.invite_all"), progress.logins),
-        ("Se att brev går fram", url_for("overview.installation"), has_mail),
+        ("Kontrollera att e-posten kommer fram", url_for("overview.installation"), has_mail),
     ]
     if all(done for _, _, done in steps):
         return []

@@ -305,7 +305,7 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
             _APPLICATION,
         ),
     ),
-    "Brev och handlingar": (
+    "E-post och handlingar": (
         Held(
             "opinion_link",
             "person_id",

@@ -80,7 +80,7 @@ BY_HEADING = {
         ),
     },
     "Ansökningar": {
-        "arrivals_by_mail": SettingDescription("Brev till kansliet när något kommer in", _CHOICE),
+        "arrivals_by_mail": SettingDescription("E-post till kansliet när något kommer in", _CHOICE),
         "move_percent": SettingDescription(
             "Kansliet får omfördela", "Delegationsordningen", "procent", 0, 100
         ),

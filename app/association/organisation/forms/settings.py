@@ -90,8 +90,8 @@ class SettingsForm(InlineConflictForm):
     decisions_by_mail = BooleanField(
         _called("decisions_by_mail"),
         description=(
-            "På de publika sidorna kan den som vill lämna sin e-postadress och få ett brev när ett "
-            "protokoll är justerat."
+            "På de publika sidorna kan den som vill lämna sin e-postadress och få ett "
+            "e-postmeddelande när ett protokoll är justerat."
         ),
     )
     papers_by_link = BooleanField(
@@ -104,7 +104,7 @@ class SettingsForm(InlineConflictForm):
     )
     arrivals_by_mail = BooleanField(
         _called("arrivals_by_mail"),
-        description="Det som kommer tätt står i samma brev. Breven går på vardagar.",
+        description="Det som kommer tätt står i samma meddelande. Meddelandena går på vardagar.",
     )
     report_days_before = _count(
         "report_days_before",

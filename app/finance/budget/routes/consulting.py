@@ -89,7 +89,7 @@ def send_out(year: int) -> ViewResponse:
             f"av {len(form.members)} medlemmar"
         )
         return flash_and_redirect(
-            f"Förslaget är diariefört och mejlas till {mailed}.", ".year", year=year
+            f"Förslaget är diariefört och skickas med e-post till {mailed}.", ".year", year=year
         )
     return _send_page(year, form)
 
@@ -157,7 +157,9 @@ def send_again(year: int, member_id: int) -> ViewResponse:
     view = queries.view(_found(year), member_id)
     form = forms.AddressForm(email=view.email, version=view.version_id)
     if form.run_on_submit(consulting.send_again, view=view):
-        return flash_and_redirect(f"En ny länk mejlas till {view.member.name}.", ".year", year=year)
+        return flash_and_redirect(
+            f"En ny länk skickas med e-post till {view.member.name}.", ".year", year=year
+        )
     form.version.data = view.version_id
     return form.render("finance/budget/send_again.html", year=year, view=view)
 

@@ -137,7 +137,7 @@ def ask(year: int) -> ViewResponse:
                 f". {by_hand} saknar e-post: hämta brevet på medlemmens sida och skicka det själv."
             )
             return flash_and_redirect(
-                done + (rest if by_hand else " och mejlas nu."), ".year", year=year
+                done + (rest if by_hand else " och skickas nu med e-post."), ".year", year=year
             )
     return _again(
         form, year, "finance/budget/request.html", standings=standings, parts=_PARTS, chosen=parts
@@ -202,7 +202,9 @@ def remind(year: int, member_id: int) -> ViewResponse:
     form = forms.AddressForm(email=queries.addresses(db.session(), money=True).get(member_id))
     given = {"year": year, "member_id": member_id}
     if form.run_on_submit(contributing.remind, **given):
-        return flash_and_redirect(f"Påminnelsen mejlas till {standing.name}.", ".year", year=year)
+        return flash_and_redirect(
+            f"Påminnelsen skickas med e-post till {standing.name}.", ".year", year=year
+        )
     if not (ore := standing.overdue(clock.today())):
         return redirect_to(".member", **given)
     return _again(form, year, "finance/budget/remind.html", standing=standing, ore=ore)

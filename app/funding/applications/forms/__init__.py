@@ -40,7 +40,7 @@ class NamedForm(Form):
     @property
     def mailed(self) -> str:
         """Return what is said once the person has been mailed."""
-        return f"{self.given_name.data} {self.family_name.data} får ett brev nu."
+        return f"{self.given_name.data} {self.family_name.data} får ett e-postmeddelande nu."
 
 
 _TECHNICAL = ("csrf_token", "version", "what_number")

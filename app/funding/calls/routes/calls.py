@@ -147,7 +147,7 @@ def call_reopen(call_id: int, application_id: int) -> ViewResponse:
     found, draft = _draft(call_id, application_id)
     form = ReopenForm()
     if form.run_on_submit(open_again, application_id=draft.id, link=application_page(draft.id)):
-        told = "Ansökan är öppnad. De som skriver den får ett brev."
+        told = "Ansökan är öppnad. De som skriver den får ett e-postmeddelande."
         return flash_and_redirect(told, "applications.call", call_id=call_id)
     return form.render("funding/calls/reopen.html", call=found, application=draft)
 

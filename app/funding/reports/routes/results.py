@@ -114,7 +114,8 @@ def remind() -> ViewResponse:
         flash(format_error(error), "error")
         return redirect_to("results.index")
     return flash_and_redirect(
-        pluralize(letters, "Ett brev är skickat.", "brev är skickade."), "results.index"
+        pluralize(letters, "Ett meddelande är skickat.", "meddelanden är skickade."),
+        "results.index",
     )
 
 

@@ -162,7 +162,7 @@ SENTENCES = {
     "meeting.link_unreadable": (
         "Länken går inte att öppna. Klistra in hela adressen, den börjar med https."
     ),
-    "meeting.no_reason": "Skriv varför sammanträdet ställs in. Skälet står i brevet till alla.",
+    "meeting.no_reason": "Skriv varför sammanträdet ställs in. Skälet står i meddelandet till alla.",
     "meeting.started": "Sammanträdet har börjat, och uppgifterna rättas i protokollet.",
     "agenda.has_ruling": (
         "Punkten har ett förslag till beslut om en ansökan, en budget eller ett av årets dokument, "
@@ -195,8 +195,8 @@ SENTENCES = {
         "Du är inte längre kallad till sammanträdet. Hör av dig till kansliet om det är fel."
     ),
     "reply.unknown": (
-        "Länken gäller inte. Öppna den i det senaste brevet om sammanträdet, eller logga in och "
-        "svara där."
+        "Länken gäller inte. Öppna den i det senaste meddelandet om sammanträdet, eller logga in "
+        "och svara där."
     ),
     "reply.too_many": "Det har blivit för många försök. Vänta en kvart och öppna länken igen.",
     "summons.packet_secret": (

@@ -235,9 +235,14 @@ def send(day: date) -> ViewResponse:
     ):
         words = "Kallelsen är skickad och registrerad i diariet."
         if not settings().smtp_host:
-            words = "Kallelsen är registrerad. Breven ligger som filer: ingen e-post är inställd."
+            words = (
+                "Kallelsen är registrerad. Meddelandena ligger som filer: ingen e-post är inställd."
+            )
         if form.with_packet.data:
-            words = "Kallelsen är registrerad i diariet. Breven går när handlingspaketet är klart."
+            words = (
+                "Kallelsen är registrerad i diariet. Meddelandena går när handlingspaketet är "
+                "klart."
+            )
         return flash_and_redirect(words, "meetings.workspace", day=day)
     return _preview(meeting, form)
 

@@ -229,7 +229,7 @@ def _unreached(whole: MeetingWhole) -> list[PanelLack]:
     if not names:
         return []
     to = names[0] if len(names) == 1 else f"{len(names)} personer"
-    text = f"Brevet med kallelsen kom inte fram till {to}"
+    text = f"Meddelandet med kallelsen kom inte fram till {to}"
     return [PanelLack(text, url_for("letters.index"), "late")]
 
 

@@ -266,7 +266,7 @@ def _record(
     Every one after the first is a later version in people's calendars.
     """
     if version > 1:
-        by_link.let_go(session, meeting, "ett nytt brev följde innan det var klart")
+        by_link.let_go(session, meeting, "ett nytt meddelande följde innan det var klart")
         meeting.calendar_sequence += 1
     sent = Summons(
         meeting_id=meeting.id,

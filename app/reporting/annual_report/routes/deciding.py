@@ -25,7 +25,10 @@ from app.reporting.annual_report.routes import ONE, done, flaw_lines, load, only
 from app.reporting.annual_report.services import adopting, sending, signing, writing
 from app.reporting.annual_report.services.sending import Recipient
 
-_RENEWED = " Bilagan på dagordningen är utbytt. Har kallelsen gått får styrelsen ett mejl om det."
+_RENEWED = (
+    " Bilagan på dagordningen är utbytt. Har kallelsen gått får styrelsen ett e-postmeddelande "
+    "om det."
+)
 
 
 def _in(year: int, name: str, *states: DocumentState) -> YearDocument:
@@ -199,7 +202,7 @@ def send(year: int, name: str) -> ViewResponse:
             release_reason=form.release_reason.data or "",
         )
         if letters:
-            return done(f"{pluralize(letters, 'Ett brev', 'brev')} skickas nu.", found)
+            return done(f"{pluralize(letters, 'Ett meddelande', 'meddelanden')} skickas nu.", found)
         if letters == 0:
             return done("Mottagarna har redan fått samma handlingar i dag.", found)
     file = queries.best_file(db.session(), found)

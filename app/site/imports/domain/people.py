@@ -175,7 +175,7 @@ def _lacking(values: dict[str, Any], context: Context) -> Iterator[tuple[str, st
     """Say what the file leaves out, and what follows from it."""
     body, member = values["body"], values["member_organisation"]
     if not values["email"]:
-        yield "email", "Står inte i filen. Utan adress går det inte att kalla personen med mejl."
+        yield "email", "Står inte i filen. Utan adress går det inte att kalla personen med e-post."
     if not values["role"]:
         yield "role", "Står inte i filen. Utan uppdrag läggs personen bara in i personregistret."
         if not member:

@@ -60,7 +60,9 @@ def answer(key: str) -> ViewResponse:
 def confirm(key: str) -> ViewResponse:
     """Begin to send the letters."""
     return _does(
-        services.confirm, key, "Klart. Du får ett brev nästa gång ett protokoll är justerat."
+        services.confirm,
+        key,
+        "Klart. Du får ett e-postmeddelande nästa gång ett protokoll är justerat.",
     )
 
 
@@ -68,7 +70,7 @@ def confirm(key: str) -> ViewResponse:
 @requires(PUBLIC)
 def leave(key: str) -> ViewResponse:
     """Forget the address."""
-    return _does(services.leave, key, "Du får inga fler brev, och din adress är borttagen.")
+    return _does(services.leave, key, "Du får inga fler meddelanden, och din adress är borttagen.")
 
 
 def _does(act: Callable[..., None], key: str, told: str) -> ViewResponse:

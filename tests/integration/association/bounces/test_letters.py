@@ -64,10 +64,10 @@ def test_the_address_is_corrected_in_the_register_and_the_letter_follows(
     assert RIGHT in office.get("/brev").words
     sent = office.post(f"/brev/{letter.id}/igen", follow_redirects=True)
 
-    assert f"Brevet skickas igen till {RIGHT}." in sent.words
+    assert f"Meddelandet skickas igen till {RIGHT}." in sent.words
     assert (letter.recipient, letter.failed_at, letter.attempts) == (RIGHT, None, 0)
     assert letter.next_try_at == kernel_clock.now()
-    assert "Skicka om ett brev som inte kom fram" in office.get("/oversikt").words
+    assert "Skicka om ett meddelande som inte kom fram" in office.get("/oversikt").words
 
 
 def test_pressing_twice_sends_once(office, db_session, refused):
@@ -97,7 +97,7 @@ def test_what_is_not_needed_leaves_the_list_and_so_does_what_is_old(
     for _ in range(2):  # twice is once
         office.post(f"/brev/{letter.id}/behovs-inte")
     assert len(audit_log.list_entries(db_session, letter)) == 1
-    assert "Alla brev har kommit så långt som de ska" in office.get("/brev").words
+    assert "Alla meddelanden har kommit så långt som de ska" in office.get("/brev").words
     assert letter.failed_at
 
     siv = person_at(db_session, WRONG)

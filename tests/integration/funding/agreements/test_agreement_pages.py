@@ -190,7 +190,7 @@ def test_an_offered_agreement_can_be_taken_back_and_given_up(
     address = _agreed(office, application)
     row = queries.agreement(db_session, application.id)
     office.post(address, data=_values(row))
-    assert "får ett brev" not in office.get(f"{address}/lat-falla").words
+    assert "får ett e-postmeddelande" not in office.get(f"{address}/lat-falla").words
     for act, state in (
         ("offer", AgreementState.OFFERED),
         ("recall", AgreementState.DRAFT),
@@ -201,7 +201,9 @@ def test_an_offered_agreement_can_be_taken_back_and_given_up(
         assert row.state is state
     assert office.post(f"{address}/steg", data={"do": "annat"}).status_code == 404
     question = office.get(f"{address}/lat-falla")
-    assert "får ett brev om att överenskommelsen inte ska skrivas under" in question.words
+    assert (
+        "får ett e-postmeddelande om att överenskommelsen inte ska skrivas under" in question.words
+    )
     assert row.state is AgreementState.OFFERED
     office.post(f"{address}/lat-falla")
     db_session.expire_all()

@@ -318,7 +318,7 @@ def test_a_letter_with_what_looks_like_a_personnummer_is_attached_when_somebody_
     board.decided(db_session, world, DecisionKind.GRANT, application=application)
     application.name = "Stöd enligt 811228-9874"
     address = f"/ansokningar/{application.id}/beslutsmeddelande"
-    assert "Brevet skickas utan bilaga" in office.get(address, follow_redirects=True).words
+    assert "Meddelandet skickas utan bilaga" in office.get(address, follow_redirects=True).words
 
     office.post(address, data={"do": "release", "release_reason": reason})
     before = len(outbox())

@@ -70,7 +70,7 @@ def test_letters_that_wait_although_the_server_is_right_are_told(app, db_session
         found = look(settings_to(app, box))
 
     assert found.state is HealthState.WARNING
-    assert found.sentence.endswith("men brev väntar: Servern kräver inloggning.")
+    assert found.sentence.endswith("men meddelanden väntar: Servern kräver inloggning.")
     assert "Starta om worker" in found.advice
 
 

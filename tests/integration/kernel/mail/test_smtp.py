@@ -98,7 +98,7 @@ def test_a_letter_without_an_answer_is_repeated_once_and_then_called_uncertain(
     assert len(set(box.ids)) == 1
     (letter,) = letters
     assert letter.failed_at
-    assert letter.last_error.startswith("Det är oklart om brevet kom fram")
+    assert letter.last_error.startswith("Det är oklart om meddelandet kom fram")
 
 
 @pytest.mark.parametrize(
@@ -109,8 +109,8 @@ def test_a_letter_without_an_answer_is_repeated_once_and_then_called_uncertain(
         ("550 5.1.10 RESOLVER.ADR.RecipientNotFound", "känner inte adressen siv@example.se"),
         ("553 5.1.3 Bad address syntax", "är felskriven"),
         ("552 5.2.2 Over quota", "är full"),
-        ("550 5.7.1 Message rejected by policy", "vill inte ta emot brev"),
-        ("554 Nej", "tar inte emot brev till siv@example.se"),
+        ("550 5.7.1 Message rejected by policy", "vill inte ta emot e-post"),
+        ("554 Nej", "tar inte emot e-post till siv@example.se"),
     ],
 )
 def test_a_refused_address_is_told_at_once_in_swedish_and_stops_nobody_else(
@@ -146,7 +146,7 @@ def test_an_address_that_is_put_off_is_tried_again(app, letters, tmp_path, clock
     [
         ("550 5.7.60 Client does not have permissions to send as this sender", "MAIL_FROM"),
         ("530 5.7.57 Client was not authenticated", "kräver inloggning"),
-        ("451 4.3.0 Queue full", "tar inte emot brev just nu"),
+        ("451 4.3.0 Queue full", "tar inte emot e-post just nu"),
     ],
 )
 def test_a_refused_sender_lets_all_letters_wait_and_costs_none_of_them_a_try(
@@ -175,7 +175,7 @@ def test_a_server_that_does_not_relay_holds_only_those_letters(app, letters, tmp
     waiting, sent = letters
     assert sent.sent_at
     assert (waiting.failed_at, waiting.attempts) == (None, 0)
-    assert "skickar inte vidare brev till annan.se" in waiting.last_error
+    assert "skickar inte vidare e-post till annan.se" in waiting.last_error
 
 
 def test_a_silent_server_is_asked_once_and_then_left_alone(app, letters, clock):

@@ -29,7 +29,7 @@ class TestSummons:
         assert "/sammantraden/2017-02-24" in outbox()[0].body
         assert "Kallelse skickad" in office.get(DAY).words
         again = office.get(f"{DAY}/kallelse")
-        assert "0 av 12 brev har gått iväg" in again.words
+        assert "0 av 12 meddelanden har gått iväg" in again.words
         assert again.heading == "Kallelsen"
         assert "inget har ändrats sedan dess" in again.words
         assert "Reviderad" not in again.words
@@ -110,13 +110,13 @@ class TestSummons:
         first, second = outbox()[:2]
         first.failed_at = clock.move(minutes=1)
         name = world.chair.person.name
-        assert f"Brevet med kallelsen kom inte fram till {name}" in office.get(DAY).words
+        assert f"Meddelandet med kallelsen kom inte fram till {name}" in office.get(DAY).words
 
         second.failed_at = clock.move(minutes=1)
-        assert "Brevet med kallelsen kom inte fram till 2 personer" in office.get(DAY).words
+        assert "Meddelandet med kallelsen kom inte fram till 2 personer" in office.get(DAY).words
 
         first.last_error = second.last_error = DISMISSED_PREFIX
-        assert "Brevet med kallelsen kom inte fram" not in office.get(DAY).words
+        assert "Meddelandet med kallelsen kom inte fram" not in office.get(DAY).words
 
     @pytest.mark.parametrize(
         ("state", "word"),
@@ -130,7 +130,7 @@ class TestSummons:
         first = outbox()[0]
         first.attempts = 1
         if state == "tried":
-            first.last_error = "Servern kunde inte ta emot brevet just nu."
+            first.last_error = "Servern kunde inte ta emot meddelandet just nu."
         else:
             setattr(first, f"{state}_at", clock.move(minutes=1))
 

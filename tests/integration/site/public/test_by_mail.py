@@ -49,7 +49,7 @@ def following(client, db_session, world, outbox):
     """Somebody who has asked and confirmed; returns the link of the letter."""
     assert ask(client).location == f"{ASK}/brevet"
     [link] = links_in(outbox()[-1])
-    assert "Du får ett brev nästa gång" in press(client, link).words
+    assert "Du får ett e-postmeddelande nästa gång" in press(client, link).words
     db_session.expire_all()
     return link
 

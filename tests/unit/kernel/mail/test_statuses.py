@@ -48,7 +48,7 @@ def test_a_letter_without_an_answer_is_neither_sent_nor_refused():
     ],
 )
 def test_what_earlier_versions_noted_is_read_as_an_answer(noted):
-    expected = "Servern tog inte emot brevet. Svaret var: 550 5.1.1 User unknown"
+    expected = "Servern tog inte emot meddelandet. Svaret var: 550 5.1.1 User unknown"
     assert derive_status(None, NOW, noted).why == expected
 
 
@@ -59,8 +59,8 @@ def test_a_summary_counts_as_sent_only_what_has_left():
         + [derive_status(None, None, "")]
     )
 
-    assert summarize(letters) == "12 av 15 brev har gått iväg, 2 kom inte fram"
+    assert summarize(letters) == "12 av 15 meddelanden har gått iväg, 2 kom inte fram"
     assert (
         summarize([derive_status(NOW, None, SAVED_AS_FILE_NOTE)] * 15)
-        == "0 av 15 brev har gått iväg, 15 finns bara som fil"
+        == "0 av 15 meddelanden har gått iväg, 15 finns bara som fil"
     )
