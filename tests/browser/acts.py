@@ -193,7 +193,9 @@ class Visitor:
     def confirm(self) -> None:
         """Show again who one is, with the password and the demonstration's authenticator app."""
         self.fill("Ditt lösenord", PASSWORD)
-        self.fill("Kod från kodappen", strong.code_at(APP_SECRET, code_counter(clock.now())))
+        self.fill(
+            "Kod från autentiseringsappen", strong.code_at(APP_SECRET, code_counter(clock.now()))
+        )
 
 
 class House:

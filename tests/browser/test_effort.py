@@ -340,7 +340,7 @@ def lock(director):
 
 def sign(signer, klubba):
     secret = signer.page.locator(".secret-key code").inner_text().replace(" ", "")
-    signer.fill("Kod från kodappen", strong.code_at(secret, code_counter(klubba.now())))
+    signer.fill("Kod från autentiseringsappen", strong.code_at(secret, code_counter(klubba.now())))
     signer.press("Justera protokollet §§ 1–13", "reservkoder")
 
 

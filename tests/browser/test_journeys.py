@@ -115,7 +115,7 @@ def test_the_first_signature_of_all_is_three_pages_and_ends_at_the_minutes(walke
 
 def give_code(page: Page, secret: str) -> None:
     code = code_at(secret, code_counter(kernel_clock.now()))
-    page.get_by_label("Kod från kodappen").fill(code)
+    page.get_by_label("Kod från autentiseringsappen").fill(code)
 
 
 @pytest.fixture

@@ -25,7 +25,7 @@ class LoginForm(ForgottenForm):
 class SecondStepForm(forms.Form):
     """A code, a recovery code or a passkey's answer, after the right password."""
 
-    code = forms.TextField("Kod från kodappen, eller en reservkod", limit=60)
+    code = forms.TextField("Kod från autentiseringsappen, eller en reservkod", limit=60)
     assertion = StringField(widget=HiddenInput())
     step = StringField(widget=HiddenInput(), default="2")
 
@@ -44,8 +44,8 @@ class AppCodeForm(forms.Form):
     """The first code that an authenticator app shows."""
 
     code = forms.TextField(
-        "Kod från kodappen",
-        "Skriv de sex siffror som kodappen visar.",
+        "Kod från autentiseringsappen",
+        "Skriv de sex siffror som autentiseringsappen visar.",
         limit=20,
         description="Sex siffror. De byts varje halv minut.",
     )

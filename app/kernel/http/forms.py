@@ -347,9 +347,9 @@ class ReauthForm(Form):
 
     password = RequiredPasswordField("Ditt lösenord", "Fyll i ditt lösenord.")
     code = StringField(
-        "Kod från kodappen",
+        "Kod från autentiseringsappen",
         [no_control_characters, Optional(strip_whitespace=True), Length(max=_MAX_CODE_LENGTH)],
-        description="De sex siffror som kodappen visar just nu.",
+        description="De sex siffror som autentiseringsappen visar just nu.",
         filters=[clean_text],
     )
     assertion = StringField(validators=[Optional()], widget=HiddenInput())  # from a passkey

@@ -44,8 +44,8 @@ class FirstApproveForm(Form):
     sha256 = HiddenField()
     password = RequiredPasswordField("Ditt lösenord", "Fyll i ditt lösenord.")
     code = TextField(
-        "Kod från kodappen",
-        "Skriv de sex siffror som kodappen visar.",
+        "Kod från autentiseringsappen",
+        "Skriv de sex siffror som autentiseringsappen visar.",
         limit=20,
         description="Sex siffror. De byts varje halv minut.",
     )

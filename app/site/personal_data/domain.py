@@ -103,7 +103,7 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         Held("entry_link", "person_id", {"created_at": "Länk för att skapa konto"}),
         Held("approver_confirmation", "person_id", {"confirmed_at": "Bekräftad som attestant"}),
         Held("approver_confirmation", "confirmed_by_id", {"confirmed_at": "Bekräftade attestant"}),
-        Held("totp", "user_id", {"created_at": "Kodapp tillagd"}),
+        Held("totp", "user_id", {"created_at": "Autentiseringsapp tillagd"}),
         Held(
             "passkey",
             "user_id",

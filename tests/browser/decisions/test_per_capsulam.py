@@ -68,7 +68,7 @@ def test_a_question_is_read_and_answered_at_every_width(
     page.get_by_label("Ja till formen").check()
     page.get_by_label("Ja", exact=True).check()
     page.get_by_label("Ditt lösenord").fill(PASSWORD)
-    page.get_by_label("Kod från kodappen").fill(code)
+    page.get_by_label("Kod från autentiseringsappen").fill(code)
     page.get_by_role("button", name="Lämna svaret").click()
     page.get_by_text("Ditt svar är sparat.").wait_for()
     page.get_by_text("Det ryms i kommunens egen ram.").wait_for()

@@ -29,7 +29,7 @@ def press(page: Page, words: str, told: str) -> None:
 
 def approve(page: Page, code: str) -> None:
     page.get_by_label("Ditt lösenord").fill(PASSWORD)
-    page.get_by_label("Kod från kodappen").fill(code)
+    page.get_by_label("Kod från autentiseringsappen").fill(code)
     press(page, "^Attestera", "Rekvisitionen är attesterad.")
 
 

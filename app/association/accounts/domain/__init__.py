@@ -118,23 +118,26 @@ SENTENCES = {
     "accounts.no_login": "Personen har ingen inloggning.",
     "accounts.no_second_factor": (
         "Du har ingen tvåstegsinloggning ännu, och den behövs här. Gå till Mitt konto, välj "
-        "Tvåstegsinloggning och lägg till en kodapp eller en passnyckel. Kom sedan tillbaka hit."
+        "Tvåstegsinloggning och lägg till en autentiseringsapp eller en passnyckel. Kom sedan "
+        "tillbaka hit."
     ),
-    "accounts.code_missing": ("Skriv koden som kodappen visar, eller använd din passnyckel."),
+    "accounts.code_missing": (
+        "Skriv koden som autentiseringsappen visar, eller använd din passnyckel."
+    ),
     "accounts.wrong_code": (
-        "Koden stämmer inte. Skriv de sex siffrorna som kodappen visar just nu, och kontrollera "
-        "att telefonens klocka går rätt."
+        "Koden stämmer inte. Skriv de sex siffrorna som autentiseringsappen visar just nu, och "
+        "kontrollera att telefonens klocka går rätt."
     ),
     "accounts.code_used": (
-        "Koden har redan använts. Vänta tills kodappen visar nästa kod och skriv den."
+        "Koden har redan använts. Vänta tills autentiseringsappen visar nästa kod och skriv den."
     ),
     "accounts.recovery_only_login": (
-        "En reservkod går bara att logga in med. Skriv de sex siffrorna från kodappen, eller "
-        "använd din passnyckel."
+        "En reservkod går bara att logga in med. Skriv de sex siffrorna från "
+        "autentiseringsappen, eller använd din passnyckel."
     ),
     "accounts.wrong_passkey": (
         "Passnyckeln kunde inte kontrolleras. Försök en gång till, eller skriv en kod från "
-        "kodappen."
+        "autentiseringsappen."
     ),
     "accounts.passkey_lapsed": (
         "Det gick för lång tid, eller så hade frågan till passnyckeln redan besvarats. Försök en "
@@ -143,14 +146,15 @@ SENTENCES = {
     "accounts.passkey_taken": "Passnyckeln är redan tillagd.",
     "accounts.passkey_unnamed": "Ge passnyckeln ett namn, så att du känner igen den.",
     "accounts.has_second_factor": (
-        "Du har redan tvåstegsinloggning. Bekräfta med lösenordet och den kodapp eller passnyckel "
-        "som du har."
+        "Du har redan tvåstegsinloggning. Bekräfta med lösenordet och den autentiseringsapp "
+        "eller passnyckel som du har."
     ),
-    "accounts.totp_exists": "Du har redan en kodapp. Ta bort den innan du lägger till en ny.",
+    "accounts.totp_exists": "Du har redan en autentiseringsapp. Ta bort den innan du lägger till en ny.",
     "accounts.factor_unreadable": (
-        "Kodappen kan inte kontrolleras längre, eftersom installationens hemliga nyckel har bytts. "
+        "Autentiseringsappen kan inte kontrolleras längre, eftersom installationens hemliga "
+        "nyckel har bytts. "
         "Logga in med en reservkod, eller be kansliet återställa tvåstegsinloggningen, och lägg "
-        "sedan till kodappen igen."
+        "sedan till autentiseringsappen igen."
     ),
     "accounts.cannot_reset_own": (
         "Du kan inte återställa din egen tvåstegsinloggning. Ta bort den under Mitt konto, eller "

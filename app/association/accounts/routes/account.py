@@ -127,7 +127,7 @@ def confirm_totp() -> ViewResponse:
                 factors.confirm_totp, actor=require_actor(), code=form.code.data or ""
             )
         ):
-            return _added("Kodappen är tillagd.", codes)
+            return _added("Autentiseringsappen är tillagd.", codes)
         return _totp_page(form)
     except NotFound:
         return redirect_to("accounts.second_factors", next=request.args.get("next"))
@@ -157,7 +157,7 @@ def remove_totp() -> ViewResponse:
     """Ask for password and a factor, and remove the authenticator app."""
     form = FactorForm()
     if form.run_on_submit(factors.remove_totp):
-        return flash_and_redirect("Kodappen är borttagen.", "accounts.second_factors")
+        return flash_and_redirect("Autentiseringsappen är borttagen.", "accounts.second_factors")
     return _factor_page(form, "totp")
 
 

@@ -72,7 +72,7 @@ def confirm_totp(session: Session, *, actor: Actor, code: str) -> list[str]:
     totp = _waiting_app(session, actor)
     strong.use_app_code(session, totp, clean_code(code))
     totp.confirmed_at = clock.now()
-    _log(session, actor, "add_totp", "lade till en kodapp för tvåstegsinloggning")
+    _log(session, actor, "add_totp", "lade till en autentiseringsapp för tvåstegsinloggning")
     return _enrolled(session, actor)
 
 
@@ -141,7 +141,7 @@ def remove_totp(session: Session, /, *, actor: Actor, **shown: str) -> None:
     """
     user_id = _confirmed(session, actor, **shown)
     session.execute(delete(Totp).where(Totp.user_id == user_id))
-    _log(session, actor, "remove_totp", "tog bort sin kodapp")
+    _log(session, actor, "remove_totp", "tog bort sin autentiseringsapp")
     _without_factor(session, user_id)
 
 

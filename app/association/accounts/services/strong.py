@@ -336,7 +336,7 @@ def _by_code(session: Session, user: User, code: str, purpose: domain.Purpose) -
     raise DomainError("accounts.wrong_code", field="code")
 
 
-PART = "Kodappar"
+PART = "Autentiseringsappar"
 _ADVICE = (
     "Sätt tillbaka den förra SECRET_KEY, eller filen secret i KLUBBA_HOME, och starta om. Är den "
     "borta: återställ tvåstegsinloggningen för var och en under Förbundet, Personer."
@@ -357,8 +357,8 @@ def authenticator_apps() -> Iterator[conditions.CheckResult]:
         conditions.HealthState.STOPPED if lost == len(secrets) else conditions.HealthState.WARNING
     )
     said = (
-        f"{lost} av {len(secrets)} kodappar kan inte kontrolleras, eftersom SECRET_KEY har bytts. "
-        "De som har dem kan inte skriva under."
+        f"{lost} av {len(secrets)} autentiseringsappar kan inte kontrolleras, eftersom SECRET_KEY "
+        "har bytts. De som har dem kan inte skriva under."
     )
     yield conditions.CheckResult(PART, state, said, _ADVICE)
 

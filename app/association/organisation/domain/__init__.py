@@ -270,7 +270,7 @@ class Charter:
 
 LOGIN_FACTOR_WORDS: Mapping[str, str] = {
     "never": "Fråga aldrig vid inloggning",
-    "enrolled": "Fråga dem som har lagt till en kodapp eller en passnyckel",
+    "enrolled": "Fråga dem som har lagt till en autentiseringsapp eller en passnyckel",
     "office": "Fråga dem, och kräv att alla på kansliet har lagt till en",
 }
 

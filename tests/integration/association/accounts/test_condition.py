@@ -25,7 +25,7 @@ def test_apps_that_cannot_be_checked_are_told_before_somebody_is_to_sign(
     db_session.commit()
     (stopped,) = authenticator_apps()
     assert stopped.state is HealthState.STOPPED
-    assert stopped.sentence.startswith("1 av 1 kodappar kan inte kontrolleras")
+    assert stopped.sentence.startswith("1 av 1 autentiseringsappar kan inte kontrolleras")
     assert "Sätt tillbaka den förra SECRET_KEY" in stopped.advice
 
     bo = factory.create_person(db_session, "Bo Berg", email="bo@alvbygden.example")

@@ -63,7 +63,7 @@ class TestAddingAnApp:
         assert done.text.count("<li><code>") == 10
         assert "Du har 10 reservkoder kvar." in client.get(TWO_STEPS).words
         again = client.post(f"{TWO_STEPS}/kodapp/ny", data={"password": factory.PASSWORD})
-        assert "Du har redan en kodapp" in again.words
+        assert "Du har redan en autentiseringsapp" in again.words
         assert client.post(f"{TWO_STEPS}/kodapp", data={"code": code}).location == TWO_STEPS
 
     def test_new_recovery_codes_take_the_place_of_the_old(

@@ -83,7 +83,7 @@ def test_rule_pc_from_the_question_to_the_decision(
         assert "Svara på frågan per capsulam" in theirs.get("/oversikt").words
         assert "Vad de andra har svarat visas när" in theirs.get(own).words
         answer = theirs.get(f"{own}/svara")
-        assert "Lägg till en kodapp eller en passnyckel" in answer.words
+        assert "Lägg till en autentiseringsapp eller en passnyckel" in answer.words
         code = code_for(db_session, user)
         values = {"form": "yes", "matter": "yes", "password": PASSWORD, "code": code}
         if number == 0:

@@ -139,4 +139,7 @@ def test_verify_says_when_the_secret_is_another(kept, db_session, tmp_path, data
             assert secret_check.list_problems() == []
 
     assert done.exit_code == 0
-    assert re.findall(r"^STOPP +(\S+):", done.output, re.MULTILINE) == ["Kodappar", "E-post"]
+    assert re.findall(r"^STOPP +(\S+):", done.output, re.MULTILINE) == [
+        "Autentiseringsappar",
+        "E-post",
+    ]
