@@ -4,7 +4,7 @@ Each text is the first sentence of the command's own help. A test keeps the two 
 """
 
 SUMMARIES = {
-    "accounts": "Inloggningar.",
+    "accounts": "Användarkonton.",
     "application": "Whole applications (docs/reference/application.schema.json).",
     "approvers": "Attestanter.",
     "archive": "Archive packages of attested documents.",

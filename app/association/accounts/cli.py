@@ -12,7 +12,7 @@ from app.association.accounts.services import factors
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
 
-accounts = AppGroup("accounts", help="Inloggningar.")
+accounts = AppGroup("accounts", help="Användarkonton.")
 
 
 @accounts.command("invite")

@@ -94,7 +94,7 @@ SENTENCES = {
         "lika röstetal."
     ),
     "per_capsulam.no_login": (
-        "Alla ordinarie ledamöter behöver en e-postadress och en inloggning för att svara. Det "
+        "Alla ordinarie ledamöter behöver en e-postadress och ett konto för att svara. Det "
         "saknas för {names}. Ordna det under Förbundet, Personer."
     ),
     "per_capsulam.recusal": (

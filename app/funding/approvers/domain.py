@@ -65,13 +65,13 @@ def list_confirmers(
 
 MESSAGES = {
     "approvers.unconfirmed": (
-        "Din inloggning är ny eller ändrad. En annan attestant behöver bekräfta den innan du kan "
+        "Ditt konto är nytt eller ändrat. En annan attestant behöver bekräfta det innan du kan "
         "granska eller attestera."
     ),
     "approvers.not_confirmer": (
-        "Inloggningen bekräftas av en attestant som själv är bekräftad och som inte har lämnat ut "
+        "Kontot bekräftas av en attestant som själv är bekräftad och som inte har lämnat ut "
         "eller ändrat den."
     ),
-    "approvers.changed": "Inloggningen har ändrats sedan du öppnade sidan. Kontrollera den igen.",
-    "approvers.not_waiting": "Det finns ingen sådan inloggning som väntar på bekräftelse.",
+    "approvers.changed": "Kontot har ändrats sedan du öppnade sidan. Kontrollera det igen.",
+    "approvers.not_waiting": "Det finns inget sådant konto som väntar på bekräftelse.",
 }

@@ -74,7 +74,7 @@ def _hash_candidate(candidate: Approver) -> str:
 
 def _confirm(session: Session, form: ConfirmationForm, candidate: Approver) -> None:
     actor, person_id = require_actor(), candidate.person_id
-    statement = "Jag bekräftar en attestants inloggning"
+    statement = "Jag bekräftar en attestants användarkonto"
     confirm_strongly(
         session,
         actor=actor,

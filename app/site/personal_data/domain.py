@@ -93,7 +93,7 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
             },
         ),
     ),
-    "Inloggning": (
+    "Användarkonto": (
         Held(
             "user_account",
             "person_id",

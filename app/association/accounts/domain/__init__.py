@@ -105,17 +105,15 @@ SENTENCES = {
     ),
     "accounts.email_missing": "Fyll i en e-postadress. Personen loggar in med den.",
     "accounts.name_missing": "Fyll i efternamnet.",
-    "accounts.login_used": (
-        "{name} har en inloggning som har använts. Stäng inloggningen i stället."
-    ),
+    "accounts.login_used": ("{name} har ett konto som har använts. Stäng kontot i stället."),
     "accounts.referred_to": (
         "{name} har ett uppdrag eller står i något som är sparat. Ta först bort uppdraget om det "
         "också är ett misstag. Annars finns personen kvar."
     ),
     "accounts.cannot_close_own": (
-        "Du kan inte stänga din egen inloggning. Be någon annan på kansliet."
+        "Du kan inte stänga ditt eget konto. Be någon annan på kansliet."
     ),
-    "accounts.no_login": "Personen har ingen inloggning.",
+    "accounts.no_login": "Personen har inget konto.",
     "accounts.no_second_factor": (
         "Du har ingen tvåstegsinloggning ännu, och den behövs här. Gå till Mitt konto, välj "
         "Tvåstegsinloggning och lägg till en autentiseringsapp eller en passnyckel. Kom sedan "
@@ -179,7 +177,7 @@ _HELPED = {
     "accounts.invite_again": "en länk till ett nytt lösenord skickades",
     "accounts.approve_identity": "en e-legitimation med annat namn godkändes",
     "accounts.unbind_identity": "en extern inloggning togs bort",
-    "accounts.invite": "inloggningen lämnades ut",
+    "accounts.invite": "kontot lämnades ut",
 }
 _HELPED_WITHOUT_PASSWORD = _HELPED | {"accounts.invite_again": "en ny inbjudan skickades"}
 HELP_OR_INVITATION = tuple(_HELPED)  # where two must act, it matters who gave the second a login

@@ -175,7 +175,7 @@ def close_user(person_id: int) -> ViewResponse:
     found = queries.person(db.session(), person_id)
     form = Form()
     if form.run_on_submit(services.close_user, person_id=person_id):
-        told = f"Inloggningen för {found.name} är stängd."
+        told = f"Kontot för {found.name} är stängt."
         return flash_and_redirect(told, "accounts.person", person_id=person_id)
     return form.render("association/accounts/close_login.html", person=found)
 

@@ -319,7 +319,7 @@ def close_user(session: Session, *, actor: Actor, person_id: int) -> None:
     )
     revoke_all(session, user.id)
     identities.unbind_all(session, actor, user)
-    note(session, actor, person, "close_user", f"stängde inloggningen för {person.name}")
+    note(session, actor, person, "close_user", f"stängde kontot för {person.name}")
 
 
 def referred_to(session: Session, person_id: int) -> bool:

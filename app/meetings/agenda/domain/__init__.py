@@ -175,7 +175,7 @@ SENTENCES = {
     "agenda.offer_gone": "Dokumentet föreslås inte längre som bilaga. Ladda om sidan.",
     "agenda.no_heading": "Fyll i ärendets rubrik.",
     "agenda.author_without_login": (
-        "Någon av dem saknar inloggning. Bjud in personen först, under Personer."
+        "Någon av dem saknar konto. Bjud in personen först, under Personer."
     ),
     "agenda.minutes": "Skriv hur många minuter ärendet tar, högst 1440.",
     "agenda.election_count": "Skriv hur många som ska väljas, minst 1.",

@@ -176,14 +176,14 @@ def test_closing_a_login_signs_out_everywhere_and_keeps_the_person(
     form = {"email": bo.email, "password": factory.PASSWORD}
     browser.post("/logga-in", data=form)
     address = f"{REGISTER}/{bo.id}/stang-inloggningen"
-    assert client.get(address).heading == "Stäng inloggningen för Bo Berg?"
+    assert client.get(address).heading == "Stäng kontot för Bo Berg?"
     assert client.post(address).status_code == 303
     assert browser.get("/mitt-konto").status_code == 303
     assert browser.post("/logga-in", data=form).status_code == 422
     assert "Stängd" in client.get(REGISTER).words
     again = client.post(address)
     assert again.status_code == 422
-    assert "Personen har ingen inloggning." in again.words
+    assert "Personen har inget konto." in again.words
 
 
 def test_a_closed_login_is_opened_by_a_new_invitation_without_its_old_password(

@@ -174,8 +174,8 @@ def test_two_without_logins_may_share_an_address(client: HtmlClient, bo: Person)
 def test_one_cannot_close_ones_own_login(client: HtmlClient, office: Actor) -> None:
     page = client.post(f"{REGISTER}/{office.person_id}/stang-inloggningen")
     assert page.status_code == 422
-    assert "Du kan inte stänga din egen inloggning." in page.words
-    assert "Stäng inloggningen" not in client.get(f"{REGISTER}/{office.person_id}").words
+    assert "Du kan inte stänga ditt eget konto." in page.words
+    assert "Stäng kontot" not in client.get(f"{REGISTER}/{office.person_id}").words
 
 
 def test_the_auditor_reads_the_register_and_changes_nothing(

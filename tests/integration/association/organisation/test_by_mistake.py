@@ -68,4 +68,4 @@ def test_who_has_been_called_or_has_worked_keeps_the_seat_and_the_place_in_the_r
         assert refused.status_code == 422
         assert "Avsluta det med en sista dag i stället." in refused.words
     used = office.post(f"{REGISTER}/{member.id}/ta-bort")
-    assert "Stäng inloggningen i stället." in used.words
+    assert "Stäng kontot i stället." in used.words

@@ -145,7 +145,7 @@ def test_a_substitute_without_a_login_is_named_and_not_called_in(
             voter_id=asked.voters[4].id,
             person_id=substitute.person_id,
         )
-    assert refused.value.details == {"name": substitute.person.name, "what": "inloggning"}
+    assert refused.value.details == {"name": substitute.person.name, "what": "användarkonto"}
 
 
 def test_the_successor_comes_before_the_substitute_who_was_called_in(

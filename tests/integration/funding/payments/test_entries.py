@@ -192,7 +192,7 @@ def test_rule_back_nothing_is_settled_while_what_was_paid_is_unknown(desk):
 
 @pytest.mark.parametrize(
     ("password", "help_given"),
-    [("chosen", "en länk till ett nytt lösenord skickades"), (None, "inloggningen lämnades ut")],
+    [("chosen", "en länk till ett nytt lösenord skickades"), (None, "kontot lämnades ut")],
 )
 def test_rule_pay_an_approval_tells_who_has_helped_with_the_login(desk, password, help_given):
     desk.session.get_one(User, desk.actors[desk.director].user_id).password_hash = password
