@@ -58,5 +58,5 @@ def letter_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     number = queries.number_undelivered(session) if actor.may(SEND_AGAIN) else 0
     if not number:
         return []
-    what = pluralize(number, "ett meddelande", "brev")
+    what = pluralize(number, "ett meddelande", "meddelanden")
     return [Task(f"Skicka om {what} som inte kom fram", url_for("letters.index"))]

@@ -187,7 +187,7 @@ def lacks(session: Session, seat: SeatRow) -> str:
     """Return what somebody must have before being asked, or nothing."""
     person = accounts.person(session, seat.person_id)
     if person.login is not accounts.LoginState.ACTIVE:
-        return "inloggning"
+        return "konto"
     return "" if person.email else "e-postadress"
 
 

@@ -70,7 +70,7 @@ MESSAGES = {
     ),
     "approvers.not_confirmer": (
         "Kontot bekräftas av en attestant som själv är bekräftad och som inte har lämnat ut "
-        "eller ändrat den."
+        "eller ändrat det."
     ),
     "approvers.changed": "Kontot har ändrats sedan du öppnade sidan. Kontrollera det igen.",
     "approvers.not_waiting": "Det finns inget sådant konto som väntar på bekräftelse.",

@@ -10,10 +10,13 @@ from enum import StrEnum
 OUTAGE_PREFIX = "E-posten står stilla: "
 """Prefix of ``last_error`` when the cause is an outage of our mail service, not the recipient."""
 UNCERTAIN_NOTE = (
-    "Det är oklart om meddelandet kom fram: förbindelsen bröts när servern skulle svara att den "
+    "Det är oklart om brevet kom fram: förbindelsen bröts när servern skulle svara att den "
     "hade tagit emot det."
 )
-"""The ``last_error`` of a message that was transmitted in full but got no reply. Retried once."""
+"""The ``last_error`` of a message that was transmitted in full but got no reply. Retried once.
+
+Stored rows are compared with it, so its wording must not change.
+"""
 SAVED_AS_FILE_NOTE = "Sparat som fil, för ingen e-postserver är inställd."
 """The ``last_error`` of a message that was saved as a file and so reached no one."""
 DISMISSED_PREFIX = "Skickas inte igen. "

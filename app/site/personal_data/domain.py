@@ -311,7 +311,7 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
             "person_id",
             {"email": "Länk för yttrande till", "created_at": "Skickad"},
         ),
-        Held("outbox_message", "recipient", {"heading": "Brev", "sent_at": "Skickat"}),
+        Held("outbox_message", "recipient", {"heading": "Meddelande", "sent_at": "Skickat"}),
         Held("dispatch", "address", {"recipient": "Utdrag till", "made_at": "Skickat"}),
         Held("year_sending", "address", {"name": "Till", "sent_on": "Skickat"}, ("year_document",)),
         Held(

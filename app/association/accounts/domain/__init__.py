@@ -147,7 +147,9 @@ SENTENCES = {
         "Du har redan tvåstegsinloggning. Bekräfta med lösenordet och den autentiseringsapp "
         "eller passnyckel som du har."
     ),
-    "accounts.totp_exists": "Du har redan en autentiseringsapp. Ta bort den innan du lägger till en ny.",
+    "accounts.totp_exists": (
+        "Du har redan en autentiseringsapp. Ta bort den innan du lägger till en ny."
+    ),
     "accounts.factor_unreadable": (
         "Autentiseringsappen kan inte kontrolleras längre, eftersom installationens hemliga "
         "nyckel har bytts. "

@@ -15,7 +15,7 @@ SENTENCES = {
     "application.replaced_by_same": "{name} är den som ska ersättas. Skriv in någon annan.",
     "application.collaborator_email_missing": "Fyll i kollegans e-postadress.",
     "application.login_closed": (
-        "Kontot för den här adressen är stängt. Kontakta kansliet, som kan öppna den."
+        "Kontot för den här adressen är stängt. Kontakta kansliet, som kan öppna det."
     ),
     "application.incomplete": (
         "Ansökan är inte komplett. Kontrollsidan visar vad som fattas i varje del."

@@ -162,7 +162,9 @@ SENTENCES = {
     "meeting.link_unreadable": (
         "Länken går inte att öppna. Klistra in hela adressen, den börjar med https."
     ),
-    "meeting.no_reason": "Skriv varför sammanträdet ställs in. Skälet står i meddelandet till alla.",
+    "meeting.no_reason": (
+        "Skriv varför sammanträdet ställs in. Skälet står i meddelandet till alla."
+    ),
     "meeting.started": "Sammanträdet har börjat, och uppgifterna rättas i protokollet.",
     "agenda.has_ruling": (
         "Punkten har ett förslag till beslut om en ansökan, en budget eller ett av årets dokument, "

@@ -98,7 +98,7 @@ def test_a_letter_without_an_answer_is_repeated_once_and_then_called_uncertain(
     assert len(set(box.ids)) == 1
     (letter,) = letters
     assert letter.failed_at
-    assert letter.last_error.startswith("Det är oklart om meddelandet kom fram")
+    assert letter.last_error.startswith("Det är oklart om brevet kom fram")
 
 
 @pytest.mark.parametrize(
