@@ -216,11 +216,11 @@ def move(
     maj.page.get_by_role("radio", name=kind, exact=True).check()
     maj.fill("Yrkar att", text)
     if reason:
-        maj.fill("Återremiss till vem eller varför", reason)
+        maj.fill("Återremiss: mottagare eller skäl", reason)
     if withdrawn:
         maj.choose("Yrkandet är återtaget")
     if more:
-        maj.press("Spara och skriv ett till", "Skriv in ett yrkande")
+        maj.press("Spara och lägg till ett nytt", "Skriv in ett yrkande")
     else:
         maj.press("Spara yrkandet", AT_PARAGRAPH)
 

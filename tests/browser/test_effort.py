@@ -129,7 +129,7 @@ def test_a_small_association_holds_a_meeting(open_house, clock, record_property)
     director.link("Skriv protokollet från sammanträdet")
     director.press("Påbörja protokollet", "Protokoll")
     choose_attester(director)
-    director.press("Allt enligt förslagen")
+    director.press("Besluta enligt förslagen")
     lock(director)
     with director.page.expect_download():
         director.page.get_by_role("link", name="Hämta dokumentet som Word").click()

@@ -43,7 +43,7 @@ def _secrecy(what: str) -> forms.TextField:
 class MeetingForm(forms.EditForm):
     """When and where, and who calls."""
 
-    body_id = SelectField("Vilka som sammanträder", coerce=forms.coerce_id)
+    body_id = SelectField("Organ", coerce=forms.coerce_id)
     held_on = forms.DateField("Dag", "Fyll i vilken dag sammanträdet hålls.")
     starts_at = forms.TimeField("Börjar", "Fyll i när sammanträdet börjar.")
     ends_at = forms.TimeField("Slutar", "Fyll i när sammanträdet slutar.")
@@ -130,9 +130,9 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
         limit=200,
         description="Det som väljs, till exempel justerare eller ersättare i styrelsen.",
     )
-    election_count = forms.WholeNumberField("Hur många som väljs", [Optional()])
+    election_count = forms.WholeNumberField("Antal som väljs", [Optional()])
     election_term = forms.TextField(
-        "För vilken tid", limit=200, description="Till exempel: för mandatperioden 2019–2022."
+        "Period", limit=200, description="Till exempel: för mandatperioden 2019–2022."
     )
     presenter = forms.TextField(
         "Föredragande", limit=200, description="Namn och roll, om någon föredrar."
@@ -247,7 +247,7 @@ class WishForm(forms.Form):
     """A matter that somebody wants a meeting to take up."""
 
     heading = forms.TextField("Ärende", "Skriv vad ärendet gäller.")
-    background = forms.RichTextField("Varför ärendet behöver tas upp", limit=4000)
+    background = forms.RichTextField("Motivering", limit=4000)
 
 
 class DropForm(forms.Form):
@@ -354,7 +354,7 @@ class OutsideSummonsForm(forms.Form):
     after_version = forms.VersionField()
     sent_on = forms.DateField("Datum för utskicket", "Ange det datum då kallelsen skickades.")
     method = RadioField(
-        "Så skickades kallelsen",
+        "Leveranssätt",
         choices=METHOD_CHOICES,
         coerce=OutsideMethod,
         default=OutsideMethod.EMAIL,

@@ -40,7 +40,7 @@ class DutyForm(InlineConflictForm):
 
     done_on = DateField("Dag", "Fyll i vilken dag det gjordes.")
     reference = TextField(
-        "Var det står",
+        "Hänvisning",
         "Skriv var det beslutades eller lämnades.",
         limit=200,
         description="Till exempel § 45, eller handlingens nummer i diariet.",

@@ -44,7 +44,7 @@ _LATENESS = {
     "earlier": ("skipped", "Före er tid i Klubba"),
     "done": ("done", "Gjort"),
     "coming": ("coming", "Kommer"),
-    "due": ("warning", "Dags nu"),
+    "due": ("warning", "Aktuellt nu"),
     "late": ("late", "Försenat"),
 }
 

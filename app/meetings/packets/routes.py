@@ -117,6 +117,8 @@ def _link(last: Packet, href: str, *, old: bool) -> PanelLink:
         note = domain.progress_words(last.done_papers, last.total_papers)
         return PanelLink(text, href, note, "Görs nu", "current")
     if last.state is JobState.FAILED:
-        return PanelLink(text, href, "", "Gick inte att göra", "late")
+        return PanelLink(text, href, "", "Kunde inte skapas", "late")
     note = f"{last.pages} sidor, {ui.date_and_time(last.finished_at)}"
-    return PanelLink(text, href, note, "Gammalt", "warning") if old else PanelLink(text, href, note)
+    return (
+        PanelLink(text, href, note, "Inaktuellt", "warning") if old else PanelLink(text, href, note)
+    )

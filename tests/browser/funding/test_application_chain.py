@@ -327,7 +327,7 @@ def decide(helena):
 
 def read_every_paragraph(helena):
     helena.goto(f"/sammantraden/{DAY}/protokoll/skriv", "Protokoll")
-    helena.press("Allt enligt förslagen")
+    helena.press("Besluta enligt förslagen")
 
 
 def close_and_lock(helena):

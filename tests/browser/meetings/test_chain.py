@@ -169,7 +169,7 @@ def write_minutes(helena, *, scripts):
     helena.open_paragraph(SUS)
     decide(helena, scripts=scripts)
     helena.press(re.compile("^Klar, gå till"))
-    helena.press("Allt enligt förslagen")
+    helena.press("Besluta enligt förslagen")
     add_other_question(helena)
 
 

@@ -284,10 +284,10 @@ def moves(keys: Keys) -> None:
     """Write in two motions, one after the other."""
     keys.follow(re.compile("^Yrkande$"), "Skriv in ett yrkande")
     keys.tick("Mia Brolin")
-    keys.choose("Vad som yrkas", "Bifall")
-    keys.send("Spara och skriv ett till", "Skriv in ett yrkande")
+    keys.choose("Typ av yrkande", "Bifall")
+    keys.send("Spara och lägg till ett nytt", "Skriv in ett yrkande")
     keys.tick("Ann Edvall")
-    keys.choose("Vad som yrkas", "Avslag")
+    keys.choose("Typ av yrkande", "Avslag")
     keys.send("Spara yrkandet", "Mötesläge")
 
 

@@ -150,7 +150,7 @@ def hold(helena, day):
     helena.fill("Justeringens tid", "13:00")
     helena.press("Spara uppdrag och tider", "Närvaro")
     helena.link("Skriv protokollet", "Protokoll")
-    helena.press("Allt enligt förslagen")
+    helena.press("Besluta enligt förslagen")
 
 
 def close(helena):

@@ -268,7 +268,7 @@ class ItemAccess:
 
 
 WAITING_WORDS = {
-    WaitingReason.WISHED: "Önskat",
+    WaitingReason.WISHED: "Föreslaget",
     WaitingReason.TABLED: "Bordlagt",
     WaitingReason.REFERRED_BACK: "Återremitterat",
     WaitingReason.NOTIFICATION: "Att anmäla",

@@ -285,7 +285,7 @@ def _late(facts: AgendaFacts, place: str, more: str) -> Iterator[Lack]:
 
 def _regulars(facts: AgendaFacts) -> Iterator[Lack]:
     if not facts.regulars:
-        yield Lack("Ingen ledamot har sin plats den dagen", "seats", "missing")
+        yield Lack("Ingen ledamot har ett uppdrag den dagen", "seats", "missing")
 
 
 def _on_paper(facts: AgendaFacts) -> Iterator[Lack]:

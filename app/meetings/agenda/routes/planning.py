@@ -154,7 +154,7 @@ def invitees(day: date) -> ViewResponse:
     people = [p for p in accounts_queries.people(session) if p.id not in seated]
     form = InviteesForm.of(people, chosen)
     if form.run_on_submit(planning.set_invitees, meeting=meeting):
-        return flash_and_redirect("Vilka som kallas är sparat.", "meetings.workspace", day=day)
+        return flash_and_redirect("Listan över kallade är sparad.", "meetings.workspace", day=day)
     return form.render(
         "meetings/agenda/invitees.html",
         meeting=meeting,
@@ -254,10 +254,10 @@ def wish(day: date) -> ViewResponse:
         body_id=meeting.body_id,
         reason=WaitingReason.WISHED,
         kind=ItemKind.DECISION,
-        told=f"Önskat av {actor.name}",
+        told=f"Föreslaget av {actor.name}",
         source=f"wish:{meeting.id}:{actor.person_id}:{words}",
     ):
-        flash("Önskemålet är sparat. Kansliet avgör när ärendet tas upp.", "success")
+        flash("Förslaget är sparat. Kansliet avgör när ärendet tas upp.", "success")
         reads = actor.may(READ_AGENDA, meeting)
         return redirect_to("meetings.agenda" if reads else "meetings.workspace", day=day)
     return form.render("meetings/agenda/wish.html", meeting=meeting)

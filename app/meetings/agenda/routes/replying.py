@@ -77,13 +77,13 @@ def _line(
         "at": row.answered_at,
         "by": row.answered_by if row.answered_by != row.name else "",
         "comment": row.comment,
-        "note": "Ingen ersättare kvar att fråga" if unserved else _serving_note(row, stand_in),
+        "note": "Ingen ersättare kvar att tillfråga" if unserved else _serving_note(row, stand_in),
     }
 
 
 def _serving_note(row: ReplyRow, stand_in: ReplyRow | None) -> str:
     if row.serves_for_id is not None:
-        verb = "Frågad om att tjänstgöra" if row.answer is None else "Tjänstgör"
+        verb = "Tillfrågad om att tjänstgöra" if row.answer is None else "Tjänstgör"
         return f"{verb} för {row.serves_for}"
     if stand_in is not None:
         verb = "är frågad" if stand_in.answer is None else "tjänstgör"

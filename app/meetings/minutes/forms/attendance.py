@@ -237,7 +237,9 @@ class DetailsForm(InlineConflictForm):
 
     capacity = RadioField("Deltar som", coerce=Capacity)
     mode = EnumRadioField("Deltar", MODE_WORDS)
-    mode_reason = TextField("Varför bara ljud", limit=200, description="Skrivs ut i protokollet.")
+    mode_reason = TextField(
+        "Skäl för enbart ljud", limit=200, description="Skrivs ut i protokollet."
+    )
     title = TextField("Titel", limit=100)
     organisation = TextField("Organisation", limit=200)
 
@@ -314,7 +316,7 @@ class ModeRow(PlainForm):
     mode = SelectField(
         "Deltar", choices={str(mode): words for mode, words in MODE_WORDS.items()}, coerce=Mode
     )
-    reason = TextField("Varför bara ljud", limit=200)
+    reason = TextField("Skäl för enbart ljud", limit=200)
 
 
 class DistanceForm(_RowsForm):

@@ -101,8 +101,8 @@ class MotionForm(ActForm):
 
     linked_prefixes = ("kind", "parts", "target", FIELD_PREFIX)
 
-    movers = MultiCheckboxField("Vem yrkar", coerce=forms.coerce_id)
-    kind = EnumRadioField("Vad som yrkas", MOTION_WORDS, "Välj vad som yrkas.")
+    movers = MultiCheckboxField("Yrkande av", coerce=forms.coerce_id)
+    kind = EnumRadioField("Typ av yrkande", MOTION_WORDS, "Välj vad som yrkas.")
     target = SelectField("Bifall till eller avslag på", [Optional()], coerce=forms.coerce_id)
     parts = MultiCheckboxField(
         "Att-satser som yrkandet gäller",
@@ -116,7 +116,7 @@ class MotionForm(ActForm):
         description="Behövs för ändring och tillägg. Skriv en hel att-sats, eftersom den blir en "
         "del av beslutet om yrkandet vinner.",
     )
-    reason = LongTextField("Återremiss till vem eller varför", limit=1000)
+    reason = LongTextField("Återremiss: mottagare eller skäl", limit=1000)
     until = DateField("Bordläggning till", description="Lämna tomt för nästa sammanträde.")
     withdrawn = BooleanField("Yrkandet är återtaget")
 
@@ -203,9 +203,7 @@ class PropositionForm(ActForm):
     linked_prefixes = ("finding", "asked", "found")
     pairs: Mapping[str, Sides] = MappingProxyType({})
 
-    finding = RadioField(
-        "Så här ställde ordföranden frågan", [InputRequired("Välj hur frågan ställdes.")]
-    )
+    finding = RadioField("Propositionsordning", [InputRequired("Välj hur frågan ställdes.")])
     asked = TextField(
         "Ordföranden ställer proposition på",
         limit=1000,
@@ -240,7 +238,7 @@ class DissentForm(ActForm):
     """Who dissents, when it was notified, and why."""
 
     person = RadioField(
-        "Vem reserverar sig",
+        "Reservanter",
         [InputRequired("Välj vem som reserverar sig.")],
         coerce=forms.coerce_id,
     )
@@ -529,7 +527,7 @@ class OutcomeForm(AtParagraphForm, forms.InlineConflictForm):
     meeting = SelectField("Till", [Optional()], coerce=_day)
     until = DateField("Eller en annan dag")
     reason = LongTextField(
-        "Till vem eller varför",
+        "Mottagare eller skäl",
         limit=1000,
         description="Till exempel: till utvecklingsgruppen för att kostnaderna ska räknas om.",
     )
@@ -593,7 +591,10 @@ class ElectionForm(AtParagraphForm):
     """Who is elected, to what, for which term."""
 
     people = LongTextField(
-        "Vem utses", "Skriv namnet på den som utses.", limit=2000, description="Ett namn per rad."
+        "Utsedd person",
+        "Skriv namnet på den som utses.",
+        limit=2000,
+        description="Ett namn per rad.",
     )
     office = TextField("Till", "Skriv vad personen utses till, till exempel vice ordförande.")
     first = DateField("Från och med")

@@ -15,7 +15,7 @@ class HeldForm(forms.Form):
         "Datum för utskicket", description="Lämnas det tomt registreras ingen kallelse."
     )
     method = RadioField(
-        "Så skickades kallelsen",
+        "Leveranssätt",
         choices=METHOD_CHOICES,
         coerce=OutsideMethod,
         default=OutsideMethod.EMAIL,

@@ -35,7 +35,7 @@ _POSTPONING_LABELS = {Verdict.REFER_BACK: "Återremittera", Verdict.TABLE: "Bord
 _POSTPONING_TERMS = (
     TermField(
         "reason",
-        "Till vem eller varför",
+        "Mottagare eller skäl",
         TermType.TEXT,
         (Verdict.REFER_BACK,),
         "Till exempel: till utvecklingsgruppen för att kostnaderna ska räknas om.",

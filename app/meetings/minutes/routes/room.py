@@ -125,7 +125,7 @@ def _links(meeting: Meeting, paragraph: ParagraphFacts) -> list[tuple[str, str]]
     """Return (words, address) of the pages where what happens at the § is written down."""
     day = meeting.day
     return [
-        ("Någon kommer eller går", url_for("minutes.attendance", day=day)),
+        ("Närvaroändring", url_for("minutes.attendance", day=day)),
         ("Jäv", url_for("minutes.recusal", day=day, paragraf=paragraph.id, **routes.FROM_ROOM)),
         *(
             (word, url_for(end, day=day, place=paragraph.place, **routes.FROM_ROOM))

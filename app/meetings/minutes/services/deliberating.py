@@ -62,7 +62,7 @@ _NAMES = {
 }
 
 _TEXTS = {  # that two people compare, by their fields
-    ActKind.MOTION: {"text": "Vad som yrkas"},
+    ActKind.MOTION: {"text": "Typ av yrkande"},
     ActKind.PROPOSITION: {"asked": "Frågan", "found": "Vad ordföranden fann"},
     ActKind.BALLOT: {"yes_means": "Ja-röst innebär", "no_means": "Nej-röst innebär"},
     ActKind.DISSENT: {"motivation": "Motivering"},

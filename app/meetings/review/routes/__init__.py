@@ -403,7 +403,7 @@ def review_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
     if last is None or not (office or last.signs):
         return Panel()
     href = url_for("review.newest", day=meeting.day)
-    word, kind = ("Pågår", "current") if last.open else ("Tillbaka hos sekreteraren", "warning")
+    word, kind = ("Pågår", "current") if last.open else ("Återsänt till sekreteraren", "warning")
     words = pluralize(
         last.unresolved, "1 kommentar är inte avslutad", "kommentarer är inte avslutade"
     )

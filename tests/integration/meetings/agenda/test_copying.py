@@ -31,8 +31,8 @@ def test_the_items_come_in_their_order_once_and_without_what_belonged_to_the_day
     copied = [one for one in now if one.standing == "none"]
     assert not any(one.case_number or one.annexes or one.clauses for one in copied)
     assert now[-1].secrecy == details.secrecy
-    assert "Inget mer att lägga in" in office.get(PAGE).words
-    assert "Inget att börja med" in office.get(PAGE.replace("04-21", "02-24")).words
+    assert "Inga fler ärenden att kopiera" in office.get(PAGE).words
+    assert "Ingen tidigare dagordning" in office.get(PAGE.replace("04-21", "02-24")).words
 
 
 def test_texts_come_along_when_asked_for(db_session, world, seed, office):

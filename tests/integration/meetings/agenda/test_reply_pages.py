@@ -227,11 +227,11 @@ class TestOffice:
         words = office.get(f"{DAY}/svar").words
         assert "antecknat av Maj Lindell" in words
         assert "Hans Jonsered är frågad" in words
-        assert "Frågad om att tjänstgöra för Kent Arvidsson" in words
+        assert "Tillfrågad om att tjänstgöra för Kent Arvidsson" in words
         assert "Ringde" in words
         for user in (substitute, *world.board_users[5:]):
             office.post(f"{DAY}/svar/{user.person_id}", data={"answer": "absent"})
-        assert "Ingen ersättare kvar att fråga" in office.get(f"{DAY}/svar").words
+        assert "Ingen ersättare kvar att tillfråga" in office.get(f"{DAY}/svar").words
         assert office.get(address).value("answer") is not None
 
     def test_others_do_not_see_the_list_nor_answer_for_others(self, as_user, world, summoned):

@@ -49,12 +49,12 @@ class TestQueue:
 
         page = office.get(f"{DAY}/dagordning")
         assert "Bordlagt till den 24 februari 2017 · § 63, 20 januari 2017" in page.words
-        assert "Ska upp nu" in page.words
+        assert "Ska tas upp nu" in page.words
         answer = office.post(f"{DAY}/dagordning/vantar", data={"do": f"take:{matter.id}"})
 
         assert answer.status_code == 303
         assert "5 Ny konstskola" in headings(db_session, meeting)
-        assert "Ska upp nu" not in office.get(f"{DAY}/dagordning").words
+        assert "Ska tas upp nu" not in office.get(f"{DAY}/dagordning").words
 
     def test_what_is_put_off_longer_says_so(self, office, meeting, queue):
         queue("Om våren", not_before=date(2017, 4, 28))

@@ -60,4 +60,4 @@ class TestWorkspace:
 
         page = office.get("/sammantraden/2030-01-10")
 
-        assert "Ingen ledamot har sin plats den dagen" in page.words
+        assert "Ingen ledamot har ett uppdrag den dagen" in page.words

@@ -38,7 +38,7 @@ def committee(db_session, world, clock):
 
 
 def test_the_form_asks_who_meets_only_when_there_is_a_choice(as_user, world):
-    assert "Vilka som sammanträder" not in as_user(world.director).get("/sammantraden/nytt").words
+    assert "Organ" not in as_user(world.director).get("/sammantraden/nytt").words
 
 
 def test_a_committee_meets_with_a_quorum_words_and_numbers_of_its_own(
@@ -47,7 +47,7 @@ def test_a_committee_meets_with_a_quorum_words_and_numbers_of_its_own(
     make.create_meeting(db_session, world)
     db_session.commit()
     office = as_user(world.director)
-    assert "Vilka som sammanträder" in office.get("/sammantraden/nytt").words
+    assert "Organ" in office.get("/sammantraden/nytt").words
 
     answer = office.post("/sammantraden/nytt", data=NEW | {"body_id": str(committee.id)})
     assert answer.headers["Location"] == f"{PAGE}/dagordning#nytt-arende"

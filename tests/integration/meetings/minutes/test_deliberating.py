@@ -81,7 +81,7 @@ def test_two_who_change_the_same_motion_both_see_both_texts(opened: SeedMeeting)
     with pytest.raises(EditConflict) as conflict:
         motion(opened, "karin", id=row.id, text="ärendet läggs ned", version=version)
     assert conflict.value.fields == (
-        ("text", "Vad som yrkas", "ärendet läggs ned", "ärendet vilar ett år"),
+        ("text", "Typ av yrkande", "ärendet läggs ned", "ärendet vilar ett år"),
     )
     with pytest.raises(EditConflict) as conflict:
         motion(opened, "goran", id=row.id, text="ärendet vilar ett år", version=version)

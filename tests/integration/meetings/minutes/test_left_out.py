@@ -52,7 +52,7 @@ def test_text_that_the_signed_document_would_lack_is_asked_about(db_session, wri
         for one in queries.minutes_whole(db_session, meeting.id).paragraphs
         if one.background
     )
-    assert "Det här står på sidan men inte i Word-dokumentet" in page.words
+    assert "Text som saknas i Word-dokumentet" in page.words
     assert background.split("\n")[0][:60] in page.words
     with pytest.raises(DomainError, match=r"freeze\.left_out"):
         freezing.freeze(db_session, actor=None, meeting=meeting)

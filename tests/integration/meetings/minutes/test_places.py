@@ -157,7 +157,7 @@ def test_rule_k6_what_must_be_there_and_what_is_only_pointed_out_stand_apart(
 
     for path in (f"{DAY}/protokoll/skriv?oppen=1", f"{DAY}/las"):
         words = office.get(path).words
-        assert "Det här kan du se över" in words
+        assert "Att se över" in words
         assert "Ingen är utsedd att justera." in words
     assert "Inget saknas" not in office.get(f"{DAY}/protokoll/skriv?oppen=1").words
 

@@ -13,7 +13,7 @@ ONE = f"{DAY}/protokoll/skriv/1"
 
 
 def links(page: Page) -> list[str]:
-    """Return where the links under "Anteckna det som händer" lead."""
+    """Return where the links under "Anteckna händelse" lead."""
     (acts,) = page.tree.findall(".//ul[@class='room-acts']")
     return [link.attrib["href"] for link in acts.iter("a")]
 

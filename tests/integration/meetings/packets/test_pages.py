@@ -81,7 +81,7 @@ class TestMaking:
         assert "Bara kansliet ser det" in words
         assert "En bilaga gick inte att ta med" in words
         make.send_summons(db_session, world, meeting)
-        assert "Inget paket är gjort" in member.get(PACKET).words
+        assert "Inget handlingspaket ännu" in member.get(PACKET).words
         assert member.get(f"{PACKET}.pdf").status_code == 404
         assert "Handlingarna har ändrats" in office.get(PACKET).words
 
@@ -94,9 +94,9 @@ def test_what_went_wrong_is_told_and_it_can_be_asked_for_again(
     packet.failed_because = "Något gick fel."
 
     page = office.get(PACKET)
-    assert "Paketet gick inte att göra" in page.words
+    assert "Handlingspaketet kunde inte skapas" in page.words
     assert "Något gick fel." in page.words
-    assert "Gick inte att göra" in office.get(f"{DAY}/kallelse").words
+    assert "Kunde inte skapas" in office.get(f"{DAY}/kallelse").words
     assert office.post(PACKET, data=page.form()).status_code == 303
     assert queries.newest(db_session, meeting.id).state is JobState.QUEUED
 

@@ -178,7 +178,7 @@ def test_rule_unl_a_signer_sends_the_minutes_back_and_the_secretary_sees_why(
     assert "<strong>Bo Almqvist</strong>" in written
     workspace = office.get("/sammantraden/2016-11-18").text
     assert "1 kommentar är inte avslutad" in workspace
-    assert "Tillbaka hos sekreteraren" in office.get("/sammantraden/2016-11-18/efter").text
+    assert "Återsänt till sekreteraren" in office.get("/sammantraden/2016-11-18/efter").text
 
 
 def test_the_secretary_sees_to_a_comment_where_the_paragraph_is_written(db_session, world, as_user):

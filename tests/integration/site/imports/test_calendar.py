@@ -58,7 +58,7 @@ def test_the_first_agenda_begins_with_the_headings_of_the_minutes_that_were_move
     press(office, bring(office, FOLDER / "Kalender.ics"))
     office.post(f"{office.get('/sammantraden/plan/senaste').location}/faststall")
     path = "/sammantraden/2026-02-13/dagordning/som-forra"
-    assert "Inget att börja med" in office.get(path).words
+    assert "Ingen tidigare dagordning" in office.get(path).words
     press(office, bring(office, DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.docx"))
 
     assert (
