@@ -77,16 +77,16 @@ def test_two_people_who_write_the_same_paragraph_see_both_texts(
     jonas.press("Spara")
 
     if scripts:
-        with helena.turning("Ni har skrivit i samma text"):
+        with helena.turning("Någon annan har ändrat samma text"):
             helena.fill(NOTES, "Styrelsen tackar LSG.")
     else:
         helena.fill(NOTES, "Styrelsen tackar LSG.")
-        helena.press("Spara", "Ni har skrivit i samma text")
+        helena.press("Spara", "Någon annan har ändrat samma text")
 
     helena.told("Jonas Ekberg sparade före dig")
     helena.told("Frågan tas upp igen i maj.")
     expect(helena.page.get_by_label("Din text")).to_have_text("Styrelsen tackar LSG.")
-    helena.link("Ta deras text", "Protokoll")
+    helena.link("Behåll den sparade texten", "Protokoll")
     expect(helena.field(NOTES)).to_have_text("Frågan tas upp igen i maj.")
     expect(helena.page.get_by_text("som inte hann sparas")).to_have_count(0)
 
@@ -100,7 +100,7 @@ def test_ones_own_text_can_replace_the_other_and_the_other_is_still_in_the_event
         visitor.goto(f"{EDITOR}/8")
     jonas.fill(NOTES, "Frågan tas upp igen i maj.")
     jonas.press("Spara")
-    with helena.turning("Ni har skrivit i samma text"):
+    with helena.turning("Någon annan har ändrat samma text"):
         helena.fill(NOTES, "Styrelsen tackar LSG.")
     helena.press("Spara min text", "Protokoll")
 

@@ -31,7 +31,7 @@ class DecisionForm(ClauseForm):
     decided_by_id = SelectField(
         "Beslutsfattare", [InputRequired("Välj vem som har beslutat.")], coerce=forms.coerce_id
     )
-    heading = TextField("Vad beslutet gäller", "Fyll i vad beslutet gäller.")
+    heading = TextField("Ärendemening", "Fyll i vad beslutet gäller.")
     ground = TextField(
         "Stöd för beslutet",
         description=(
@@ -40,7 +40,7 @@ class DecisionForm(ClauseForm):
         ),
     )
     urgency = PrintedTextField(
-        "Varför beslutet inte kan vänta",
+        "Skäl till brådskan",
         limit=4000,
         description="Behövs i ett brådskande beslut.",
     )

@@ -19,7 +19,7 @@ class RecipientRow(PlainForm):
     ids = TextField("Rader", limit=2000, widget=HiddenInput())
     name = TextField("Mottagare", limit=2000, widget=HiddenInput())
     way = RadioField(
-        "Så får mottagaren utdraget",
+        "Leveranssätt",
         choices={str(way): words for way, words in WAY_WORDS.items()},
         coerce=Way,
         default=Way.MAIL,
@@ -93,4 +93,4 @@ def _ids(text: str | None) -> tuple[int, ...]:
 class PostedForm(Form):
     """The day when a letter was posted."""
 
-    posted_on = DateField("Dagen då brevet postades", "Ange den dag då brevet postades.")
+    posted_on = DateField("Postat den", "Ange den dag då brevet postades.")

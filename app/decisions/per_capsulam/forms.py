@@ -37,9 +37,9 @@ class QuestionForm(ClauseForm, forms.InlineConflictForm):
     considered = BooleanField(
         "Vi har övervägt ett kort sammanträde på distans och ett brådskande beslut av ordföranden"
     )
-    heading = TextField("Vad frågan gäller", "Fyll i vad frågan gäller.")
+    heading = TextField("Ärendemening", "Fyll i vad frågan gäller.")
     reason = PrintedTextField(
-        "Varför frågan inte kan vänta till ett sammanträde",
+        "Skäl till att frågan inte kan vänta till ett sammanträde",
         "Skriv varför frågan inte kan vänta till ett sammanträde.",
         limit=4000,
     )

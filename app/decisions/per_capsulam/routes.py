@@ -347,9 +347,9 @@ def _missing(session: Session, one: PerCapsulamDecision) -> list[Task]:
     names = [voter.name for voter in places.vacant]
     lacking = [seat.name for seat, _ in places.new if queries.lacks(session, seat)]
     if names:
-        text = f"Ordna vem som svarar i stället för {join_words(names)}"
+        text = f"Utse vem som svarar i stället för {join_words(names)}"
     elif lacking:
-        text = f"Ordna så att {join_words(lacking)} kan svara"
+        text = f"Se till att {join_words(lacking)} kan svara"
     else:
         return []
     return [

@@ -26,7 +26,7 @@ class VerdictForm(Form):
         limit=200,
         description="Till exempel 26 kap. 1 § OSL. Den visas där texten är maskad.",
     )
-    reason = LongTextField("Skäl för att låta uppgiften stå kvar", limit=_LIMIT)
+    reason = LongTextField("Skäl för att inte maska uppgiften", limit=_LIMIT)
 
     @classmethod
     def about(cls, finding: SecrecyFinding, mark: str, *, sent: bool) -> Self:
@@ -36,7 +36,7 @@ class VerdictForm(Form):
         for field in (form.provision, form.reason):
             field.flags.optional = False
         if finding.kind is Kind.CONFIDENTIALITY:
-            form.reason.label.text = "Så har sekretessen prövats"
+            form.reason.label.text = "Sekretessprövning"
             if not sent:
                 form.provision.data = finding.provision
         return form
@@ -54,7 +54,7 @@ class HandForm(Form):
         description="Exakt som den står i protokollet. Den maskas överallt på det stället.",
     )
     kind = RadioField(
-        "Vad det är",
+        "Typ av uppgift",
         choices={str(kind): KIND_WORDS[kind].capitalize() for kind in BY_HAND},
         coerce=Kind,
         default=BY_HAND[0],
@@ -87,7 +87,7 @@ class PublishForm(Form):
     sha256 = HiddenField()
     withdrawals = VersionField()  # versions that were off the web when the preview was opened
     unpublish_on = DateField(
-        "Avpubliceras av sig självt",
+        "Avpubliceras automatiskt",
         description="Första dagen då protokollet inte längre visas. Lämna tomt för tills vidare.",
     )
 

@@ -7,8 +7,8 @@ from app.kernel.core.actor import is_office, is_signed_in, permission
 from app.kernel.core.state_machine import JobState
 
 STATE_LABELS = {
-    JobState.QUEUED: "Köad",
-    JobState.RUNNING: "Görs nu",
+    JobState.QUEUED: "I kö",
+    JobState.RUNNING: "Skapas",
     JobState.DONE: "Klar",
     JobState.FAILED: "Misslyckades",
 }

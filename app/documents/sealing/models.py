@@ -40,7 +40,7 @@ class PdfExport(Base):
 
     @property
     def state_word(self) -> str:
-        """The state's Swedish label, such as "Görs nu"."""
+        """The state's Swedish label, such as "Skapas"."""
         return STATE_LABELS[self.state]
 
     @property

@@ -104,7 +104,7 @@ class ApprovalReasonField(LongTextField):
 
     def __init__(self, **kwargs: Any) -> None:
         help_text = "Gäller allt som räknas upp här, och står i loggen. Lämna tomt annars."
-        super().__init__("Varför det får gå ut ändå", limit=500, description=help_text, **kwargs)
+        super().__init__("Skäl för att ändå skicka", limit=500, description=help_text, **kwargs)
 
 
 class MultiCheckboxField(SelectMultipleField):

@@ -115,7 +115,7 @@ def _link(last: Packet, href: str, *, old: bool) -> PanelLink:
     text = "Hela handlingspaketet som PDF"
     if last.state in ACTIVE_JOB_STATES:
         note = domain.progress_words(last.done_papers, last.total_papers)
-        return PanelLink(text, href, note, "Görs nu", "current")
+        return PanelLink(text, href, note, "Skapas", "current")
     if last.state is JobState.FAILED:
         return PanelLink(text, href, "", "Kunde inte skapas", "late")
     note = f"{last.pages} sidor, {ui.date_and_time(last.finished_at)}"

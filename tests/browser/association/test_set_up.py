@@ -38,7 +38,7 @@ def found(founder):
     founder.fill("Kommuner", "Älvby kommun\nForsby kommun")
     founder.press("Spara och fortsätt", "Styrelsen")
     founder.press("Spara och fortsätt", "Delar som används")
-    founder.press("Spara och fortsätt", "Du själv")
+    founder.press("Spara och fortsätt", "Ditt konto")
     founder.fill("Förnamn", "Astrid")
     founder.fill("Efternamn", "Modig")
     founder.fill("E-postadress", ADDRESS)

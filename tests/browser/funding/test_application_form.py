@@ -250,7 +250,7 @@ def test_two_people_in_one_part_lose_nothing(writing: Any, app: Any, axe: Any) -
 
     mine.locator("#need").fill("Fatimas text")
     mine.locator(SAVE).click()
-    expect(mine.locator("h1")).to_have_text("Ni har skrivit i samma text")
+    expect(mine.locator("h1")).to_have_text("Någon annan har ändrat samma text")
     expect(mine.locator(".side-text")).to_have_text("Gunvors text")
     axe(mine)
     mine.get_by_role("button", name="Spara min text").click()

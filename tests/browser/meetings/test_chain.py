@@ -202,11 +202,11 @@ def two_write_the_same(house, helena):
     jonas.fill("Anteckningar efter beslutet", "Frågan om webbplatsen tas upp igen i maj.")
     jonas.press("Spara")
     if house.scripts:  # autosave leads to the page that shows both texts
-        with helena.turning("Ni har skrivit i samma text"):
+        with helena.turning("Någon annan har ändrat samma text"):
             helena.fill("Anteckningar efter beslutet", "Styrelsen tackar för informationen.")
     else:
         helena.fill("Anteckningar efter beslutet", "Styrelsen tackar för informationen.")
-        helena.press("Spara", "Ni har skrivit i samma text")
+        helena.press("Spara", "Någon annan har ändrat samma text")
     helena.told("Frågan om webbplatsen tas upp igen i maj.")
     mine = helena.page.get_by_label("Din text")
     expect(mine).to_have_text("Styrelsen tackar för informationen.")

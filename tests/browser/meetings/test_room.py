@@ -71,7 +71,7 @@ def test_two_secretaries_in_the_same_paragraph_see_both_texts(
     jonas.fill(NOTES, "Frågan tas upp igen i maj.")
     expect(state(jonas)).to_have_text(acts.SAVED)
 
-    with helena.turning("Ni har skrivit i samma text"):
+    with helena.turning("Någon annan har ändrat samma text"):
         helena.fill(NOTES, "Styrelsen tackar.")
 
     helena.told("Jonas Ekberg sparade före dig")

@@ -85,7 +85,7 @@ def set_up(tuva):
     tuva.press("Spara och fortsätt", "Styrelsen")
     tuva.fill("Styrelsens nästa § i år", "57")
     tuva.press("Spara och fortsätt", "Delar som används")
-    tuva.press("Spara och fortsätt", "Du själv")
+    tuva.press("Spara och fortsätt", "Ditt konto")
     tuva.fill("Förnamn", "Tuva")
     tuva.fill("Efternamn", "Lindelöf")
     tuva.fill("E-postadress", ADDRESS)
@@ -113,7 +113,7 @@ def move_in(tuva, folder):
     expect(results).to_contain_text(["9 nya.", "5 nya.", "1 ny.", "1 ny."])
     expect(results.get_by_role("link", name="Ta tillbaka")).to_have_count(4)
     tuva.link("Bjud in alla", "Bjud in alla")
-    tuva.press("Bjud in de förkryssade", "Lämna länkarna vidare")
+    tuva.press("Bjud in de markerade", "Lämna länkarna vidare")
     expect(tuva.page.get_by_label("Länk till")).to_have_count(9)
 
 

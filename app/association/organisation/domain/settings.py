@@ -45,7 +45,7 @@ BY_HEADING = {
         "decision_first": SettingDescription(
             "Beslutet står först i paragrafen, före bakgrunden", _PROCEDURE
         ),
-        "paragraph_pattern": SettingDescription("Så skrivs paragrafens nummer", _PROCEDURE),
+        "paragraph_pattern": SettingDescription("Format för paragrafnummer", _PROCEDURE),
         "qualified_majorities": SettingDescription(
             "Beslut som kräver kvalificerad majoritet", _CHARTER
         ),
@@ -59,7 +59,7 @@ BY_HEADING = {
             "Påminnelse om justering", "Regel K7", "dagar efter", 1, 60
         ),
         "minutes_kept_at": SettingDescription("Protokollet förvaras hos", _CHARTER),
-        "appeal_text": SettingDescription("Så överklagar man", "13 kap. kommunallagen"),
+        "appeal_text": SettingDescription("Överklagandehänvisning", "13 kap. kommunallagen"),
         "appeal_court": SettingDescription(
             "Förvaltningsrätten", "Den förvaltningsrätt som förbundets säte hör till"
         ),
@@ -68,7 +68,7 @@ BY_HEADING = {
             "Längsta avbrott på anslagstavlan", "Regel K20", "timmar", 1, 168
         ),
         "published_months": SettingDescription(
-            "Så länge är protokoll publicerade", _CHOICE, "månader", 0, 240
+            "Publiceringstid för protokoll", _CHOICE, "månader", 0, 240
         ),
     },
     "Sammanträdesplan": {
@@ -104,7 +104,7 @@ BY_HEADING = {
         "equity_percent": SettingDescription("Gräns för eget kapital", _CHOICE, "procent", 0, 100),
     },
     "Diarium": {
-        "case_pattern": SettingDescription("Så skrivs ärendenummer", "Diarieplanen"),
+        "case_pattern": SettingDescription("Format för diarienummer", "Diarieplanen"),
         "register_on_web": SettingDescription("Diariet publiceras på webben", _CHOICE),
         "archive_authority": SettingDescription("Arkivmyndighet", _CHARTER),
         "records_kept_elsewhere": SettingDescription("Handlingar utanför Klubba", _CHOICE),

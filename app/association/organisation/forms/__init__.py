@@ -397,7 +397,7 @@ class ParagraphPatternForm(Form):
     body = SelectField("Organ", coerce=int)
     from_year = WholeNumberField("Från år", [InputRequired("Skriv ett årtal.")])
     pattern = TextField(
-        "Så skrivs paragrafens nummer",
+        "Format för paragrafnummer",
         "Skriv ett mönster.",
         limit=60,
         description="{nummer} blir löpnumret och {år} året. Till exempel § {nummer}, "

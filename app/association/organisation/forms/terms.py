@@ -23,7 +23,7 @@ class CommitteeMemberSeatForm(BoardSeatForm):
     """The board seat of somebody who also sits in a committee."""
 
     ends_committee_seats = BooleanField(
-        "Låt uppdragen i presidium och utskott sluta senast när styrelseuppdraget slutar",
+        "Avsluta uppdragen i presidium och utskott senast när styrelseuppdraget upphör",
         default=True,
     )
 

@@ -225,7 +225,7 @@ _STEPS = (
         {"features": ["meetings", "applications"], "group_name": "Utvecklingsgruppen"},
         lambda form: check_features(form.to_features()),
     ),
-    _Step("du", "Du själv", forms.SetUpDirectorForm, {}),
+    _Step("du", "Ditt konto", forms.SetUpDirectorForm, {}),
 )
 _BY_NAME = {step.name: step for step in _STEPS}
 
@@ -450,5 +450,5 @@ def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]
 
 def _ending_words(names: list[str]) -> str:
     if len(names) == 1:
-        return f"Låt utse någon efter {names[0]} i styrelsen"
-    return f"Låt utse {len(names)} nya i styrelsen, deras mandat går ut"
+        return f"Begär att en efterträdare till {names[0]} utses i styrelsen"
+    return f"Begär att {len(names)} nya utses i styrelsen: uppdragen löper ut"

@@ -62,13 +62,13 @@ SHOWN, HIDDEN = "visades", "visades-inte"
 class PostingForm(Form):
     """The day when the notice was put up on a physical board, or anew."""
 
-    posted_on = DateField("Dagen då anslaget sattes upp", "Ange den dag då anslaget sattes upp.")
+    posted_on = DateField("Uppsatt den", "Ange den dag då anslaget sattes upp.")
 
 
 class TakenDownForm(Form):
     """The day when the notice was taken down from a physical board."""
 
-    taken_down_on = DateField("Dagen då anslaget togs ned", "Ange den dag då anslaget togs ned.")
+    taken_down_on = DateField("Nedtaget den", "Ange den dag då anslaget togs ned.")
 
 
 class ShownForm(Form):
@@ -498,7 +498,7 @@ def _out_of_reach() -> Iterator[Task]:
     """Ask the office to look at the board when the server has not reached it for a while."""
     since = public.window().out_of_reach_since
     if since is not None and clock.now() - since >= _A_WHILE:
-        text = f"Se efter att anslagstavlan går att läsa på {proving.board_address()}"
+        text = f"Kontrollera att anslagstavlan kan läsas på {proving.board_address()}"
         rule = f"servern når inte sidan sedan {format_datetime(since)}"
         yield Task(text, url_for("notices.index"), clock.local_date(since), rule)
 

@@ -137,7 +137,7 @@ def test_the_office_adds_looks_and_removes(db_session, world, client, sign_in):
     assert "Inget organ har ett eget mönster" in page.words
     assert "{nummer} blir § 63" in page.words
     shown = client.post(PAGE, data=form | {"do": "show"})
-    assert "Så blir det: § 63/2017" in shown.words
+    assert "Exempel: § 63/2017" in shown.words
     assert client.post(PAGE, data=form).status_code == 303
     assert "Styrelsen 2017 § {nummer}/{år} § 63/2017" in client.get(PAGE).words
     kept = queries.charter(db_session).paragraph_patterns[0]

@@ -201,7 +201,7 @@ def test_missing_parties_are_pointed_out_but_stop_nothing(client: HtmlClient) ->
     answer_everything(client)
     answer(client, "medlemmar", **MEMBERS | {"regions": "", "insurance": ""})
     page = client.get("/kom-igang/kontrollera")
-    assert "Än saknas Försäkringskassan och en region." in page.words
+    assert "Saknas ännu Försäkringskassan och en region." in page.words
 
 
 def test_a_set_up_association_is_not_set_up_again(

@@ -86,7 +86,7 @@ def test_the_list_shows_cases_with_their_state(office, db_session, case):
 def test_the_list_is_narrowed_and_an_empty_answer_says_so(office, case):
     assert "2017/0001" in office.get("/diarium?text=ÄLVBY").words
     assert "2017/0001" not in office.get("/diarium?state=closed").words
-    assert "Inga ärenden passar in" in office.get("/diarium?state=late&year=2017").words
+    assert "Inga ärenden matchar urvalet" in office.get("/diarium?state=late&year=2017").words
     page = office.get("/diarium?text=%00%07&year=99999&state=annat&sida=-3")
     assert "2017/0001" in page.words
     assert "Inga ärenden" in office.get("/diarium?sida=999999999999").words

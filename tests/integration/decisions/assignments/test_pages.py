@@ -121,8 +121,8 @@ def test_the_list_shows_what_stands_and_lets_one_choose(db_session, world, meeti
     assert "1 uppdrag är försenat" in page.words
     assert "§ 5, 2016-11-18" in page.words
     assert "Ta fram en plan" in member.get("/uppdrag?visa=late&person=Kansliet").words
-    assert "Inga uppdrag passar in" in member.get("/uppdrag?visa=reported").words
-    assert "Inga uppdrag passar in" in member.get("/uppdrag?visa=alla&person=Någon").words
+    assert "Inga uppdrag matchar urvalet" in member.get("/uppdrag?visa=reported").words
+    assert "Inga uppdrag matchar urvalet" in member.get("/uppdrag?visa=alla&person=Någon").words
     assert "Ta fram en plan" in member.get("/uppdrag?visa=annat").words
 
 

@@ -129,7 +129,7 @@ def test_the_office_and_the_auditor_see_how_the_notice_has_been_shown_and_the_pr
     watched(db_session, cycle.AFTERNOON, clock.stop("2016-11-22T10:00"), 240)
     watched(db_session, clock.stop("2016-11-22T12:00"), clock.stop("2016-11-22T13:00"))
     page = as_user(world.auditor).get(f"{DAY}/anslag")
-    assert "Så har det visats Visad 2 dagar av 2, längsta uppehåll 2 timmar." in page.words
+    assert "Visningstid Visad 2 dagar av 2, längsta uppehåll 2 timmar." in page.words
     assert "tis 22 nov 2016 kl. 10.00" in page.words
     assert as_user(world.auditor).get(f"{DAY}/anslag/{posting.id}/anslagstid").status_code == 404
 

@@ -321,7 +321,7 @@ class TestThePages:
     ):
         own = f"{PATH}/{asked.id}"
         end_seat(world.board_users[4])
-        task = "Ordna vem som svarar i stället för Mats Lundvall på frågan per capsulam"
+        task = "Utse vem som svarar i stället för Mats Lundvall på frågan per capsulam"
         assert task in office.get("/oversikt/att-gora").words
         page = office.get(own)
         assert "Uppdraget för Mats Lundvall har upphört." in page.words
@@ -347,7 +347,7 @@ class TestThePages:
     ):
         end_seat(world.board_users[4])
         appoint("Per Ny", 4, login=False)
-        assert "Ordna så att Per Ny kan svara på frågan" in office.get("/oversikt/att-gora").words
+        assert "Se till att Per Ny kan svara på frågan" in office.get("/oversikt/att-gora").words
         page = office.get(f"{PATH}/{asked.id}")
         assert "Per Ny är ny i styrelsen men saknar inloggning." in page.words
 

@@ -47,7 +47,7 @@ def test_rule_gdpr_the_office_goes_through_every_finding_and_publishes(
         assert browser.post(address, data={"verdict": "mask"}).status_code == 303
     done = browser.get(PAGE)
     assert "Steg 2 av 2" in done.words
-    assert "Alla fynd är avgjorda" in done.words
+    assert "Alla uppgifter är prövade" in done.words
     assert "Maj Lindell maskade ett personnummer i § 5, Bakgrund" in done.words
     assert SECRET not in done.text
 

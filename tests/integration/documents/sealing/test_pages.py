@@ -55,7 +55,7 @@ class TestMaking:
         here = f"/pdf/{export.id}"
         page = office.get(here)
         assert "Köad" in page.words
-        assert "Visa hur långt det har kommit" in page.words
+        assert "Visa status" in page.words
         assert member.get(f"{here}/fil.pdf").status_code == 404
         db_session.commit()
         export_job.run_next_export()

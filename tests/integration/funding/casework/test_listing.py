@@ -106,7 +106,7 @@ def test_the_page_shows_the_pipeline_the_table_and_the_filters(db_session, world
     assert "Pågående ansökningar" in page.text
     assert page.text.count("Åter i arbete") == 2  # a card and a row
     narrowed = client.get("/ansokningar?text=finns+inte&year=1999&kind=nonsens")
-    assert "Inga ansökningar passar in" in narrowed.text
+    assert "Inga ansökningar matchar urvalet" in narrowed.text
 
 
 def test_the_board_is_not_told_that_nothing_is_where_it_may_not_look(

@@ -34,5 +34,5 @@ def test_an_unexpected_error_says_what_to_do(make_app):
     answer = app.test_client().post("/krasch")
 
     assert answer.status_code == 500
-    assert "Något gick fel hos oss" in answer.text
+    assert "Ett tekniskt fel har inträffat" in answer.text
     assert "nobody thought of this" not in answer.text

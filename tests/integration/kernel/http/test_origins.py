@@ -11,7 +11,7 @@ from tests.conftest import browser_of
 from tests.support import people
 
 PUBLIC_ADDRESS = "https://klubba.example"
-AGAIN = "Skicka det jag skrev igen"
+AGAIN = "Skicka formuläret igen"
 
 
 @pytest.fixture
