@@ -127,7 +127,7 @@ def _costs(visitor: Visitor, budget: Answers) -> None:
         page.get_by_label(f"Slag, rad {number}", exact=True).select_option(
             label=COST_CATEGORIES[cost["category"]]
         )
-        page.get_by_label(f"Vad kostnaden är, rad {number}", exact=True).fill(cost["text"])
+        page.get_by_label(f"Beskrivning, rad {number}", exact=True).fill(cost["text"])
         payer = FINANCIER_WORDS.get(cost["financier"], cost["financier"])
         page.get_by_label(f"Betalas av, rad {number}", exact=True).fill(payer)
         for period, ore in cost["amounts"].items():

@@ -197,7 +197,7 @@ def open_call(director):
     director.place("Ansökningar", "Utlysningar")
     director.link("Skriv en utlysning")
     director.fill("Rubrik", "Medel 2027")
-    director.fill("Vad man kan söka för", "Insatser som ger samordnat stöd.")
+    director.fill("Ändamål", "Insatser som ger samordnat stöd.")
     pick(director, "Ansökan som bilaga")
     director.press("Spara utlysningen")
     director.press("Publicera utlysningen")
@@ -206,7 +206,7 @@ def open_call(director):
 def apply(applicant, klubba):
     applicant.goto("/sok-medel")
     applicant.link("Medel 2027")
-    applicant.link("Börja på en ansökan")
+    applicant.link("Påbörja ansökan")
     give_name(applicant, APPLICANT)
     applicant.press("Skicka länken")
     applicant.goto(klubba.find_link(address_of(APPLICANT), "/sok-medel/borja/"))

@@ -289,7 +289,7 @@ def application_context(
 def _compared(shown: ShownTable) -> Context:
     """Return a part of the document with a change beside what held."""
     both = table([column.label for column in shown.columns], shown.rows)
-    return {"rubrik": "Det här ändras", "svar": [{"rubrik": "", "tabell3": [both]}]}
+    return {"rubrik": "Ändringar", "svar": [{"rubrik": "", "tabell3": [both]}]}
 
 
 def _change(application: Application, content: Content) -> list[Context]:

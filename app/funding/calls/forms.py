@@ -49,7 +49,7 @@ class CallForm(EditForm):
         description="Till exempel Insatser 2027.",
     )
     text = PrintedTextField(
-        "Vad man kan söka för",
+        "Ändamål",
         "Skriv vad man kan söka medel för. Texten visas öppet.",
         limit=10_000,
         description="En tom rad delar stycken. Börja en rad med - för en punkt.",

@@ -222,7 +222,7 @@ class RepaymentForm(EarlierForm):
     goes_to = RadioField(
         "Vad händer med pengarna?",
         choices={
-            "frame": "De går tillbaka till ramen och kan beviljas till annat",
+            "frame": "De återförs till ramen och kan beviljas till annat",
             "initiative": "Insatsen får rekvirera dem igen",
         },
         default="frame",
@@ -240,5 +240,5 @@ class MoveForm(NoteForm):
 class ClaimForm(NoteForm, _GiroForm):
     """What the owner is to pay back."""
 
-    amount = MoneyField("Belopp att betala tillbaka", [InputRequired("Skriv beloppet.")])
+    amount = MoneyField("Belopp att återbetala", [InputRequired("Skriv beloppet.")])
     day = DateField("Betalas senast", "Ange sista dag att betala.")

@@ -141,7 +141,7 @@ def _summary(session: Session, application: Application, answers: dict[str, Any]
     if table is None:
         return parse_prose(answers.get("initiative", {}).get("summary") or "", pasted=True)
     return [
-        {"mellanrubrik": "Det här ändras enligt ansökan"},
+        {"mellanrubrik": "Sökta ändringar"},
         *format_comparison(table),
         {"mellanrubrik": "Huvudmannens skäl"},
         *parse_prose(answers.get(CHANGE, {}).get("reason") or "", pasted=True),

@@ -97,7 +97,7 @@ def open_a_call(helena):
     helena.goto("/ansokningar/utlysningar", "Utlysningar")
     helena.link(re.compile("Skriv en utlysning"), "Skriv en utlysning")
     helena.fill("Rubrik", "Medel för insatser 2017")
-    helena.fill("Vad man kan söka för", "Insatser som ger samordnat stöd till arbete och studier.")
+    helena.fill("Ändamål", "Insatser som ger samordnat stöd till arbete och studier.")
     helena.fill("Första ansökningsdag", "2017-01-09")
     helena.fill("Sista ansökningsdag", "2017-01-31")
     helena.press("Spara utlysningen", "Medel för insatser 2017")
@@ -123,7 +123,7 @@ def plan_a_meeting(helena):
 
 def draft(fatima):
     fatima.menu("Ansökningar", "Mina ansökningar")
-    fatima.link("Börja på en ansökan", "Börja på en ansökan")
+    fatima.link("Påbörja ansökan", "Påbörja ansökan")
     fatima.choose("Ny insats")
     fatima.press("Börja skriva", "")
     first = section(TailoredForm(1), "organisation")

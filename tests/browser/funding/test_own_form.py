@@ -54,7 +54,7 @@ def test_an_applicant_answers_a_short_form(open_house, clock, tmp_path):
     file = begin_in_word(house.visitor(), tmp_path / "blankett.docx")
 
     fatima = house.visitor("fatima")
-    fatima.goto("/ansokningar/ny", "Börja på en ansökan")
+    fatima.goto("/ansokningar/ny", "Påbörja ansökan")
     fatima.choose("Ny insats")
     fatima.press("Börja skriva")
     draft = fatima.page.url
@@ -83,7 +83,7 @@ def test_an_applicant_answers_a_short_form(open_house, clock, tmp_path):
 def set_up(helena):
     helena.goto("/ansokningar/utlysningar/ny", "Skriv en utlysning")
     helena.fill("Rubrik", CALL)
-    helena.fill("Vad man kan söka för", "Att pröva något nytt tillsammans.")
+    helena.fill("Ändamål", "Att pröva något nytt tillsammans.")
     helena.page.get_by_role("radio", name="Kort formulär").check()
     helena.press("Spara utlysningen", CALL)
     helena.link("Ändra frågorna", "Frågorna i utlysningen")

@@ -57,7 +57,7 @@ def changes(before: BudgetPlan, now: BudgetPlan) -> Table:
     results = before.result(), now.result(), now.result() - before.result()
     rows.append(Row("resultat", "Resultat", tuple(map(printed, results)), RowWeight.SUM))
     columns = ("Post", f"Version {before.number}", f"Version {now.number}", "Ändring")
-    return Table("revision", f"Det här ändras för {now.year}, kronor", columns, tuple(rows))
+    return Table("revision", f"Ändringar för {now.year}, kronor", columns, tuple(rows))
 
 
 @dataclass(frozen=True, slots=True)

@@ -135,7 +135,7 @@ class SectionForm(Form):
     version = VersionField()
     seen = StringField(widget=HiddenInput())
     no_personal_numbers = SomeOf("Det här är inget personnummer", {})
-    what_number = TextField("Vad det är i stället", limit=200, description="Står i loggen.")
+    what_number = TextField("Typ av nummer", limit=200, description="Står i loggen.")
     vouched: tuple[str, ...] = ()  # what stands in the stored answers has been vouched for
 
     def content(self) -> dict[str, Any]:

@@ -121,9 +121,7 @@ class PaperForm(SubmitForm):
     """The same for an application that came on paper or by e-mail."""
 
     received_on = DateField("Kom in", "Fyll i vilken dag ansökan kom in.")
-    scan = FileField(
-        "Ansökan så som den kom in", description=f"Den inskannade filen: {ALLOWED_TYPES_TEXT}."
-    )
+    scan = FileField("Inkommen ansökan", description=f"Den inskannade filen: {ALLOWED_TYPES_TEXT}.")
     late_reason = LongTextField(
         "Skäl att ta emot den efter sista dagen",
         limit=2000,
@@ -163,7 +161,7 @@ class AttachmentForm(NumbersForm):
         description=f"{ALLOWED_TYPES_TEXT}. Högst 25 MB åt gången.",
         render_kw={"accept": ACCEPT, "multiple": True},
     )
-    wanted = SelectField("Vad filen är")
+    wanted = SelectField("Typ av bilaga")
     title = TextField(
         "Titel",
         limit=200,

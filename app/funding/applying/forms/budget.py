@@ -24,7 +24,7 @@ class CostRow(RowForm):
     """One row of costs: an amount for each period."""
 
     category = ListChoice("Slag", COST_CATEGORIES)
-    text = TextField("Vad kostnaden är", limit=MAX_TEXT_LENGTH)
+    text = TextField("Beskrivning", limit=MAX_TEXT_LENGTH)
     financier = TextField("Betalas av", limit=MAX_TEXT_LENGTH)
     amounts = FieldList(MoneyField("Belopp"), "Belopp")
 

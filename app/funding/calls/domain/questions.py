@@ -78,7 +78,7 @@ def about_parts(form: TailoredForm) -> Section:
         (
             Field(
                 "parts",
-                "Delar som är med",
+                "Delar som ingår",
                 Sort.CHOICES,
                 "Det som beslutet behöver är alltid med.",
                 required=False,
@@ -93,7 +93,7 @@ def about_parts(form: TailoredForm) -> Section:
             ),
             Field(
                 "reports",
-                "Så ofta ska insatsen rapportera",
+                "Rapporteringsintervall",
                 Sort.CHOICE,
                 "Överenskommelsen börjar med de dagarna.",
                 choices={str(one): words for one, words in RHYTHM_WORDS.items()},
@@ -176,7 +176,7 @@ def _own_rows(page: Section) -> Field:
         Field("help", "Hjälptext", Sort.LINE, required=False, limit=300),
         Field(
             "required",
-            "Måste den vara med" if is_file else "Måste den besvaras",
+            "Obligatorisk bilaga" if is_file else "Obligatorisk fråga",
             Sort.YES_NO,
         ),
     ]
@@ -185,8 +185,8 @@ def _own_rows(page: Section) -> Field:
         choices = Field(
             "choices", "Alternativ", help="Vid val: ett på varje rad.", required=False, limit=2_000
         )
-        columns[1:1] = [Field("sort", "Svaret är", Sort.CHOICE, choices=kinds), choices]
-    label = "Bilagor som ni vill ha" if is_file else "Egna frågor"
+        columns[1:1] = [Field("sort", "Svarstyp", Sort.CHOICE, choices=kinds), choices]
+    label = "Begärda bilagor" if is_file else "Egna frågor"
     word = "bilaga" if is_file else "fråga"
     return Field(_OWN, label, Sort.ROWS, required=False, fields=tuple(columns), row_word=word)
 

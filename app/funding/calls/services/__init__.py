@@ -33,7 +33,7 @@ class CallFacts:
 
 _LABELS = {
     "title": "Rubrik",
-    "text": "Vad man kan söka för",
+    "text": "Ändamål",
     "criteria": "Bedömningskriterier",
 }
 

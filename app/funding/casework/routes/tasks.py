@@ -69,7 +69,7 @@ def _to_move_on(session: Session, row: WaitingRow) -> Task:
     if row.state is ApplicationState.SUBMITTED:
         return _to_register(row)
     if row.state is ApplicationState.DRAFT:
-        text, page = f"Skriv in resten av {name}", "workspace"
+        text, page = f"Registrera resten av {name}", "workspace"
     elif row.state is ApplicationState.REGISTERED:
         text, page = f"Lämna {name} till beredning", "prepare"
     elif ruling_queries.proposal(session, row.application_id) is None:
@@ -145,7 +145,7 @@ def applicant_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     ]
     found += [
         Task(
-            text=f"Låt underteckna överenskommelsen om {one.name}",
+            text=f"Se till att överenskommelsen om {one.name} undertecknas",
             href=url_for("applications.offered_agreement", application_id=one.id),
             rule="beslutet får genomföras först när den är undertecknad",
             mine=True,
@@ -162,7 +162,7 @@ def board_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     return [
         *(
             Task(
-                text=f"Ange vad {row.paragraph_label} betyder för ansökan {row.name}",
+                text=f"Ange beslutet i {row.paragraph_label} om ansökan {row.name}",
                 href=url_for("applications.decision", application_id=row.application_id),
                 due=next_working_day(row.recorded_on),
                 rule="paragrafen är justerad",

@@ -381,7 +381,7 @@ def _short(application: Application, content: Content, place: str) -> list[tuple
         ("Kommuner", ", ".join(initiative.get("municipalities") or ())),
         ("Huvudman", "" if application.topic else parties.get("owner") or ""),
         ("Samverkande parter", ", ".join(row.get("name") or "" for row in rows)),
-        ("Ett slags part godtaget", application.parties_override),
+        ("Undantag från partskravet", application.parties_override),
         ("Beviljat", _granted(application, place)),
     ]
 

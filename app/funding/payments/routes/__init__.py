@@ -100,7 +100,7 @@ def _of_office(session: Session) -> Iterator[tuple[int, Task]]:
             href = url_for("money.claim", initiative_id=initiative.id)
             yield (
                 initiative.id,
-                Task(f"Begär tillbaka {format_kronor(ore)} för {initiative.name}", href),
+                Task(f"Återkräv {format_kronor(ore)} för {initiative.name}", href),
             )
     for claim in queries.claims(session):
         text = (
@@ -126,7 +126,7 @@ def _find_approver_task(session: Session, actor: Actor, request_name: str) -> Ta
         if any(row.person_id == actor.person_id for row in confirmers.get(candidate.person_id, ())):
             href = url_for("approvers.confirm", person_id=candidate.person_id)
             return Task(f"Bekräfta {candidate.name} som attestant för {request_name}", href)
-    task = Task(f"Ordna en attestant till för {request_name}", url_for("approvers.index"))
+    task = Task(f"Utse ytterligare en attestant för {request_name}", url_for("approvers.index"))
     return task if actor.may(HANDLE_MONEY) else None
 
 
@@ -153,7 +153,7 @@ def _of_owner(session: Session, actor: Actor, found: Initiative) -> Iterator[Tas
     if actor.person_id not in reports.writers(session, found).owner_side:
         return
     for claim in queries.claims(session, found):
-        text = f"Betala tillbaka {format_kronor(claim.outstanding)} för {found.name}"
+        text = f"Återbetala {format_kronor(claim.outstanding)} för {found.name}"
         yield Task(text, url_for("money.show", initiative_id=found.id), claim.due_on, mine=True)
     row = queries.open_request(session, found)
     if row is None:

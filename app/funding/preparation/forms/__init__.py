@@ -91,7 +91,7 @@ class StanceForm(Form):
         "Belopp som ni tillstyrker", description="Bara när ni tillstyrker till en del."
     )
     ground = RadioField(
-        "Vad jävet beror på",
+        "Jävsgrund",
         [Optional()],
         choices={**{str(k): v for k, v in domain.GROUND_WORDS.items()}, "": "Inget jäv"},
     )
@@ -170,7 +170,7 @@ class RecordOpinionForm(StanceForm, NumbersForm):
     where = "yttrandet"
 
     received_via = RadioField(
-        "Hur yttrandet lämnades",
+        "Inlämningssätt",
         [InputRequired("Välj hur yttrandet lämnades.")],
         choices={str(channel): words.capitalize() for channel, words in CHANNEL_WORDS.items()},
     )
@@ -253,7 +253,7 @@ class AgendaForm(forms.Form):
     )
     presenter = forms.TextField("Föredragande")
     with_brief = BooleanField("Beredningsunderlaget", default=True)
-    with_application = BooleanField("Ansökan som den skickades in", default=True)
+    with_application = BooleanField("Inskickad ansökan", default=True)
 
     def offer(self, meetings: Iterable[MeetingAhead]) -> None:
         """Let these meetings be chosen; the board's nearest one is preselected."""

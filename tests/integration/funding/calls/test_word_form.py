@@ -181,7 +181,7 @@ def test_an_applicant_is_told_what_did_not_come_in(
     answers["initiative"]["direction"] = "structural"
     page = upload(client, application, filled_in(blank, answers))
 
-    assert "Det här kom inte med eller är osäkert Organisation: Bankgiro" in page.words
+    assert "Svar som saknas eller är osäkra Organisation: Bankgiro" in page.words
     kept = queries.answers(db_session, application.id)["organisation"]
     assert (kept["name"], kept["bankgiro"]) == ("Nytt", "670-6600")
     assert "Antal kvinnor" not in client.get(f"{one}/del/target_group").words

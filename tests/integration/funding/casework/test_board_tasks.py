@@ -41,7 +41,7 @@ def test_each_step_before_the_board_waits_in_turn(app, db_session, world):
     create_application(db_session, answers={}, on_paper=True)
     create_application(db_session, state=ApplicationState.REGISTERED)
     assert set(texts()) == {
-        "Skriv in resten av ansökan utan namn",
+        "Registrera resten av ansökan utan namn",
         "Lämna ansökan Vägen vidare till beredning",
     }
 

@@ -68,7 +68,10 @@ class TestTheDecision:
         assert "Läs beslutet" not in own.words
         letters.send_letter(db_session, actor=actor, application_id=granted.id)
         assert "Läs beslutet" in client.get(f"/ansokningar/{granted.id}").words
-        assert "Låt underteckna överenskommelsen om Vägen vidare" in client.get("/oversikt").words
+        assert (
+            "Se till att överenskommelsen om Vägen vidare undertecknas"
+            in client.get("/oversikt").words
+        )
 
     def test_a_no_says_why_first_and_then_what_one_can_do(
         self, client, db_session, world, applicant, fatima, clock, sign_in, outbox

@@ -180,7 +180,7 @@ def test_one_click_puts_it_on_the_agenda_with_brief_and_application(
     )
     assert re.findall(r"Bilaga (\d+)", item) == ["1", "2"]
     again = office.get(address, follow_redirects=True).text
-    assert "Skriv om ärendet på dagordningen" in again
+    assert "Redigera ärendet på dagordningen" in again
     office.post(f"{address}/ta-av")
     db_session.refresh(application)
     assert application.state is ApplicationState.READY_FOR_BOARD

@@ -197,7 +197,7 @@ class TestCompletion:
 
         office.post(f"{page_of(found)}/komplettering/1/granskad")
         assert "Granska kompletteringen" not in office.get(page_of(found)).words
-        assert "Se vad som ändrades" in office.get(page_of(found)).words
+        assert "Visa ändringarna" in office.get(page_of(found)).words
 
     def test_a_difference_of_files_alone_says_so(self, office, db_session, make):
         found = make()
