@@ -189,7 +189,7 @@ def read_people(director, counter, board, group=()):
             "visible=true"
         ).first.select_option(label="Gruppmedlem")
         with director.turning():
-            director.page.get_by_role("button", name="Fyll i samma för de andra").last.click()
+            director.page.get_by_role("button", name="Använd för övriga rader").last.click()
     director.press("Spara allt", "Inflyttningen är sparad")
 
 

@@ -300,7 +300,7 @@ class LineForm(NameForm):
     """A new own line."""
 
     section = RadioField(
-        "Står i",
+        "Redovisas under",
         choices={section.value: SECTION_WORDS[section] for section in NOTE_SECTIONS},
         default=StatementSection.COST,
         coerce=StatementSection,

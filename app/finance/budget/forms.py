@@ -168,7 +168,7 @@ def budget_form(
     for item in planned:
         fields[f"own-{item.key}"] = BooleanField(item.name, default=item.name in reserved)
     for number in extra:
-        fields[f"new-{number}-own"] = BooleanField("En insats som inte söks")
+        fields[f"new-{number}-own"] = BooleanField("En insats utan ansökan")
         fields[f"new-{number}-name"] = TextField(f"Namn på ny rad {number + 1}", limit=_NAME)
         fields[f"new-{number}-line"] = SelectField("Hör till", choices=choices, default="")
         fields |= {
@@ -192,7 +192,7 @@ class ForecastForm(InlineConflictForm):
         "Prognos för hela året", description="Utan minustecken. Lämna tomt, så räknar Klubba."
     )
     why = TextField(
-        "Vad den bygger på", limit=_MESSAGE, description="Syns för styrelsen och revisorerna."
+        "Underlag för prognosen", limit=_MESSAGE, description="Syns för styrelsen och revisorerna."
     )
 
 
@@ -256,7 +256,7 @@ class RequestForm(VersionForm):
     due_on = DateField("Sista dag att betala", "Ange sista dag att betala.")
     giro_kind = RadioField("Förbundets konto", choices={one: one for one in GIROS})
     giro = TextField("Kontonummer", "Skriv förbundets bankgiro eller plusgiro.", limit=_NAME)
-    message = PrintedTextField("Egna ord i brevet", limit=_MESSAGE)
+    message = PrintedTextField("Egen text i begäran", limit=_MESSAGE)
 
     def asking(self, standings: Iterable[MemberShare]) -> Request:
         """Return the request; a member without an amount is not asked."""
@@ -300,7 +300,7 @@ class SendOutForm(ConfirmForm):
     whole = BooleanField("Skicka hela Verksamhetsplan och budget, inte bara budgeten", default=True)
     due_on = DateField("Sista dag att svara", "Ange sista dag att svara.")
     message = LongTextField(
-        "Egna ord till medlemmarna",
+        "Meddelande till medlemmarna",
         limit=_MESSAGE,
         description="Till exempel tid och plats, om ni också träffas.",
     )

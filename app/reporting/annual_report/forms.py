@@ -154,7 +154,7 @@ class PaperForm(_FileForm, forms.ConfirmForm):
     person_ids = _several(
         "Vilka har skrivit under?", InputRequired("Välj minst en ledamot."), coerce=coerce_id
     )
-    day = DateField("Dag då den sista av dem skrev under", "Ange den dag då sidan skrevs under.")
+    day = DateField("Datum för den sista underskriften", "Ange den dag då sidan skrevs under.")
     file = FileField(
         "Skannad underskriven sida",
         [FileRequired("Välj den skannade sidan.")],
@@ -215,7 +215,7 @@ def send_form(offered: Mapping[str, Recipient], ticked: Iterable[str], version: 
 
 class PublishForm(forms.ConfirmForm):
     release_reason = LongTextField(
-        "Varför dokumentet kan publiceras ändå",
+        "Skäl för att ändå publicera",
         "Skriv vad prövningen ledde till.",
         limit=500,
         description="Skälet sparas i loggen.",

@@ -131,7 +131,7 @@ class MeasureForm(EditForm):
         "Mått", "Skriv vad som jämförs.", limit=160, description="Till exempel: Styrelsen."
     )
     source = SelectField(
-        "Vad som jämförs",
+        "Typ av jämförelse",
         [InputRequired("Välj vad som jämförs.")],
         description="För en enkätfråga jämförs kvinnors och mäns andel höga svar.",
     )
@@ -163,7 +163,7 @@ class MeasureForm(EditForm):
 class ReopenForm(Form):
     """Why a final year is opened."""
 
-    reason = TextField("Varför året öppnas", "Skriv varför året öppnas igen.", limit=200)
+    reason = TextField("Skäl för upplåsningen", "Skriv varför året öppnas igen.", limit=200)
 
 
 class ExampleForm(EditForm):

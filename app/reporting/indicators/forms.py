@@ -98,7 +98,7 @@ class CommentForm(VersionForm):
 class PublicForm(InlineConflictForm):
     """What the public page shows of a year."""
 
-    keys = SelectMultipleField("Det här visas för alla")
+    keys = SelectMultipleField("Avsnitt som publiceras")
     closed = HiddenField()  # the surveys that the page knew would be published with the choice
     changes = VersionField()  # how many times the choice had been changed when the page was opened
 

@@ -50,7 +50,7 @@ def trust_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     due = clock.local_date(last.checked_at) - timedelta(days=1)
     return [
         Task(
-            f"Ta reda på vad som har hänt: kontrollen av handlingar och logg fann {fault}",
+            f"Utred kontrollen av handlingar och logg, som visade {fault}",
             url_for("archive.index"),
             due,
             "något är ändrat utanför systemet",

@@ -25,4 +25,4 @@ class TermForm(Form):
 
 
 class DisposalForm(ReauthForm):
-    item_ids = MultiCheckboxField("Det här gallras", coerce=coerce_id, validate_choice=False)
+    item_ids = MultiCheckboxField("Handlingar som gallras", coerce=coerce_id, validate_choice=False)

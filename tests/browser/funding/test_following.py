@@ -44,7 +44,7 @@ def test_a_citizen_finds_a_decision_and_follows_those_to_come(
     link = re.search(r"/beslut/med-e-post/\S+", body)[0]
     for button, told in (
         ("Bekräfta", "Klart. Du får ett e-postmeddelande"),
-        ("Sluta prenumerera", "Du får inga fler meddelanden"),
+        ("Avsluta prenumerationen", "Du får inga fler meddelanden"),
     ):
         page.goto(link)
         axe(page)

@@ -63,7 +63,7 @@ def read_in_books(helena):
     helena.place("Ekonomi", "Bokföring", "Bokföring")
     file = {"name": "2017.se", "mimeType": "text/plain", "buffer": sie(2017)}
     helena.field("Fil från den som bokför").set_input_files(file)
-    helena.press("Läs filen", "Är det här förbundets bokföring")
+    helena.press("Läs in filen", "Är det här förbundets bokföring")
     helena.press("Ja, gå vidare", "vart hör de?")
     helena.press("Spara placeringen")
     helena.press("Använd bokföringen", "Bokföring")
@@ -119,8 +119,8 @@ def decide(house, helena, clock, title, day):
         helena.fill(label, text)
     helena.press("Planera sammanträdet", "Dagordning")
     open_document(helena, title)
-    helena.link("Sätt upp på dagordningen", "Sätt upp på dagordningen")
-    helena.press("Sätt upp ärendet", title)
+    helena.link("Lägg på dagordningen", "Lägg på dagordningen")
+    helena.press("Lägg på dagordningen", title)
     helena.link("Gå till sammanträdet", "Styrelsen")
     helena.link("Granska och skicka kallelsen", "Granska kallelsen")
     helena.press(re.compile(r"^Skicka kallelsen till \d+ personer$"))
@@ -169,7 +169,7 @@ def the_board_signs(house, helena):
     helena.link("För in underskrifter på papper", "För in underskrifter på papper")
     for box in helena.page.get_by_role("checkbox").all():
         box.check()
-    helena.fill("Dag då den sista av dem skrev under", "2018-03-16")
+    helena.fill("Datum för den sista underskriften", "2018-03-16")
     scan = {"name": SCAN.filename, "mimeType": "application/pdf", "buffer": SCAN.content}
     helena.field("Skannad underskriven sida").set_input_files(scan)
     helena.press("För in underskrifterna", REPORT)

@@ -15,7 +15,7 @@ from tests.factories import moving, people
 from tests.factories.moving import DATA
 
 ADDRESS = "tuva@bjorkadalen.example"
-REVIEW, SAVED = "Se över det som har lästs", "Inflyttningen är sparad"
+REVIEW, SAVED = "Granska importen", "Inflyttningen är sparad"
 
 
 def count_clicks(visitor) -> list[None]:

@@ -132,7 +132,7 @@ def list_period_doubts(parsed: ParsedFile, year_index: int, ends_on: date) -> It
     if odd_start := describe_odd_start(parsed.years[year_index].starts_on, ends_on):
         yield f"{odd_start} Det behöver förklaras i årsredovisningen."
     signs = {
-        "Filen säger själv att den går till": parsed.covers_to_on,
+        "Enligt filen är bokföringen förd till och med": parsed.covers_to_on,
         "Filens sista verifikation är från": parsed.last_voucher_on,
         "Filen skapades": parsed.made_on,
     }

@@ -73,7 +73,7 @@ def _before_decision(now: DocumentProgress) -> Next:
         return Next(Stage.DECIDE, text, "Ange vad styrelsen beslutade", "beslut")
     if now.meeting_on is None:
         text = "Ärendet får ett färdigt förslag till beslut och dokumentet som bilaga."
-        return Next(Stage.AGENDA, text, "Sätt upp på dagordningen", "dagordning")
+        return Next(Stage.AGENDA, text, "Lägg på dagordningen", "dagordning")
     return Next(
         Stage.DECIDE,
         f"Ärendet står på dagordningen den {format_day(now.meeting_on)}. "

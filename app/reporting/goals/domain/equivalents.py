@@ -208,7 +208,7 @@ def contents(figures: Figures) -> Table:
         cells = (*map(Cell, span), Cell(str(len(months)), len(months)), Cell(whom))
         rows.append(Row(region, region, cells))
     columns = ("Kommun", "Från", "Till och med", "Månader", "Kön")
-    return Table("contents", "Det här finns i filen", columns, tuple(rows))
+    return Table("contents", "Filens innehåll", columns, tuple(rows))
 
 
 def reading(figures: Figures, places: Collection[str], year: int) -> Reading:

@@ -131,7 +131,7 @@ def language(year: int, survey_id: int) -> ViewResponse:
         )
     parts, seen = {}, set[str]()
     for heading, texts in {
-        "Runt frågorna": wording.page_texts(survey.intro),
+        "Övriga texter": wording.page_texts(survey.intro),
         **{
             one.name: wording.question_texts(domain.questions_to(key, survey.questions))
             for key, one in survey.groups.items()

@@ -290,7 +290,7 @@ def wants(facts: Facts, stage: Stage) -> Iterator[Want]:
         yield Want(text, "/bokforing", "Läs in bokföringen")
     if stage is Stage.CLOSING and facts.disagrees:
         text = "Tabellerna stämmer inte. Rätta, eller förklara i årsredovisningen."
-        yield Want(text, f"/aret/{year}/bokslut", "Se vad som inte stämmer")
+        yield Want(text, f"/aret/{year}/bokslut", "Visa avvikelserna")
     if stage in {Stage.CLOSING, Stage.REPORT} and PaperKind.ANNUAL not in facts.documents:
         text = "Årsredovisningen är inte påbörjad."
         yield Want(text, path(PaperKind.ANNUAL, year), "Skriv årsredovisningen")

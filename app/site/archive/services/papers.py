@@ -86,7 +86,7 @@ def _main_signatory(printed: str) -> domain.AgentFacts:
     return domain.AgentFacts("main_signatory", name, role)
 
 
-_AS_MADE = "Beslutet som det gjordes (Word)"
+_AS_MADE = "Beslutet i original (Word)"
 
 
 def outside(session: Session, year: int) -> Iterator[Bundle]:
@@ -172,7 +172,7 @@ def _year_document(session: Session, one: YearDocument) -> Bundle:
     """Return an årsredovisning or its like with what has come in about it, as it came."""
     final, frozen = db.or_404(one.final), db.or_404(one.frozen)
     others = [
-        Other(frozen, "original", "De byte som fastställdes (Word)"),
+        Other(frozen, "original", "Fastställt original (Word)"),
         Other(final, "faststalld", "Med beslut och underskrifter (Word)"),
     ]
     scans = dict.fromkeys(row.paper_id for row in one.signatures if row.paper_id)
@@ -267,7 +267,7 @@ def _minutes(session: Session, version: MinutesVersion) -> Paper:
     """Return the whole minutes or a § attested at once, as signed and with signatures."""
     frozen = version.file_version
     made = attested_document(session, version.id)
-    others = [Other(frozen, "original", "De byte som undertecknades (Word)")]
+    others = [Other(frozen, "original", "Undertecknat original (Word)")]
     if made is not None:
         others.append(Other(made, "med-underskrifter", "Med underskrifterna ifyllda (Word)"))
     data: dict[str, Any] = frozen.data or {}
@@ -337,7 +337,7 @@ def _corrections(session: Session, meeting_id: int) -> Iterator[Paper]:
             decided_on=day,
             source=file,
             sealed=True,
-            others=(Other(file, "original", "De byte som undertecknades (Word)"),),
+            others=(Other(file, "original", "Undertecknat original (Word)"),),
             created=one.made_at,
             agents=(_main_signatory(one.made_by),),
             acts=(
@@ -372,7 +372,7 @@ def _proof(posting: Posting, file: FileVersion) -> Paper:
         decided_on=posting.posted_on,
         source=file,
         sealed=False,
-        others=(Other(file, "original", "Beviset som det gjordes (Word)"),),
+        others=(Other(file, "original", "Beviset i original (Word)"),),
         created=file.created_at,
         acts=(period,),
     )

@@ -172,7 +172,7 @@ def test_a_planned_row_is_joined_with_the_initiative_that_it_became_without_a_ne
     desk.enter(2017)
     page = desk.client.get("/ekonomi")
     assert cells(page, "Summa insatser")[5] == "185 000"
-    (link,) = page.tree.xpath("//a[.='Lägg ihop raderna']/@href")
+    (link,) = page.tree.xpath("//a[.='Slå ihop raderna']/@href")
 
     page = desk.send(link.partition("#")[0], {"same_as": f"initiative-{found.id}"})
 

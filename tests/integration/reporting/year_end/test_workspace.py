@@ -106,7 +106,7 @@ def test_the_checks_reach_the_page(client, sign_in, db_session, office):
     said = words(client, "/aret/2016/bokslut")
     assert "Bron 2016: 500 000 kr är bokfört, men 0 kr är utbetalt för 2016." in said
     assert "har saldo men ingen rad" in said
-    assert "Se vad som inte stämmer" in words(client, "/aret/2016")
+    assert "Visa avvikelserna" in words(client, "/aret/2016")
 
 
 @pytest.mark.usefixtures("last_year")

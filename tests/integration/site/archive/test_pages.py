@@ -66,7 +66,7 @@ def test_a_finding_is_shown_and_becomes_a_task_that_is_late_at_once(
 
     page = office.get("/arkiv")
 
-    assert "Kontrollen fann fel" in page.text
+    assert "Kontrollen visade avvikelser" in page.text
     assert "attestation 1" in page.text
     [task] = asked(app, db_session, actor)
     assert "3 fel" in task.text  # the chain's, the log's, and the evidence that is none

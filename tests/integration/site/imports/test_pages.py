@@ -395,7 +395,7 @@ def test_what_every_row_lacks_is_typed_once(office):
     text = "2026\n13/2 kl 9-12 Styrelse\n24/4 kl 13-15 Styrelse\n12/6 kl 9-12 Styrelse, Teams"
     review = bring(office, text=text, kind="calendar")
     place = next(name for name in review.form() if name.endswith(".shown"))[1:-6]
-    assert review.words.count("Fyll i samma för de andra") == 1
+    assert review.words.count("Använd för övriga rader") == 1
 
     filled = press(office, review, f"same:{place}", **{"0.place": "Kansliet"}).form()
 
@@ -449,7 +449,7 @@ def test_an_import_waits_out_a_full_disk_and_is_a_draft_again_after_a_fault(db_s
     db_session.commit()
     failing_once(ZeroDivisionError())
     saving.save_next()
-    assert office.get(path).heading == "Se över det som har lästs"
+    assert office.get(path).heading == "Granska importen"
     assert names(db_session) == []
 
 

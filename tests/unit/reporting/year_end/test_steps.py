@@ -74,7 +74,7 @@ TALKED = {DutyKind.CONSULTATION: "Ärende 1"}
             "✓–✓✓●···",
             "Läs in bokföringen",
         ),
-        (facts("2027-02-01", disagrees=True, **BOOKED), "––––●···", "Se vad som inte stämmer"),
+        (facts("2027-02-01", disagrees=True, **BOOKED), "––––●···", "Visa avvikelserna"),
         (facts("2027-02-01", **BOOKED), "––––✓●··", "Skriv årsredovisningen"),
         (facts("2027-03-01", disagrees=True, **annual(State.PROPOSED)), "✓–✓–✓●··", None),
         (facts("2027-04-01", **annual(State.SIGNED, DAY, DAY)), "✓–✓–✓✓●·", None),
