@@ -30,6 +30,14 @@ SENTENCES = {
 }
 OPTIONAL = " (valfritt)"
 
+# Forms that were handed out before the wording changed must still be read.
+_RENAMED_LABELS = {"Huvudman för insatsen": "Insatsägare", "Slag": "Typ"}
+_FORMER_HELP = (
+    "Den organisation som söker och som svarar för pengarna.",
+    "De som vi kan fråga, och den som får skriva under för organisationen.",
+    "Högst 1 500 tecken. Visas öppet om insatsen beviljas.",
+)
+
 Table = Sequence[Sequence[str]]
 
 
@@ -135,7 +143,7 @@ def bring_in(
     found = Brought()
     parts = {_plain(page.title): _Part(page, found.left) for page in pages}
     blank = list(blank)
-    ours = {"", *parts, *map(_plain, _iter_lines(blank))}
+    ours = {"", *parts, *map(_plain, [*_iter_lines(blank), *_FORMER_HELP])}
     part = None
     for block in (b for b in filled if not (isinstance(b, Notice | Unread) and b in blank)):
         part = parts.get(_plain(block), part) if isinstance(block, str) else part
@@ -442,7 +450,8 @@ def _first_line(text: str) -> str:
 
 
 def _label(cell: str) -> str:
-    return _plain(_first_line(cell)).replace(OPTIONAL, "")
+    label = _plain(_first_line(cell)).replace(OPTIONAL, "")
+    return next((_plain(new) for old, new in _RENAMED_LABELS.items() if _plain(old) == label), label)
 
 
 def _quoted(text: str) -> str:
