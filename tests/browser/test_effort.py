@@ -369,7 +369,7 @@ def send_letter_and_agreement(director):
     director.press(re.compile("^Skicka till"))
     director.link("Skriv överenskommelsen")
     director.press("Skriv överenskommelsen")
-    director.fill("Undertecknar för huvudmannen", APPLICANT)
+    director.fill("Undertecknar för insatsägaren", APPLICANT)
     director.fill("Undertecknar för förbundet", "Bengt Alvik")
     director.press("Spara överenskommelsen")
     director.press("Skicka för underskrift")

@@ -131,5 +131,5 @@ def _answers(sheet: Sheet, seed: Earlier) -> dict[str, Any]:
         return found | {"forecast": 100 * seed.granted[-1]}
     return found | {
         "learned": "En gemensam plan från första mötet har kortat väntan mellan parterna.",
-        "taken_over": "Huvudmannen fortsätter med de deltagare som är kvar, med egna medel.",
+        "taken_over": "Insatsägaren fortsätter med de deltagare som är kvar, med egna medel.",
     }

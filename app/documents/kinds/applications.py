@@ -448,7 +448,7 @@ OVERENSKOMMELSE = DocumentKind(
             Empty.GAP,
         ),
         "rapporter": Rows(
-            "När huvudmannen redovisar.",
+            "När insatsägaren redovisar.",
             {
                 "dag": expected("”2017-08-15”."),
                 "slag": expected("”Lägesrapport” eller ”Slutrapport”."),

@@ -13,7 +13,7 @@ _GENDERS = {
 _TOTAL = {"alla": expected("Antal sammanlagt.")}
 _SPENDING = {
     "beviljat": expected("Beviljat belopp."),
-    "anvant": expected("Använt enligt huvudmannen."),
+    "anvant": expected("Använt enligt insatsägaren."),
 }
 _BUDGET_LINE = {**_ROW_LABEL, **_SPENDING, "kvar": expected("Beviljat minus använt.")}
 _YEAR_AMOUNTS = {**_SPENDING, "prognos": expected("Prognos för hela året.")}
@@ -54,14 +54,14 @@ INSATSRAPPORT = DocumentKind(
                 "varde": optional("Indikator och målvärde."),
                 "resultat": optional("Resultatet sedan starten."),
                 "bedomning": expected("Om målet är uppnått."),
-                "kommentar": optional("Huvudmannens kommentar."),
+                "kommentar": optional("Insatsägarens kommentar."),
             },
         ),
         "pengar": Rows("En beviljad kostnad ett år per rad.", _BUDGET_LINE),
         "summa": Group("Alla rader sammanlagt.", _BUDGET_LINE),
         "om_pengar": lines("Prognos och det som inte är använt."),
         "texter": Rows(
-            "Huvudmannens egna ord.", {"rubrik": expected("Frågan."), "text": prose("Svaret.")}
+            "Insatsägarens egna ord.", {"rubrik": expected("Frågan."), "text": prose("Svaret.")}
         ),
     },
     required=("rubrik", "huvudman", "period", "rattelse", "mal.bedomning", "pengar.anvant"),
@@ -124,10 +124,10 @@ REKVISITION = DocumentKind(
         "belopp_rubrik": expected(
             "”Rekvirerat”, ”Att betala”, ”Utbetalt” eller ”Betalas inte ut”."
         ),
-        "mottagare": expected("Huvudmannen, som får pengarna."),
-        "orgnr": optional("Huvudmannens organisationsnummer."),
+        "mottagare": expected("Insatsägaren, som får pengarna."),
+        "orgnr": optional("Insatsägarens organisationsnummer."),
         "konto": expected("”Bankgiro 670-6600”."),
-        "referens": optional("Huvudmannens egen referens."),
+        "referens": optional("Insatsägarens egen referens."),
         "beslutet": expected("Besluten som pengarna kommer från: ”§ 62, 2017-02-24”."),
         "rader": Rows(
             "En kostnad ett år per rad.",
@@ -137,8 +137,8 @@ REKVISITION = DocumentKind(
         "summa": Group("Radernas summor.", _AMOUNTS),
         "avser": prose("Vad beloppet avser."),
         "underlag": lines("De bifogade filernas namn."),
-        "intyg": expected("Det som huvudmannen intygar."),
-        "foretradare": expected("Huvudmannens behöriga företrädare."),
+        "intyg": expected("Det som insatsägaren intygar."),
+        "foretradare": expected("Insatsägarens behöriga företrädare."),
         "inskickad": optional("När och av vem den skickades in."),
         "granskad": optional("När och av vem den granskades."),
         "attesterad": optional("När och av vem den attesterades."),

@@ -54,7 +54,9 @@ class AgreementForm(NumbersForm, forms.EditForm):
         "Villkor",
         description="En rad som börjar med bindestreck blir en punkt, med # en mellanrubrik.",
     )
-    owner_signatory = forms.TextField("Undertecknar för huvudmannen", description="Namn och titel.")
+    owner_signatory = forms.TextField(
+        "Undertecknar för insatsägaren", description="Namn och titel."
+    )
     our_signatory = forms.TextField("Undertecknar för förbundet", description="Namn och titel.")
 
     years: Sequence[int] = ()

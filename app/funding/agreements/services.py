@@ -462,8 +462,8 @@ def _release_old_owner(session: Session, application: Application) -> None:
     notifications.mail(
         session,
         application,
-        f"Insatsen {application.name} har bytt huvudman",
-        f"{application.organisation} är nu huvudman för insatsen, och rapporterar och rekvirerar "
+        f"Insatsen {application.name} har bytt insatsägare",
+        f"{application.organisation} är nu insatsägare, och rapporterar och rekvirerar "
         "från och med i dag.",
     )
     for one in application_queries.collaborators(session, application.id):
@@ -522,7 +522,7 @@ def welcome_owner(
         colleague = Colleague(given, family, one.email)
         person = services.let_in(session, actor=actor, colleague=colleague, link_of=link_of)
         services.add(session, actor, application, person, WriterPart.SUBMIT)
-    first = "Ni har tagit över som huvudman. " if takes_over else ""
+    first = "Ni har tagit över som insatsägare. " if takes_over else ""
     heading, then = (
         (f"Insatsen {application.name} är inställd", "Ni behöver inte göra något mer.")
         if application.topic is Topic.CANCEL

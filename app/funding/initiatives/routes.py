@@ -175,7 +175,7 @@ def public_addresses(session: Session, application_ids: Collection[int]) -> dict
             note=domain.STATE_WORDS[one.state]
             if one.state is InitiativeState.CANCELLED
             else f"{'Medel' if one.id in no_sum else format_kronor(granted.get(one.id, 0))} "
-            f"till och med {one.ends_on}, med {mask_personal_numbers(one.owner)} som huvudman",
+            f"till och med {one.ends_on}, med {mask_personal_numbers(one.owner)} som insatsägare",
         )
         for application_id, one in listed.items()
     }

@@ -25,7 +25,7 @@ from app.kernel.http.forms import (
 )
 
 _NOTE = 1000  # characters
-_MAILED = "Huvudmannen får läsa det du skriver."
+_MAILED = "Insatsägaren får läsa det du skriver."
 
 
 class StepForm(VersionForm):
@@ -51,7 +51,7 @@ class SendForm(StepForm):
     """The owner's assurance."""
 
     assured = BooleanField(
-        f"Huvudmannens behöriga företrädare har godkänt rekvisitionen och intygar: {ASSURANCE}",
+        f"Insatsägarens behöriga företrädare har godkänt rekvisitionen och intygar: {ASSURANCE}",
         [InputRequired("Kryssa i att den behöriga företrädaren intygar uppgifterna.")],
     )
 
@@ -186,7 +186,7 @@ class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
         "Behörig företrädare",
         "Skriv vem som står för rekvisitionen.",
         limit=200,
-        description="Den som får rekvirera pengar för huvudmannen.",
+        description="Den som får rekvirera pengar för insatsägaren.",
     )
 
     @property

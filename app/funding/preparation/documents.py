@@ -143,7 +143,7 @@ def _summary(session: Session, application: Application, answers: dict[str, Any]
     return [
         {"mellanrubrik": "Sökta ändringar"},
         *format_comparison(table),
-        {"mellanrubrik": "Huvudmannens skäl"},
+        {"mellanrubrik": "Insatsägarens skäl"},
         *parse_prose(answers.get(CHANGE, {}).get("reason") or "", pasted=True),
     ]
 
@@ -154,7 +154,10 @@ def _facts(application: Application, answers: dict[str, Any]) -> list[dict[str, 
     owner = answers.get("parties", {}).get("owner") or ""
     pairs = (
         ("Sökande", application.applicant),
-        ("Huvudman", owner if owner != application.organisation and not application.topic else ""),
+        (
+            "Insatsägare",
+            owner if owner != application.organisation and not application.topic else "",
+        ),
         ("Gäller", application.kind_words),
         ("Inriktning", application.direction_words),
         ("Tid", "" if application.topic else _preparation_period(application)),

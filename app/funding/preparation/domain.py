@@ -246,7 +246,7 @@ def involved(answers: Mapping[str, Mapping[str, Any]]) -> Involved:
     )
     owner = answers.get("parties", {}).get("owner") or ""
     financiers = [one.financier for one in budget.budget_of(answers.get("budget")).financing]
-    named = [("sökande", organisation.get("name") or ""), ("huvudman för insatsen", owner)]
+    named = [("sökande", organisation.get("name") or ""), ("insatsägare", owner)]
     named += [("medfinansiär", name) for name in financiers]
     addresses = [organisation.get("email") or "", *(contact.email for contact in contacts)]
     return Involved(

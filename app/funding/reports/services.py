@@ -139,7 +139,9 @@ def send(
     )
     head = organisation.get_association(session)
     by = (
-        f"{actor.name}, förbundets kansli, åt huvudmannen" if is_office(actor, None) else actor.name
+        f"{actor.name}, förbundets kansli, åt insatsägaren"
+        if is_office(actor, None)
+        else actor.name
     )
     context = documents.report_context(
         sheet, initiative, head, by=by, serial=serial, today=clock.today()

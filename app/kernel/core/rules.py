@@ -124,7 +124,7 @@ APPLICATIONS: tuple[Rule, ...] = (
     ),
     Rule(
         "LATE",
-        "Huvudmannen påminns 14 dagar före en rapports sista dag, på dagen och 7 dagar efter.",
+        "Insatsägaren påminns 14 dagar före en rapports sista dag, på dagen och 7 dagar efter.",
         "förbundets villkor",
         (W, S),
         "funding.reports.domain",
@@ -490,7 +490,7 @@ RULES: tuple[Rule, ...] = (
     Rule(
         "K13",
         "Jäv föreslås när någon står i ansökan eller arbetar hos sökanden, en medfinansiär eller "
-        "huvudmannen. Det gäller styrelsen, beredande grupper och tjänstemän.",
+        "insatsägaren. Det gäller styrelsen, beredande grupper och tjänstemän.",
         "kommunallagen 6 kap. 28 §, förvaltningslagen 16–18 §§",
         (W,),
         "funding.preparation.domain",

@@ -116,7 +116,7 @@ def initiative_offers(session: Session, year: int) -> list[Offer]:
         Offer(
             f"insats.{initiative.id}",
             f"Insatsen {sensitive.mask_personal_numbers(initiative.name)}",
-            "Huvudman och beviljat belopp, och deltagare och mål enligt godkända rapporter.",
+            "Insatsägare och beviljat belopp, och deltagare och mål enligt godkända rapporter.",
             partial(describe, initiative.id),
         )
         for initiative in sorted(of_year, key=lambda initiative: initiative.name)
@@ -132,7 +132,7 @@ def _initiative(
     purpose = next((one.summary for one in grants if one.open and one.summary), "")
     ledger = read_initiative(session, initiative)
     of_year = ledger.total(Measure.GRANTED, year)
-    said = f"Huvudman är {initiative.owner}."
+    said = f"Insatsägare är {initiative.owner}."
     if open_data_queries.masked(session).isdisjoint(one.application_id for one in grants):
         whole = format_kronor(ledger.total(Measure.GRANTED))
         said += (
@@ -152,7 +152,7 @@ def _initiative(
 
 def _reported(initiative_id: int, found: reports.SoFar) -> Iterator[str | Table]:
     period = f"{format_day(found.since)} till och med {format_day(found.until)}"
-    yield f"Huvudmannen har rapporterat från {period}. {found.results.summary()}".strip()
+    yield f"Insatsägaren har rapporterat från {period}. {found.results.summary()}".strip()
     if found.attended:
         yield f"Utbildningar och andra aktiviteter har haft {number(found.attended)} deltagare."
     counted = tuple(

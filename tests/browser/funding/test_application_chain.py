@@ -369,7 +369,7 @@ def agree(helena):
     helena.link("Skriv överenskommelsen", "Överenskommelse om")
     if helena.page.get_by_role("button", name="Skriv överenskommelsen").count():
         helena.press("Skriv överenskommelsen", "Överenskommelse om")
-    helena.fill("Undertecknar för huvudmannen", "Birger Norlander, rektor")
+    helena.fill("Undertecknar för insatsägaren", "Birger Norlander, rektor")
     helena.fill("Undertecknar för förbundet", "Ingrid Sandahl, ordförande")
     helena.press("Spara överenskommelsen", "Överenskommelse om")
     if helena.scripted:  # the button of another form warns once of what it would leave behind

@@ -19,7 +19,7 @@ def _expect(row: LedgerRow) -> tuple[int, str]:
             return 0, "Det som inte är fördelat räknas in först när det beviljas"
         return row.budget or 0, "Budgeten"
     if by_owner and by_owner[-1].ore < committed:
-        return by_owner[-1].ore, f"Huvudmannens besked: {by_owner[-1].text}"
+        return by_owner[-1].ore, f"Insatsägarens besked: {by_owner[-1].text}"
     if is_contribution(row.line.key):
         return committed, "Hela det beslutade bidraget"
     return committed, "Det beviljade minus det återförda" if row.of(

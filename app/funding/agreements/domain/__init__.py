@@ -71,7 +71,7 @@ förbundet.
 - Utbetalning väntar så länge en rapport som har förfallit saknas."""
 
 CANCELLING_TERMS = (
-    "Insatsen genomförs inte. Förbundet betalar inte ut några medel, och huvudmannen lämnar inga "
+    "Insatsen genomförs inte. Förbundet betalar inte ut några medel, och insatsägaren lämnar inga "
     "rapporter."
 )
 
@@ -98,7 +98,7 @@ SENTENCES = {
         "Utbetalningarna är {sum} men {granted} är beviljat. Ändra planen så att den stämmer."
     ),
     "agreement.payment_positive": "Varje utbetalning ska vara större än noll.",
-    "agreement.no_owner_signatory": "Skriv vem som undertecknar för huvudmannen.",
+    "agreement.no_owner_signatory": "Skriv vem som undertecknar för insatsägaren.",
     "agreement.no_our_signatory": "Skriv vem som undertecknar för förbundet.",
     "agreement.signed_in_future": "Dagen har inte varit ännu. Ange när den sista skrev under.",
     "agreement.signed_too_early": "Dagen ligger före beslutet den {day}. Ange en senare dag.",

@@ -26,7 +26,7 @@ from app.kernel.core.money import format_kronor, sum_by_key
 
 CHANGE, AMOUNTS = "change", "amounts"
 TITLES = {CHANGE: "Ändringen", AMOUNTS: "Pengarna"}
-NEW_OWNERS_PAGES = {"organisation": "Ny huvudman", "contacts": "Kontakter hos ny huvudman"}
+NEW_OWNERS_PAGES = {"organisation": "Ny insatsägare", "contacts": "Kontakter hos ny insatsägare"}
 
 STILL_CHANGED = timedelta(days=183)
 """So long after its end an initiative can be changed, when the application comes late."""
@@ -55,7 +55,7 @@ TOPIC_WORDS = {
     Topic.MONEY: "Ytterligare medel",
     Topic.YEARS: "Flytt till andra år",
     Topic.LINES: "Omfördelning mellan kostnader",
-    Topic.OWNER: "Byte av huvudman",
+    Topic.OWNER: "Byte av insatsägare",
     Topic.END: "Avslut i förtid",
     Topic.CANCEL: "Att ställa in insatsen",
 }
@@ -342,7 +342,7 @@ def lacks(change: Change, content: Content, paid: Mapping[Line, int]) -> Iterato
     ):
         yield error(CHANGE, "ends_on", "change.days", text)
     if content.get("organisation") and change.topic is Topic.OWNER and after == change.before:
-        text = f"{after.owner} är redan huvudman. Fyll i den organisation som tar över."
+        text = f"{after.owner} är redan insatsägare. Fyll i den organisation som tar över."
         yield error("organisation", "name", "change.same_owner", text)
     if change.has_amounts:
         yield from _amount_lacks(change, after, content.get(AMOUNTS) or {}, paid)
@@ -363,7 +363,7 @@ def remarks(change: Change, content: Content, used: Mapping[Line, int]) -> Itera
             yield warning(AMOUNTS if change.has_amounts else CHANGE, "", "change.used", text)
     if change.topic is Topic.OWNER:
         text = (
-            "När bytet är undertecknat kommer den nuvarande huvudmannen inte åt insatsen och kan "
+            "När bytet är undertecknat kommer den nuvarande insatsägaren inte åt insatsen och kan "
             "inte rekvirera. Rapporter och rekvisitioner bör vara klara dessförinnan."
         )
         yield warning(CHANGE, "", "change.handing_over", text)
@@ -380,7 +380,7 @@ def whole_form_lacks(before: Grant, content: Content, *, starts_as: date | None)
     moved = head.get("kind") == ApplicationKind.CHANGE and starts_on not in {None, str(starts_as)}
     other = number and before.owner_number not in {"", number}
     for wrong, page, field, what in (
-        (other, "organisation", "organisation_number", "Byte av huvudman"),
+        (other, "organisation", "organisation_number", "Byte av insatsägare"),
         (moved, "initiative", "starts_on", "Ett annat startdatum"),
         (ends_on and ends_on < str(before.ends_on), "initiative", "ends_on", "Avslut i förtid"),
     ):
@@ -484,7 +484,7 @@ def side_by_side(change: Change, after: Grant) -> ShownTable:
     old, new = before.amounts, after.amounts
     time = "Genomförs inte" if change.topic is Topic.CANCEL else _time(after)
     rows = [
-        ("Huvudman", before.owner_words, after.owner_words),
+        ("Insatsägare", before.owner_words, after.owner_words),
         ("Tid", _time(before), time),
         *(
             (

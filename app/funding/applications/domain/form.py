@@ -358,7 +358,7 @@ _PARTIES = Section(
     "Samverkande parter",
     "Minst två slags parter ska ha del i behovet. Två kommuner räknas som ett slag.",
     (
-        _line("owner", "Huvudman för insatsen"),
+        _line("owner", "Insatsägare"),
         Field(
             "parties",
             "Parter",

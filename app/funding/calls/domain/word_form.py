@@ -451,7 +451,9 @@ def _first_line(text: str) -> str:
 
 def _label(cell: str) -> str:
     label = _plain(_first_line(cell)).replace(OPTIONAL, "")
-    return next((_plain(new) for old, new in _RENAMED_LABELS.items() if _plain(old) == label), label)
+    return next(
+        (_plain(new) for old, new in _RENAMED_LABELS.items() if _plain(old) == label), label
+    )
 
 
 def _quoted(text: str) -> str:

@@ -379,7 +379,7 @@ def _short(application: Application, content: Content, place: str) -> list[tuple
         ("Ansökan gäller", application.kind_words),
         ("Inriktning", application.direction_words),
         ("Kommuner", ", ".join(initiative.get("municipalities") or ())),
-        ("Huvudman", "" if application.topic else parties.get("owner") or ""),
+        ("Insatsägare", "" if application.topic else parties.get("owner") or ""),
         ("Samverkande parter", ", ".join(row.get("name") or "" for row in rows)),
         ("Undantag från partskravet", application.parties_override),
         ("Beviljat", _granted(application, place)),

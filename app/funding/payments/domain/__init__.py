@@ -179,7 +179,7 @@ def refuse_personal_numbers(**texts: str) -> None:
 
 
 SENTENCES = {
-    "payment.own": "Du företräder huvudmannen. Någon annan granskar och attesterar.",
+    "payment.own": "Du företräder insatsägaren. Någon annan granskar och attesterar.",
     "payment.same_person": (
         "Du har skrivit eller granskat rekvisitionen. En annan person attesterar den."
     ),
@@ -187,7 +187,7 @@ SENTENCES = {
         "Utbetalningen väntar på {report} som skulle ha skickats in senast den {day}."
     ),
     "payment.other_owner": (
-        "Insatsen har bytt huvudman till {owner}. Ändra rekvisitionen innan den skickas in."
+        "Insatsen har bytt insatsägare till {owner}. Ändra rekvisitionen innan den skickas in."
     ),
     "payment.nothing": "Skriv ett belopp på minst en rad.",
     "payment.negative": "{line}: skriv beloppet utan minustecken.",
@@ -212,9 +212,9 @@ SENTENCES = {
         "{number} ser ut som ett personnummer. Ta bort det, eller skriv numret på ett annat sätt."
     ),
     "payment.no_original": (
-        "Bifoga huvudmannens egen rekvisition eller faktura. Det behövs när kansliet registrerar."
+        "Bifoga insatsägarens egen rekvisition eller faktura. Det behövs när kansliet registrerar."
     ),
-    "payment.new_account": "Stäm av kontot med huvudmannen och kryssa i att det är gjort.",
+    "payment.new_account": "Stäm av kontot med insatsägaren och kryssa i att det är gjort.",
     "payment.listed": (
         "Utbetalningen står på utbetalningslista {number}. Be ekonomibyrån stryka den och kryssa "
         "i att det är gjort."

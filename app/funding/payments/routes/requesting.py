@@ -68,7 +68,7 @@ _STEPS = {
         requesting.send_back,
         "Skicka tillbaka rekvisitionen",
         "tillbakaskickad",
-        "Be huvudmannen ändra något",
+        "Be insatsägaren ändra något",
     ),
     _E.REFUSE: _Step(forms.NoteForm, requesting.refuse, "Avslå rekvisitionen", "avslagen", "Avslå"),
     _E.STOP: _Step(forms.StopForm, requesting.stop, "Stoppa utbetalningen", "stoppad", "Stoppa"),
@@ -343,13 +343,13 @@ def cautions(session: Session, actor: Actor, row: PaymentRequest, money: Account
 def _payee(session: Session, actor: Actor, row: PaymentRequest) -> Iterator[str]:
     found = row.initiative
     if row.payee != found.owner:
-        yield f"Pengarna går till {row.payee}, men huvudman är nu {found.owner}."
+        yield f"Pengarna går till {row.payee}, men insatsägare är nu {found.owner}."
     elif row.giro not in queries.payee(session, found).giros:
         confirmer = row.account_confirmed_by
         checked = (
             f"{confirmer.name} har stämt av det."
             if confirmer
-            else "Det stäms av med huvudmannen av någon annan än den som skrev in det."
+            else "Det stäms av med insatsägaren av någon annan än den som skrev in det."
         )
         yield f"{row.giro} står inte i ansökan och har inte använts förut. {checked}"
     for seat in queries.presidium(session):
@@ -360,7 +360,7 @@ def _payee(session: Session, actor: Actor, row: PaymentRequest) -> Iterator[str]
                 "till någon annan om du är jävig."
             )
     for claim in queries.claims(session, found):
-        yield f"Huvudmannen har {format_kronor(claim.outstanding)} kvar att betala tillbaka."
+        yield f"Insatsägaren har {format_kronor(claim.outstanding)} kvar att betala tillbaka."
 
 
 def _amount(session: Session, row: PaymentRequest, money: Account) -> Iterator[str]:

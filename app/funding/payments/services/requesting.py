@@ -218,7 +218,7 @@ def _confirm_account(
     if not confirmed:
         raise DomainError("payment.new_account", field="confirmed")
     row.account_confirmed_by_id = actor.person_id
-    return f" och stämde av {row.giro.lower()} med huvudmannen"
+    return f" och stämde av {row.giro.lower()} med insatsägaren"
 
 
 def check(

@@ -22,7 +22,7 @@ INITIATIVE = Group(
     "Insatser",
     (
         Field("name", "Insats", required=True),
-        Field("owner", "Huvudman", required=True, suggests="members"),
+        Field("owner", "Insatsägare", required=True, suggests="members"),
         Field("starts_on", "Första dag", Type.DAY),
         Field("ends_on", "Sista dag", Type.DAY),
         Field("decided_on", "Beslutsdag", Type.DAY),

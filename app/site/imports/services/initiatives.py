@@ -91,7 +91,7 @@ def _take_back(session: Session, actor: Actor | None, made: Made) -> None:
 KIND = Kind(
     name="initiatives",
     label="Beviljade insatser",
-    hint="En lista med insats, huvudman, period, beviljat belopp per år och beslut.",
+    hint="En lista med insats, insatsägare, period, beviljat belopp per år och beslut.",
     groups=initiatives.GROUPS,
     read=initiatives.read,
     as_json=initiatives.as_json,

@@ -167,8 +167,8 @@ def test_a_new_owner_takes_over_and_the_old_one_is_let_go(story, outbox):
     drafts.save_section(story.session, key="contacts", content={"people": people}, **own)
 
     assert story.decide(story.send(made))[0] == (
-        "godkänna Älvby kommun (222000-1933) som huvudman för insatsen Vägen vidare i stället för "
-        "Medlefors folkhögskola (894701-8480)"
+        "godkänna Älvby kommun (222000-1933) som huvudman för insatsen Vägen vidare i stället "
+        "för Medlefors folkhögskola (894701-8480)"
     )
     assert story.initiative.owner == "Medlefors folkhögskola"
     story.agree(made)
@@ -201,8 +201,8 @@ def test_a_new_owner_takes_over_and_the_old_one_is_let_go(story, outbox):
     assert {story.owner.get(one).status_code for one in links} == {200}
     assert story.owner.get(f"{here}/fragor").status_code == 404
     public = plain(story.owner.get("/beviljade-insatser").words)
-    assert "Sökande Medlefors folkhögskola Ny huvudman Älvby kommun" in public
-    assert public.count("med Älvby kommun som huvudman") == 2
+    assert "Sökande Medlefors folkhögskola Ny insatsägare Älvby kommun" in public
+    assert public.count("med Älvby kommun som insatsägare") == 2
     application_services.add(story.session, story.actor, made, story.user.person, WriterPart.WRITE)
     assert story.owner.get(f"/insatser/{found.id}").status_code == 200
 

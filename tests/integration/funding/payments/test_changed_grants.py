@@ -120,7 +120,7 @@ def test_the_former_owners_request_stays_hers_and_its_account_is_not_suggested(s
     story.decide(story.send(change))
     story.agree(change)
     story.sign_in(story.office, story.world.chair)
-    assert "huvudman är nu Älvby kommun" in story.office.get(row.place).words
+    assert "insatsägare är nu Älvby kommun" in story.office.get(row.place).words
     approve(story, row)
     assert queries.payee(story.session, story.initiative).giros == ("Bankgiro 902-0900",)
 

@@ -52,7 +52,11 @@ def lacks(topic, paid=None, **typed) -> list[str]:
         ("lines", {"ore_2018_2": 0, "ore_2017_2": 20_000}, "Varje års summa"),
         ("end", {"ends_on": "2018-12-31"}, "slutdatum före 2018-12-31"),
         ("end", {"ends_on": "2017-12-31"}, "700 kr ligger på 2018"),
-        ("owner", {"name": "Älvby kommun", "organisation_number": "222000-1933"}, "redan huvudman"),
+        (
+            "owner",
+            {"name": "Älvby kommun", "organisation_number": "222000-1933"},
+            "redan insatsägare",
+        ),
     ],
 )
 def test_a_change_has_to_be_what_it_is_called(topic, typed, told):
