@@ -69,7 +69,7 @@ INSATSRAPPORT = DocumentKind(
 
 LAGET = DocumentKind(
     path="reports/laget.docx",
-    title="Läget i insatserna",
+    title="Insatsuppföljning",
     about=Metadata(keywords=("uppföljning",), subject="{dokumenttyp}", identifier="{datum}"),
     fields={
         **COMMON_FIELDS,

@@ -58,7 +58,7 @@ class ListForm(Form):
         "Sök", filters=[clean_query], description="Namn, sökande eller ärendenummer."
     )
     year = SelectField("Inkommen år", validate_choice=False)
-    standing = SelectField("Läge", choices=_words("Alla", STANDING_WORDS), validate_choice=False)
+    standing = SelectField("Status", choices=_words("Alla", STANDING_WORDS), validate_choice=False)
     kind = SelectField("Slag", choices=_words("Alla", domain.KIND_WORDS), validate_choice=False)
     direction = SelectField(
         "Inriktning", choices=_words("Alla", domain.DIRECTION_WORDS), validate_choice=False

@@ -409,17 +409,19 @@ def _state(document: Json) -> Iterator[JsonProblem]:
     held = [name for name in ("attendance", "paragraphs", "versions") if document[name]]
     if state in AGENDA_OPEN or state is MeetingState.CANCELLED:
         if document["minutes"] is not None:
-            yield JsonProblem("$.minutes", f"väntade null, eftersom läget är {state}.")
+            yield JsonProblem("$.minutes", f"väntade null, eftersom statusen är {state}.")
         for name in held:
-            yield JsonProblem(f"$.{name}", f"väntade en tom lista, eftersom läget är {state}.")
+            yield JsonProblem(f"$.{name}", f"väntade en tom lista, eftersom statusen är {state}.")
         return
     if document["minutes"] is None:
-        yield JsonProblem("$.minutes", f"väntade ett objekt, eftersom läget är {state}.")
+        yield JsonProblem("$.minutes", f"väntade ett objekt, eftersom statusen är {state}.")
     whole = [version for version in document["versions"] if version["paragraph"] is None]
     standing = [version for version in whole if version["voided_at"] is None]
     if len(standing) != (0 if state in WRITING_STATES else 1):
         expected = "ingen" if state in WRITING_STATES else "en"
-        yield JsonProblem("$.versions", f"väntade {expected} gällande version i läget {state}.")
+        yield JsonProblem(
+            "$.versions", f"väntade {expected} gällande version med statusen {state}."
+        )
     elif standing:
         yield from _standing(document, standing[0], state)
 
@@ -429,7 +431,7 @@ def _standing(document: Json, version: Json, state: MeetingState) -> Iterator[Js
     if (unsigned == 0) == (state is MeetingState.FROZEN):
         expected = "någon" if state is MeetingState.FROZEN else "ingen"
         yield JsonProblem(
-            "$.meeting.state", f"läget {state} väntar att {expected} återstår att justera."
+            "$.meeting.state", f"statusen {state} väntar att {expected} återstår att justera."
         )
     for place, paragraph in enumerate(document["paragraphs"]):
         if paragraph["number"] is None:

@@ -16,8 +16,8 @@ _LONGEST = 2_000  # characters of one point
 
 SENTENCES = {
     "completion.not_now": (
-        "Ansökan kan inte kompletteras i det här läget. Det går från att den är inskickad tills "
-        "den ligger på styrelsens dagordning."
+        "Ansökan kan inte kompletteras med den status den har. Det går från att den är inskickad "
+        "tills den ligger på styrelsens dagordning."
     ),
     "completion.already_open": (
         "En begäran om komplettering väntar redan på svar. Ta tillbaka den först, om du vill "

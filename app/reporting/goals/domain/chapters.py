@@ -58,7 +58,7 @@ def goals_table(areas: Sequence[Area], year: int, *, results: bool) -> Table:
         rows.append(Row(str(n), area.name, weight=RowWeight.HEADING))
         made = _row if results else _planned
         rows += [made(f"{n}.{m}", goal) for m, goal in enumerate(area.goals, 1)]
-    columns = ("Målvärde", "Resultat", "Läge") if results else ("Mäts med", "Målvärde")
+    columns = ("Målvärde", "Resultat", "Status") if results else ("Mäts med", "Målvärde")
     return Table("goals", f"Förbundets mål {year}", ("Mål", *columns), tuple(rows))
 
 
@@ -86,7 +86,7 @@ def _measured(goal: JudgedGoal) -> tuple[str, str]:
 
 def _area_table(area: Area, before: Sequence[JudgedGoal], year: int) -> Table:
     earlier = {_measured(one): one.result for one in before if one.result != NOTHING.words}
-    columns = ["Mål", "Målvärde", "Resultat", "Läge"]
+    columns = ["Mål", "Målvärde", "Resultat", "Status"]
     rows = [_row(str(n), goal) for n, goal in enumerate(area.goals)]
     if any(_measured(one) in earlier for one in area.goals):
         columns.append(f"Resultat {year - 1}")

@@ -121,7 +121,7 @@ def table(measures: Sequence[Compared]) -> Table:
     return Table(
         "gender",
         "Kvinnor och män",
-        ("Mått", "Kvinnor", "Män", "Gräns", "Läge"),
+        ("Mått", "Kvinnor", "Män", "Gräns", "Status"),
         tuple(rows),
         "Mått som saknar uppgifter eller gäller för få räknas inte i indexet." if left_out else "",
     )

@@ -111,7 +111,7 @@ def test_cancelling_twice_is_told(office, meeting):
     page = office.post(f"{DAY}/stall-in", data={"reason": "Sjukdom"})
 
     assert page.status_code == 422
-    assert "Det går inte i det här läget." in page.words
+    assert "Det går inte med nuvarande status." in page.words
 
 
 def test_unknown_people_and_columns_call_nobody(office, db_session, world, meeting):

@@ -259,8 +259,8 @@ BAD: list[tuple[Callable[[Document], None], str]] = [
     (at("meeting", "state", to="summoned"), "$.minutes: väntade null"),
     (at("meeting", "state", to="summoned"), "$.paragraphs: väntade en tom lista"),
     (at("meeting", "state", to="in_session"), "$.versions: väntade ingen gällande version"),
-    (at("versions", to=[]), "$.versions: väntade en gällande version i läget attested."),
-    (at("minutes", to=None), "$.minutes: väntade ett objekt, eftersom läget är attested."),
+    (at("versions", to=[]), "$.versions: väntade en gällande version med statusen attested."),
+    (at("minutes", to=None), "$.minutes: väntade ett objekt, eftersom statusen är attested."),
     (at("paragraphs", 1, "number", to=None), "$.paragraphs[1].number: väntade ett nummer"),
     # Files that are not what the file says.
     (

@@ -192,7 +192,7 @@ class TestActs:
         address = f"{page_of(make(S.DISMISSED))}/avskriv"
         page = office.post(address, data={"reason": "Dubblett."})
         assert page.status_code == 422
-        assert "Det går inte i det här läget" in page.words
+        assert "Det går inte med nuvarande status" in page.words
 
     def test_the_office_counts_it_as_reserved(self, office, db_session, make):
         found = make()
