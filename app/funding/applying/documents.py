@@ -339,7 +339,7 @@ def _summary(application: Application) -> list[dict[str, str]]:
             "Sökt belopp",
             format_kronor(application.applied_ore) if application.applied_ore > 0 else "",
         ),
-        ("Ärendenummer", application.case_number),
+        ("Diarienummer", application.case_number),
         ("Utlysning", application.call.title if application.call else ""),
     )
     return labelled(rows)

@@ -324,7 +324,7 @@ def _taken(session: Session, document: exchange.Json) -> Iterator[JsonProblem]:
     """Report an application whose case is here already."""
     case = document["application"]["case"]
     if case and register_queries.find_case(session, case["number"]) is not None:
-        words = f"ärendenumret {case['number']} finns redan här."
+        words = f"diarienumret {case['number']} finns redan här."
         yield JsonProblem("$.application.case.number", words)
 
 

@@ -55,7 +55,7 @@ class ListForm(Form):
     """The filters; sent by GET, so it never fails."""
 
     text = SearchField(
-        "Sök", filters=[clean_query], description="Namn, sökande eller ärendenummer."
+        "Sök", filters=[clean_query], description="Namn, sökande eller diarienummer."
     )
     year = SelectField("Inkommen år", validate_choice=False)
     standing = SelectField("Status", choices=_words("Alla", STANDING_WORDS), validate_choice=False)

@@ -490,7 +490,7 @@ def _taken(session: Session, document: Json) -> Iterator[JsonProblem]:
     for place, case in enumerate(document["cases"]):
         found = register_queries.find_case(session, case["number"])
         if found is not None and found.heading != case["heading"]:
-            words = f"ärendenumret {case['number']} är redan ett annat ärende här: {found.heading}."
+            words = f"diarienumret {case['number']} är redan ett annat ärende här: {found.heading}."
             yield JsonProblem(f"$.cases[{place}].number", words)
     meeting = document["meeting"]
     body = session.scalar(select(Body).where(Body.name == meeting["body"]))

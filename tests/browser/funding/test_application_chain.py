@@ -165,7 +165,7 @@ def submit(fatima):
     fatima.link("Granska och skicka in", "Skicka in ansökan")
     fatima.choose("Jag har läst igenom ansökan och får skicka in den för organisationen")
     fatima.press("Skicka in ansökan", "")
-    fatima.told(re.compile("ärendenummer"))
+    fatima.told(re.compile("diarienummer"))
 
 
 def ask_for_completion(helena):

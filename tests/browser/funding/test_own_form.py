@@ -74,7 +74,7 @@ def test_an_applicant_answers_a_short_form(open_house, clock, tmp_path):
     fatima.link("Granska och skicka in", "Skicka in ansökan")
     fatima.choose("Jag har läst igenom ansökan och får skicka in den för organisationen")
     fatima.press("Skicka in ansökan")
-    fatima.told(re.compile("ärendenummer"))
+    fatima.told(re.compile("diarienummer"))
     helena.goto(draft, "Vägen vidare")
     for words in ("En kollega", "Genomförandefas", "Utrustning och material"):
         expect(helena.page.locator("#svaren")).to_contain_text(words)

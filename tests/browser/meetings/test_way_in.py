@@ -103,4 +103,4 @@ def test_the_office_sends_in_what_came_on_paper(open_house, clock, scripts):
         {"name": "ansokan.pdf", "mimeType": "application/pdf", "buffer": one_page_pdf("Ansökan")}
     )
     helena.press("Skicka in ansökan", "Kvitto på ansökan")
-    helena.told(re.compile("Den har fått ärendenummer"))
+    helena.told(re.compile("Den har fått diarienummer"))

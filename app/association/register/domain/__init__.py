@@ -84,7 +84,7 @@ SENTENCES = {
         "till exempel 25 kap. 1 § offentlighets- och sekretesslagen."
     ),
     "registry.authority_missing": "Ange vilken myndighet som har gjort anteckningen.",
-    "registry.number_taken": "Ärendenumret {number} finns redan i diariet.",
+    "registry.number_taken": "Diarienumret {number} finns redan i diariet.",
     "registry.built_on": (
         "Ärendet {number} har använts sedan det flyttades in: det har nya handlingar, eller står "
         "på en dagordning, i ett beslut eller i en insats. Därför går det inte att ta tillbaka."

@@ -32,7 +32,7 @@ SENTENCES = {
     "application.no_proposal": "Skriv ett förslag till beslut innan ärendet läggs på dagordningen.",
     "application.view_without_name": "Ge urvalet ett namn, till exempel Förstudier i Norsjö.",
     "application.several": (
-        "Det finns flera ansökningar som heter {name}. Ange ärendenumret i stället: {numbers}."
+        "Det finns flera ansökningar som heter {name}. Ange diarienumret i stället: {numbers}."
     ),
     "application.not_attested": (
         "Beslutet gäller när paragrafen är justerad. Vänta på att protokollet justeras."

@@ -38,7 +38,7 @@ def receipt_sentences(case_number: str, promise: Promise) -> tuple[str, ...]:
     """Return what a receipt says: that it has come in, its number, and the days that are known."""
     said = [
         "Vi har tagit emot er ansökan.",
-        f"Den har fått ärendenummer {case_number}.",
+        f"Den har fått diarienummer {case_number}.",
     ]
     return (*said, way) if (way := way_ahead(promise)) else tuple(said)
 

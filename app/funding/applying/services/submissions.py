@@ -342,7 +342,7 @@ def _mail_receipt(
     arrival = f"Kom in: {clock.local_date(came).isoformat()}\n" if came else ""
     facts = (
         f"Gäller: {application.title}\n{arrival}"
-        f"Ärendenummer: {number}\n"
+        f"Diarienummer: {number}\n"
         f"Inskickning: nummer {made.number}, {sent}\n"
         f"Kontrollsumma (SHA-256): {made.sha256}"
     )

@@ -90,7 +90,7 @@ class TestSubmit:
         assert [file.filename for file in record.files] == ["Ansökan Vägen vidare.docx"]
         (mail,) = outbox()
         assert mail.recipient == "fatima@medlefors.example"
-        assert "Vi har tagit emot er ansökan. Den har fått ärendenummer 2017/0001." in mail.body
+        assert "Vi har tagit emot er ansökan. Den har fått diarienummer 2017/0001." in mail.body
         assert made.sha256 in mail.body
         assert "https://x/ansokan" in mail.body
         assert "styrelsen" not in mail.body

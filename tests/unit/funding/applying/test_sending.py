@@ -116,7 +116,7 @@ def test_what_is_not_known_is_left_out_of_the_receipt(promise, words):
     said = receipt_sentences("2017/0004", promise)
     assert said[:2] == (
         "Vi har tagit emot er ansökan.",
-        "Den har fått ärendenummer 2017/0004.",
+        "Den har fått diarienummer 2017/0004.",
     )
     assert said[2:] == ((words,) if words else ())
 
