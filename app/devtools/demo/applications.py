@@ -77,7 +77,7 @@ class Desk:
         ):
             facts = CallFacts(
                 title=title,
-                text="Parterna och andra som arbetar för förbundets målgrupp kan söka pengar "
+                text="Parterna och andra som arbetar för förbundets målgrupp kan söka medel "
                 "till insatser som ger samordnat stöd till arbete, studier och hälsa.",
                 criteria="Minst två slags parter delar behovet. Målen går att följa upp. Insatsen "
                 "når kvinnor och män lika. Det finns en plan för vad som händer efteråt.",

@@ -67,6 +67,6 @@ def _vote(cast: Cast, meeting: Meeting) -> None:
     votes = ((ingrid, yes), (osten, Choice.ABSTAINS), (karin, yes), (goran, no), (anneli, yes))
     ballot = BallotFacts(0, yes=PROPOSAL, no=REJECTION, votes=votes)
     deliberating.save_ballot(ballot=ballot, **common)
-    why = "Pengarna gör större nytta i de insatser som redan pågår."
+    why = "Medlen gör större nytta i de insatser som redan pågår."
     dissent = DissentFacts(0, goran, time(12, 30), against.id, why)
     deliberating.save_dissent(dissent=dissent, **common)

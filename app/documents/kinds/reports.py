@@ -83,7 +83,7 @@ LAGET = DocumentKind(
                 **_YEAR_AMOUNTS,
             },
         ),
-        "summa": Group("Alla insatsers pengar.", _YEAR_AMOUNTS),
+        "summa": Group("Alla insatsers medel.", _YEAR_AMOUNTS),
         "deltagare": Rows("Deltagarna per insats.", _PARTICIPANTS),
         "alla": Group("Alla insatsers deltagare.", _PARTICIPANTS),
         "avvikelser": lines("Missade mål och överdrag."),
@@ -124,11 +124,11 @@ REKVISITION = DocumentKind(
         "belopp_rubrik": expected(
             "”Rekvirerat”, ”Att betala”, ”Utbetalt” eller ”Betalas inte ut”."
         ),
-        "mottagare": expected("Insatsägaren, som får pengarna."),
+        "mottagare": expected("Insatsägaren, som får medlen."),
         "orgnr": optional("Insatsägarens organisationsnummer."),
         "konto": expected("”Bankgiro 670-6600”."),
         "referens": optional("Insatsägarens egen referens."),
-        "beslutet": expected("Besluten som pengarna kommer från: ”§ 62, 2017-02-24”."),
+        "beslutet": expected("Besluten som medlen kommer från: ”§ 62, 2017-02-24”."),
         "rader": Rows(
             "En kostnad ett år per rad.",
             {"kostnad": expected("”Personal 2017”."), **_AMOUNTS},

@@ -284,7 +284,7 @@ class ReceiveForm(VersionForm):
     """Money that has come."""
 
     ore = MoneyField("Inbetalt belopp", [InputRequired("Skriv hur mycket som har kommit in.")])
-    day = DateField("Betalningsdag", "Ange dagen då pengarna kom in.")
+    day = DateField("Betalningsdag", "Ange dagen då beloppet kom in.")
 
 
 class DecidedForm(InlineConflictForm):

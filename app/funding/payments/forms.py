@@ -92,13 +92,13 @@ class NoteForm(StepForm):
 class StopForm(NoteForm):
     """Why a listed payment is stopped."""
 
-    confirmed = BooleanField("Ekonomibyrån har bekräftat att pengarna inte betalas ut")
+    confirmed = BooleanField("Ekonomibyrån har bekräftat att beloppet inte betalas ut")
 
 
 class PaidForm(StepForm):
     """When money left or came."""
 
-    day = DateField("Betalningsdag", "Ange dagen då pengarna betalades.")
+    day = DateField("Betalningsdag", "Ange dagen då beloppet betalades.")
 
 
 class _GiroForm(StepForm):
@@ -186,7 +186,7 @@ class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
         "Behörig företrädare",
         "Skriv vem som står för rekvisitionen.",
         limit=200,
-        description="Den som får rekvirera pengar för insatsägaren.",
+        description="Den som får rekvirera medel för insatsägaren.",
     )
 
     @property
@@ -220,7 +220,7 @@ class RepaymentForm(EarlierForm):
     """Money that has come back."""
 
     goes_to = RadioField(
-        "Vad händer med pengarna?",
+        "Vad händer med medlen?",
         choices={
             "frame": "De återförs till ramen och kan beviljas till annat",
             "initiative": "Insatsen får rekvirera dem igen",
@@ -232,8 +232,8 @@ class RepaymentForm(EarlierForm):
 class MoveForm(NoteForm):
     """Money from one line to another."""
 
-    source = SelectField("Från", [InputRequired("Välj kostnaden som pengarna tas från.")])
-    target = SelectField("Till", [InputRequired("Välj kostnaden som får pengarna.")])
+    source = SelectField("Från", [InputRequired("Välj kostnaden som medlen tas från.")])
+    target = SelectField("Till", [InputRequired("Välj kostnaden som får medlen.")])
     amount = MoneyField("Belopp", [InputRequired("Skriv beloppet.")])
 
 

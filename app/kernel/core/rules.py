@@ -192,7 +192,7 @@ APPLICATIONS: tuple[Rule, ...] = (
     ),
     Rule(
         "BACK",
-        "Pengar som inte har använts begärs tillbaka när slutrapporten är godkänd.",
+        "Medel som inte har använts begärs tillbaka när slutrapporten är godkänd.",
         "förbundets villkor",
         (W,),
         "funding.payments.domain",

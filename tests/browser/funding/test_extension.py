@@ -87,7 +87,7 @@ def apply(fatima):
     fatima.press("Börja skriva", "Ändringen")
     fatima.fill("Nytt slutdatum", "2019-06-30")
     fatima.fill("Skäl för ändringen", "Den sista gruppen behöver en termin till.")
-    fatima.press("Spara och fortsätt", "Pengarna")
+    fatima.press("Spara och fortsätt", "Medlen")
     fatima.fill("Medfinansiering, 2019", "60 000")
     fatima.told(re.compile(r"60\s000\skr mer"))
     fatima.fill("Medfinansiering, 2018", "240 000")

@@ -76,7 +76,7 @@ CANCELLING_TERMS = (
 )
 
 SENTENCES = {
-    "agreement.not_granted": "En överenskommelse skrivs när styrelsen har beviljat pengar.",
+    "agreement.not_granted": "En överenskommelse skrivs när styrelsen har beviljat medel.",
     "agreement.exists": "Det finns redan en överenskommelse om den här ansökan.",
     "agreement.not_draft": (
         "Överenskommelsen är redan erbjuden. Ta tillbaka den om den ska ändras."

@@ -25,7 +25,7 @@ from app.funding.applications.domain.refusals import Lack, error, warning
 from app.kernel.core.money import format_kronor, sum_by_key
 
 CHANGE, AMOUNTS = "change", "amounts"
-TITLES = {CHANGE: "Ändringen", AMOUNTS: "Pengarna"}
+TITLES = {CHANGE: "Ändringen", AMOUNTS: "Medlen"}
 NEW_OWNERS_PAGES = {"organisation": "Ny insatsägare", "contacts": "Kontakter hos ny insatsägare"}
 
 STILL_CHANGED = timedelta(days=183)
@@ -63,8 +63,8 @@ TOPIC_HELP = {
     Topic.TIME: "Insatsen får mer tid för samma belopp.",
     Topic.MONEY: "Beloppet höjs. Insatsen kan samtidigt förlängas.",
     Topic.YEARS: "Samma belopp används andra år, till exempel när starten skjuts upp.",
-    Topic.LINES: "Pengar flyttas från en kostnad till en annan inom samma år.",
-    Topic.OWNER: "En annan organisation tar över insatsen och det som återstår av pengarna.",
+    Topic.LINES: "Medel flyttas från en kostnad till en annan inom samma år.",
+    Topic.OWNER: "En annan organisation tar över insatsen och det som återstår av medlen.",
     Topic.END: "Insatsen slutar tidigare. Det som inte behövs går tillbaka till förbundet.",
     Topic.CANCEL: "Insatsen börjar aldrig. Hela beloppet går tillbaka till förbundet.",
 }
@@ -92,7 +92,7 @@ SENTENCES = {
     "change.begun": "Insatsen har börjat och kan inte ställas in. Ansök om avslut i förtid.",
     "change.paid": (
         "För {text} {year} är {paid} redan utbetalt, flyttat eller återfört. Låt minst så mycket "
-        "stå kvar, eller be kansliet begära tillbaka pengarna eller stryka sin post på raden."
+        "stå kvar, eller be kansliet återkräva medlen eller stryka sin post på raden."
     ),
     "change.whole": (
         "Den här ändringen beviljas eller avslås i sin helhet. Begär en komplettering om beloppen "
@@ -103,7 +103,7 @@ SENTENCES = {
         "undertecknad. Därefter söks en ändring från insatsens sida."
     ),
     "change.given_back": (
-        "Beslutet har återfört pengar till förbundets ram. Kontakta kansliet om ni inte längre "
+        "Beslutet har återfört medel till förbundets ram. Kontakta kansliet om ni inte längre "
         "vill ha ändringen."
     ),
     "change.declined": "Sökanden har avstått från det som beviljades.",
@@ -124,7 +124,7 @@ def title_of(name: str, topic: str | None) -> str:
 
 def applied_words(ore: int) -> str:
     """Return what is applied for in money; a change may ask for none, or give some back."""
-    return format_kronor(ore) if ore > 0 else "inga nya pengar"
+    return format_kronor(ore) if ore > 0 else "inga nya medel"
 
 
 @dataclass(frozen=True, slots=True)
@@ -445,7 +445,7 @@ def _amount_lacks(
         yield error(AMOUNTS, AMOUNTS, "change.sum", text)
     empty = set(change.years) & set(after.years) - {*change.before.years, *by_year(after.amounts)}
     for year in sorted(empty):
-        text = f"Inga pengar ligger på {year}. Flytta dit det som ni vill använda det året."
+        text = f"Inga medel är budgeterade för {year}. Flytta dit det som ni vill använda det året."
         yield warning(AMOUNTS, AMOUNTS, "change.empty_year", text)
 
 

@@ -176,7 +176,7 @@ CONTACT_ROLES = {
 _ORGANISATION = Section(
     "organisation",
     "Organisation",
-    "Den organisation som söker och som svarar för pengarna.",
+    "Den organisation som söker och som svarar för medlen.",
     (
         _line("name", "Organisationens namn"),
         _line(

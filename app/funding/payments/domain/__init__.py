@@ -219,7 +219,7 @@ SENTENCES = {
         "Utbetalningen står på utbetalningslista {number}. Be ekonomibyrån stryka den och kryssa "
         "i att det är gjort."
     ),
-    "payment.future": "Dagen har inte varit ännu. Ange dagen då pengarna betalades.",
+    "payment.future": "Dagen har inte varit ännu. Ange dagen då beloppet betalades.",
     "payment.before_approval": "Dagen ligger före attesten {day}. Ange en senare dag.",
     "payment.before_agreement": (
         "Överenskommelsen undertecknades {day}. Inget kan ha betalats före den dagen."
@@ -235,7 +235,7 @@ SENTENCES = {
     ),
     "payment.move_amount": "Skriv ett belopp över noll och högst {most}.",
     "payment.move_same": "Välj två olika kostnader.",
-    "payment.move_year": "Att flytta pengar mellan år beslutas av styrelsen. Ansök om en ändring.",
+    "payment.move_year": "Att flytta medel mellan år beslutas av styrelsen. Ansök om en ändring.",
     "payment.move_limit": (
         "Kansliet får flytta sammanlagt {limit} för {year} ({percent} procent), och det här skulle "
         "bli {moved}. Mer beslutas av styrelsen: ansök om en ändring."

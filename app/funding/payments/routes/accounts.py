@@ -115,7 +115,7 @@ def move(initiative_id: int) -> ViewResponse:
     if form.validate_on_submit():
         ends = {"source": lines[form.source.data].key, "target": lines[form.target.data].key}
         if _enters(form, adjusting.move, found, ore=form.amount.data or 0, **ends):
-            return flash_and_redirect("Pengarna är flyttade.", ".show", initiative_id=found.id)
+            return flash_and_redirect("Medlen är flyttade.", ".show", initiative_id=found.id)
     percent = organisation.charter(db.session()).move_percent
     limits = [
         (
@@ -157,7 +157,7 @@ def release(initiative_id: int) -> ViewResponse:
     form = forms.with_lines(forms.ReleaseForm, money.lines, spare)
     if form.validate_on_submit() and _enters(form, adjusting.release, found, amounts=form.amounts):
         return flash_and_redirect(
-            "Pengarna är återförda till ramen.", ".show", initiative_id=found.id
+            "Medlen är återförda till ramen.", ".show", initiative_id=found.id
         )
     return _ask(form, "funding/payments/enter.html", found, kind="release")
 
@@ -224,7 +224,7 @@ def settle(initiative_id: int) -> ViewResponse:
     money = money.paying(rules.set_off(money))
     if money.owed and not claims:
         waived = "utan-krav" in request.args
-        usual = "Enligt slutrapporten har pengarna inte använts."
+        usual = "Enligt slutrapporten har medlen inte använts."
         form = forms.NoteForm() if waived else _claim_form(money, usual)
     if form.validate_on_submit():
         asked = _claim(form) if isinstance(form, forms.ClaimForm) else None

@@ -61,7 +61,7 @@ _STEPS = {
         requesting.mark_paid,
         "Anteckna som betald",
         "utbetald",
-        "Pengarna har betalats",
+        "Beloppet har betalats",
     ),
     _E.RETURN: _Step(
         forms.NoteForm,
@@ -343,7 +343,7 @@ def cautions(session: Session, actor: Actor, row: PaymentRequest, money: Account
 def _payee(session: Session, actor: Actor, row: PaymentRequest) -> Iterator[str]:
     found = row.initiative
     if row.payee != found.owner:
-        yield f"Pengarna går till {row.payee}, men insatsägare är nu {found.owner}."
+        yield f"Medlen går till {row.payee}, men insatsägare är nu {found.owner}."
     elif row.giro not in queries.payee(session, found).giros:
         confirmer = row.account_confirmed_by
         checked = (
@@ -356,7 +356,7 @@ def _payee(session: Session, actor: Actor, row: PaymentRequest) -> Iterator[str]
         member = (seat.member_organisation or "").casefold()
         if seat.person_id == actor.person_id and member and member in row.payee.casefold():
             yield (
-                f"Du företräder {seat.member_organisation}, som får pengarna. Lämna rekvisitionen "
+                f"Du företräder {seat.member_organisation}, som får medlen. Lämna rekvisitionen "
                 "till någon annan om du är jävig."
             )
     for claim in queries.claims(session, found):
@@ -388,7 +388,7 @@ def _amount(session: Session, row: PaymentRequest, money: Account) -> Iterator[s
     if not money.parts and due.day and clock.today() - due.day > _OVERDUE:
         yield (
             f"Planens första utbetalning var {due.day}, men ingen är registrerad. Kontrollera i "
-            "bokföringen att pengarna inte redan har betalats."
+            "bokföringen att beloppet inte redan har betalats."
         )
 
 

@@ -140,7 +140,7 @@ def send(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -
     name = mask_personal_numbers(found.name)
     arrived(session, actor=actor, text=f"Rekvisition {row.number} för {name}", place=row.place)
     # Everybody on the owner's side hears where the money is to go, so that a false account is seen.
-    told = [f"Pengarna betalas till {row.giro.lower()} när den är granskad och attesterad."]
+    told = [f"Beloppet betalas till {row.giro.lower()} när den är granskad och attesterad."]
     told += map(format_error, queries.awaited_reports(session, found))
     notifications.mail_about_request(session, row, "har kommit in", " ".join(told))
     if not any(one.role in OFFICE_ROLES for one in queries.in_turn(session, row)):
@@ -417,7 +417,7 @@ def _paid(session: Session, actor: Actor, row: PaymentRequest, day: date) -> Non
         raise DomainError("payment.before_approval", field="day", day=payment.made_on)
     advance(session, actor, row, RequestEvent.PAY, f"antecknade att den betalades {day}")
     payment.paid_on = day
-    told = f"Pengarna betalades till {row.giro.lower()} den {format_day(day)}."
+    told = f"Beloppet betalades till {row.giro.lower()} den {format_day(day)}."
     notifications.mail_about_request(session, row, "är utbetald", told)
 
 

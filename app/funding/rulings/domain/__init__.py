@@ -107,12 +107,12 @@ SENTENCES = {
     "grant.table_to_passed": "Ange en dag efter den {day}, eller lämna fältet tomt.",
     "grant.end_outside": "Ange en dag från {first} till {last}: mellan det gällande och det sökta.",
     "grant.after_end": (
-        "Pengar läggs på {year}, efter det slutdatumet. Bevilja inget för det året, eller begär en "
-        "komplettering med andra belopp."
+        "Medel budgeteras för {year}, efter det slutdatumet. Bevilja inget för det året, eller "
+        "begär en komplettering med andra belopp."
     ),
     "grant.no_purpose": (
         "Ansökan saknar ett ändamål enligt 2 och 7 §§ lagen om finansiell samordning. "
-        "Be sökanden komplettera innan pengar beviljas."
+        "Be sökanden komplettera innan medel beviljas."
     ),
     "board.no_proposal_now": (
         "Förslaget skrivs från det att ansökan är registrerad tills styrelsen har beslutat."

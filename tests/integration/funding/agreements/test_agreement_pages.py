@@ -242,7 +242,7 @@ def test_a_rejected_application_gets_no_agreement(office, db_session, world, app
         db_session, world, DecisionKind.REJECT, application=application, reasons="Medel saknas."
     )
     address = f"/ansokningar/{application.id}/overenskommelse"
-    assert "när styrelsen har beviljat pengar" in office.get(address).text
+    assert "när styrelsen har beviljat medel" in office.get(address).text
     assert office.post(address).status_code == 422
 
 

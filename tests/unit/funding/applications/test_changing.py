@@ -40,7 +40,7 @@ def lacks(topic, paid=None, **typed) -> list[str]:
         ("time", {"ends_on": "2018-12-31"}, "slutdatum efter 2018-12-31"),
         ("time", {"ends_on": "2016-12-31"}, "ligger före startdatumet"),
         ("time", {"ends_on": "2109-12-31"}, "inom åren 2017–2022"),
-        ("time", {"ends_on": "2019-06-30"}, "Inga pengar ligger på 2019"),
+        ("time", {"ends_on": "2019-06-30"}, "Inga medel är budgeterade för 2019"),
         ("time", {"ore_2018_1": 60_000}, "Sänk med 100 kr"),
         ("time", {"ore_2018_1": 40_000}, "Fördela 100 kr till"),
         ("money", {}, "Höj de belopp"),
