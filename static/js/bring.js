@@ -53,7 +53,7 @@ export const start = (part) => {
     waiting = form.elements.kind.value ? null : files;
     if (waiting) {
       told.scrollIntoView({ block: "nearest" });
-      return tell("Filerna är valda. Välj vad du vill flytta in, och sedan Förhandsgranska.");
+      return tell("Filerna är valda. Välj vad du vill importera, och sedan Förhandsgranska.");
     }
     const text = form.elements.text.value;
     const all = [...files.map((file) => ["files", file]), ...(text.trim() ? [["text", text]] : [])];

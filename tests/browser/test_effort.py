@@ -190,7 +190,7 @@ def read_people(director, counter, board, group=()):
         ).first.select_option(label="Gruppmedlem")
         with director.turning():
             director.page.get_by_role("button", name="Använd för övriga rader").last.click()
-    director.press("Spara allt", "Inflyttningen är sparad")
+    director.press("Spara allt", "Importen är sparad")
 
 
 def open_call(director):

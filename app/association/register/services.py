@@ -227,7 +227,7 @@ def _add_earlier_case(session: Session, actor: Actor | None, earlier: domain.Ear
     )
     _add_case(session, actor, case)
     closed = f", där det avslutades {earlier.closed_on}" if earlier.closed_on else ""
-    _note(session, actor, case, "move_in", f"flyttade in ärendet från det tidigare diariet{closed}")
+    _note(session, actor, case, "move_in", f"importerade ärendet från det tidigare diariet{closed}")
     if earlier.is_closed or closed:
         _step(session, actor, case, domain.CaseEvent.CLOSE, "avslutade ärendet")
     for serial, facts in enumerate(earlier.records, start=1):
@@ -510,11 +510,11 @@ def strike(
     with audit_log.batch(session), session.no_autoflush:
         for record in records:
             record.struck_at = clock.now()
-            sentence = f"makulerade den inflyttade handlingen {record.number}"
+            sentence = f"makulerade den importerade handlingen {record.number}"
             _note(session, actor, record.case, "strike", sentence)
         for case in cases:
             case.struck_at, case.state = clock.now(), domain.CaseState.CLOSED
-            sentence = f"makulerade det inflyttade ärendet {case.number}"
+            sentence = f"makulerade det importerade ärendet {case.number}"
             _note(session, actor, case, "strike", sentence)
     for year in sorted({year for year, _ in _serials(session, cases)}):
         counters.release_imported(session, domain.series(year), partial(_highest, session, year))

@@ -127,7 +127,7 @@ SENTENCES = {
         "Ansökan saknar inriktning eller period, så insatsen kan inte läggas upp. Rätta ansökan."
     ),
     "initiative.described": (
-        "Inriktning och mål går att ändra för en inflyttad insats tills en rapport eller en "
+        "Inriktning och mål går att ändra för en importerad insats tills en rapport eller en "
         "ändring har påbörjats."
     ),
     "initiative.other_direction": (

@@ -177,14 +177,14 @@ def move_in(
     session.add(made)
     session.flush()
     # In the case's log: a row that is taken back may leave its id to another.
-    sentence = f"flyttade in insatsen {grant.name}, {format_kronor(total_granted(session, made))}"
+    sentence = f"importerade insatsen {grant.name}, {format_kronor(total_granted(session, made))}"
     _note(session, actor, made.case, "moved_in", sentence)
     return made
 
 
 def move_out(session: Session, *, actor: Actor | None, found: Initiative) -> None:
     """Remove an initiative that was moved in; the database refuses when anything points at it."""
-    carrier, sentence = found.application, f"tog tillbaka inflyttningen av insatsen {found.name}"
+    carrier, sentence = found.application, f"tog tillbaka importen av insatsen {found.name}"
     _note(session, actor, found.case, "moved_out", sentence)
     session.delete(found)
     session.flush()

@@ -107,7 +107,7 @@ def bring_day(session: Session, *, actor: Actor | None, body_id: int, facts: Day
     )
     plan.days.append(PlannedMeeting(**asdict(_checked(plan, facts))))
     session.add(plan)
-    _note(session, actor, plan, "day_added", f"flyttade in sammanträdet {facts.held_on} i planen")
+    _note(session, actor, plan, "day_added", f"importerade sammanträdet {facts.held_on} i planen")
 
 
 def edit_day(

@@ -105,7 +105,7 @@ def _read_out(
         outside={"withheld": True} if facts.withheld else masked(facts.outside),
     )
     session.add(minutes)
-    sentence = f"flyttade in protokollet från {facts.held_on}"
+    sentence = f"importerade protokollet från {facts.held_on}"
     audit_log.record(session, actor=actor, action="earlier.kept", subject=case, sentence=sentence)
     return minutes
 

@@ -21,7 +21,7 @@ class RecordKind(StrEnum):
     DELEGATED = "Beslut utanför sammanträde"
     PER_CAPSULAM = "Beslut per capsulam"
     YEAR_DOCUMENT = "Årets dokument"
-    EARLIER = "Inflyttat protokoll"  # goes as it came: no PDF is made of it
+    EARLIER = "Importerat protokoll"  # goes as it came: no PDF is made of it
 
 
 @dataclass(frozen=True, slots=True)

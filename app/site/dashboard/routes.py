@@ -106,7 +106,7 @@ def _first_steps(session: Session) -> list[dict[str, Any]]:
     board = url_for("association.newcomer", body_id=organisation.board(session).id)
     steps = [
         (
-            "Flytta in styrelsen, protokollen och diariet",
+            "Importera styrelsen, protokollen och diariet",
             url_for("moving_in.index"),
             progress.people,
         ),

@@ -41,7 +41,7 @@ class _Kinds(AppGroup):
 commands = _Kinds("import", help="Move in an office's own lists and papers; all or nothing.")
 
 _MANY = 4  # rows with the same mark
-_NOTHING = "Ingenting har sparats. Rätta eller utelämna filen, eller använd sidan Flytta in."
+_NOTHING = "Ingenting har sparats. Rätta eller utelämna filen, eller använd sidan Importera."
 
 
 def _add_command(kind: Kind) -> None:

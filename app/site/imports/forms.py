@@ -34,8 +34,8 @@ class BringForm(Form):
         description="Rader från Excel, en tabell från Word eller adressraden från Outlook.",
     )
     kind = RadioField(
-        "Vad vill du flytta in?",
-        [InputRequired("Välj vad du vill flytta in.")],
+        "Vad vill du importera?",
+        [InputRequired("Välj vad du vill importera.")],
         choices={kind.name: kind.label for kind in KINDS.values()},
     )
 

@@ -335,7 +335,7 @@ def _save(move_id: int) -> None:
 def discard(move_id: int) -> ViewResponse:
     """Throw a draft away."""
     if Form().run_service(drafting.discard, move_id=move_id):
-        return flash_and_redirect("Inflyttningen är avbruten. Inget har sparats.", ".index")
+        return flash_and_redirect("Importen är avbruten. Inget har sparats.", ".index")
     return redirect_to(".move", move_id=move_id)
 
 
@@ -347,7 +347,7 @@ def take_back(move_id: int) -> ViewResponse:
     if found.state is not MoveState.SAVED:
         return redirect_to(".move", move_id=move_id)
     if form.run_on_submit(taking_back.take_back, move_id=move_id):
-        return flash_and_redirect("Inflyttningen är tillbakatagen.", ".index")
+        return flash_and_redirect("Importen är ångrad.", ".index")
     return form.render(
         "site/imports/take_back.html",
         move=found,

@@ -98,7 +98,7 @@ def set_up(tuva):
 def move_in(tuva, folder):
     tuva.link("Importera", "Importera")
     drop(tuva, folder / "Protokoll")
-    tuva.told("Välj vad du vill flytta in")  # the dropped files wait for it
+    tuva.told("Välj vad du vill importera")  # the dropped files wait for it
     tuva.page.get_by_role("radio", name="Tidigare protokoll").check()
     tuva.press("Förhandsgranska", REVIEW)
     for kind, name in (("Personer", moving.BOARD_LIST.name), ("Diarium", "Diarium 2025.xlsx")):
@@ -194,6 +194,6 @@ def test_a_list_is_corrected_saved_and_taken_back(open_house, clock, tmp_path, s
     tuva.told("Ek, Anna Karin")
 
     tuva.page.go_back()
-    tuva.link("Ta tillbaka inflyttningen", "Ta tillbaka inflyttningen?")
-    tuva.press("Ta tillbaka inflyttningen", "Importera")
+    tuva.link("Ta tillbaka importen", "Ta tillbaka importen?")
+    tuva.press("Ta tillbaka importen", "Importera")
     tuva.told("Tillbakatagen")

@@ -86,7 +86,7 @@ SENTENCES = {
     "registry.authority_missing": "Ange vilken myndighet som har gjort anteckningen.",
     "registry.number_taken": "Diarienumret {number} finns redan i diariet.",
     "registry.built_on": (
-        "Ärendet {number} har använts sedan det flyttades in: det har nya handlingar, eller står "
+        "Ärendet {number} har använts sedan det importerades: det har nya handlingar, eller står "
         "på en dagordning, i ett beslut eller i en insats. Därför går det inte att ta tillbaka."
     ),
     "registry.pattern_fields": (

@@ -240,7 +240,7 @@ def _as_it_came(file: FileVersion, day: date) -> Paper:
         decided_on=day,
         source=file,
         sealed=False,
-        others=(Other(file, "original", "Filen som den flyttades in"),),
+        others=(Other(file, "original", "Filen som den importerades"),),
         created=file.created_at,
         sha256=file.sha256,
     )

@@ -19,15 +19,15 @@ SENTENCES = {
     "moving_in.unanswered": "Ingenting har sparats. Välj vad {texts} betyder i {name}.",
     "moving_in.unconfirmed": "Ingenting har sparats. Kontrollera summorna per år och bekräfta dem.",
     "moving_in.packed": "{name} är en packad mapp. Packa upp den och välj mappen eller filerna.",
-    "moving_in.too_many": "Flytta in högst {most} filer åt gången.",
-    "moving_in.no_draft": "Inflyttningen är redan sparad och kan inte ändras.",
+    "moving_in.too_many": "Importera högst {most} filer åt gången.",
+    "moving_in.no_draft": "Importen är redan sparad och kan inte ändras.",
     "moving_in.rows_refused": (
         "Ingenting har sparats. Rätta raderna som är märkta, eller välj att inte ta med dem."
     ),
     "moving_in.nothing_to_save": "Det finns ingenting att spara, eftersom ingen rad tas med.",
     "moving_in.failed": "Ingenting har sparats, på grund av ett fel i Klubba. Försök igen.",
-    "moving_in.not_saved": "Inflyttningen är inte sparad, så den kan inte tas tillbaka.",
-    "moving_in.built_on": "Inflyttningen kan inte tas tillbaka. {reasons}",
+    "moving_in.not_saved": "Importen är inte sparad, så den kan inte tas tillbaka.",
+    "moving_in.built_on": "Importen kan inte tas tillbaka. {reasons}",
     "moving_in.nothing": "Välj minst en fil, eller klistra in text.",
     "moving_in.empty": "{name} innehåller ingen text.",
     "moving_in.other_format": (

@@ -63,7 +63,7 @@ _A_REMARK = re.compile(
 )
 _EARLY = time(6)
 _ABOUT_IT = re.compile(r"(?<=[a-zåäö]{3})\. [A-ZÅÄÖ][^\t]*$|^(?:Våren|Hösten)\b\s*")
-_PASSED = "Dagen har varit. Ta inte med ett sammanträde som har hållits: flytta in protokollet."
+_PASSED = "Dagen har varit. Ta inte med ett sammanträde som har hållits: importera protokollet."
 _GOES = re.compile(r"(?i)^mötet\b.*\b(?:utgår|inställ|ställs in)")  # said below the list
 _HELD = {"held": "Blir av", "off": "Blir inte av"}
 _ON = re.compile(r"(?i)bokat|bokad|planera[dt]|bekräfta[dt]|fastställ[dt]|klar[t]?|ja")

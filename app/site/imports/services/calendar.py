@@ -20,7 +20,7 @@ def _known(saving: Saving, row: ImportRow) -> str:
         (one.body_id, one.held_on) == (board, row["held_on"])
         for one in legacy_minutes.listed(session)
     ):
-        return f"Sammanträdet {row['held_on']} har hållits, och protokollet är inflyttat."
+        return f"Sammanträdet {row['held_on']} har hållits, och protokollet är importerat."
     plan = plans.plan(session, body_id=board, year=year)
     for day in plans.days(session, plan, body_id=board, year=year):
         hours = day.hours

@@ -118,7 +118,7 @@ def save(
         if not any(part.saved or part.known for part in move.parts):
             raise DomainError("moving_in.nothing_to_save")
         saved = sum(part.saved for part in move.parts)
-        note(session, actor, move, "save", f"flyttade in {brought(move)}", rows=saved)
+        note(session, actor, move, "save", f"importerade {brought(move)}", rows=saved)
     move.state, move.made = moves.MoveState.SAVED, made
     for part in move.parts:
         part.rows, part.content, part.made = [], b"", shares.get(part, {})
@@ -193,7 +193,7 @@ def save_next() -> None:
         if outages.explain_error(error, None):  # the server lacks something: tried again next round
             raise
         if not isinstance(error, DomainError):
-            log.exception("Inflyttning %s kunde inte sparas.", move_id)
+            log.exception("Import %s kunde inte sparas.", move_id)
         why = error if isinstance(error, DomainError) else DomainError("moving_in.failed")
         with db.new_transaction() as session:
             keep_refusals(session, move_id=move_id, error=why)

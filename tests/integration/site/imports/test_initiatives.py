@@ -70,7 +70,7 @@ def test_they_count_at_once_raise_nothing_and_can_be_taken_back(
     take_back(office, done)
     told = office.get(done.request.path).words
     assert "flyttade in beviljade insatser (4 nya rader)" in told
-    assert "tog tillbaka inflyttningen 2025-11-03 av beviljade insatser" in told
+    assert "tog tillbaka importen 2025-11-03 av beviljade insatser" in told
     assert (frame(db_session), register.find_case(db_session, "2024-31")) == ({}, None)
     assert db_session.scalar(select(func.count(Application.id))) == 0
     press(office, bring(office, TEXT))
@@ -83,7 +83,7 @@ def test_the_paragraph_leads_to_the_minutes_that_came_along(db_session, office):
     page = office.get(own)
     (way,) = (one.get("href") for one in page.tree.iter("a") if one.text == "§ 5")
     assert "Vägval" in office.get(way).words
-    assert "flyttade in insatsen Vägval Björkå" in page.words
+    assert "importerade insatsen Vägval Björkå" in page.words
     assert way in office.get(f"{own}/pengar").text
     assert way in office.get("/ansokningar/ram").text
 

@@ -135,7 +135,7 @@ def test_what_cannot_be_read_is_named_and_the_rest_goes_on(db_session, office):
     old = ("Lista.xls", b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")
     assert "Välj minst en fil" in bring(office, ("Thumbs.db", b"x")).words
     assert "spara den som Excel-arbetsbok" in bring(office, old).words
-    assert "Välj vad du vill flytta in" in office.post(START, data={"text": "hej"}).words
+    assert "Välj vad du vill importera" in office.post(START, data={"text": "hej"}).words
     assert "går inte att läsa som personer" in bring(office, text="hej", kind="people").words
     assert db_session.scalar(select(Move)) is None
 
@@ -198,7 +198,7 @@ def test_what_builds_on_an_import_is_named_and_keeps_it(db_session, office):
     second = press(office, bring(office, ("presidiet.csv", later.encode()))).request.path
     assert "Inflyttningen av presidiet.csv bygger på" in office.get(f"{first}/ta-tillbaka").words
     office.post(f"{second}/ta-tillbaka")
-    assert office.get(f"{first}/ta-tillbaka").heading == "Ta tillbaka inflyttningen?"
+    assert office.get(f"{first}/ta-tillbaka").heading == "Ta tillbaka importen?"
 
     bo, asa = (one.id for one in accounts.people(db_session)[:2])
     office.post("/forbundet/personer/bjud-in", data={"people": [bo]})

@@ -360,7 +360,7 @@ def test_rule_o7_what_is_taken_back_is_struck_and_can_come_again(db_session, off
     assert [office.get(one).status_code for one in (address, f"/diarium/{case.id}")] == [404, 404]
     assert register.standing(db_session) == []
     assert db_session.get_one(Case, case.id).struck_at
-    assert "makulerade det inflyttade ärendet 2025-02" in office.get("/diarium/logg-2025.csv").text
+    assert "makulerade det importerade ärendet 2025-02" in office.get("/diarium/logg-2025.csv").text
     assert "Remiss" not in office.get("/sok?q=översyn").words + office.get("/diarium").words
     assert (next_paragraph(db_session), counters.get_last(db_session, "case:2025")) == (1, 0)
     assert organisation.charter(db_session).case_pattern == "{year}/{serial:04d}"

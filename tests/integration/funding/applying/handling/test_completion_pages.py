@@ -232,7 +232,7 @@ class TestCompletion:
         address = f"{page_of(found)}/komplettering/1"
         page = office.get(f"{address}/ta-tillbaka")
         assert page.heading == "Ta tillbaka begäran om komplettering"
-        for said in ("tillbakatagen", "väntar inte på svar längre"):
+        for said in ("ångrad", "väntar inte på svar längre"):
             office.post(f"{address}/ta-tillbaka", data=page.form())
             assert said in office.get(page_of(found)).words
         assert made.state is CompletionState.WITHDRAWN
