@@ -113,7 +113,7 @@ SENTENCES = {
     ),
     "per_capsulam.no_matter": "Svara ja eller nej på förslaget.",
     "per_capsulam.frozen": "Frågan är skickad och kan inte ändras.",
-    "per_capsulam.no_withdrawal_reason": "Skriv varför frågan tas tillbaka.",
+    "per_capsulam.no_withdrawal_reason": "Skriv varför frågan återkallas.",
 }
 
 

@@ -102,7 +102,7 @@ class CallInForm(Form):
 class WithdrawForm(Form):
     """Why a question is taken back."""
 
-    reason = LongTextField("Skäl", "Skriv varför frågan tas tillbaka.", limit=1000)
+    reason = LongTextField("Skäl", "Skriv varför frågan återkallas.", limit=1000)
 
 
 class AnswerForm(ReauthForm):

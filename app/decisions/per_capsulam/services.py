@@ -362,8 +362,8 @@ _ENDS = {  # what the log says, and what people are told
         "{because} Inget beslut har fattats. Frågan kan tas upp vid ett sammanträde.",
     ),
     PcEvent.WITHDRAW: (
-        "tog tillbaka frågan",
-        "{name} har tagit tillbaka frågan: {because} Inget beslut har fattats.",
+        "återkallade frågan",
+        "{name} har återkallat frågan: {because} Inget beslut har fattats.",
     ),
 }
 

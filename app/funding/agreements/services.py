@@ -353,7 +353,7 @@ def recall_agreement(session: Session, *, actor: Actor | None, application_id: i
         DomainError: when it is not offered.
     """
     row = db.or_404(queries.agreement(session, application_id))
-    sentence = "tog tillbaka överenskommelsen för att ändra den"
+    sentence = "återkallade överenskommelsen för att ändra den"
     _step(session, actor, row, AgreementEvent.RECALL, "recalled", sentence)
     _mail(session, row.application, "Vi skickar en ny överenskommelse när den är ändrad.")
     return row
@@ -406,8 +406,8 @@ def _mail(session: Session, application: Application, then: str) -> None:
     notifications.mail(
         session,
         application,
-        f"Överenskommelsen om insatsen {application.name} är tillbakatagen",
-        "Vi har tagit tillbaka överenskommelsen om er insats. Den som vi skickade ska inte "
+        f"Överenskommelsen om insatsen {application.name} är återkallad",
+        "Vi har återkallat överenskommelsen om er insats. Den som vi skickade ska inte "
         f"skrivas under. {then}",
     )
 

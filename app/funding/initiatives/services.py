@@ -184,7 +184,7 @@ def move_in(
 
 def move_out(session: Session, *, actor: Actor | None, found: Initiative) -> None:
     """Remove an initiative that was moved in; the database refuses when anything points at it."""
-    carrier, sentence = found.application, f"tog tillbaka importen av insatsen {found.name}"
+    carrier, sentence = found.application, f"ångrade importen av insatsen {found.name}"
     _note(session, actor, found.case, "moved_out", sentence)
     session.delete(found)
     session.flush()

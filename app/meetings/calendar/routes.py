@@ -266,7 +266,7 @@ def undo_duty(year: int, kind: str) -> ViewResponse:
     asked = _one_asked(year, kind)
     with db.transaction() as session:
         services.unmark_duty(session, actor=require_actor(), year=year, kind=asked.kind)
-    return flash_and_redirect("Noteringen är tillbakatagen.", "planning.year", year=year)
+    return flash_and_redirect("Registreringen är ångrad.", "planning.year", year=year)
 
 
 def duty_tasks(session: Session, actor: Actor, today: date) -> list[Task]:

@@ -225,7 +225,7 @@ def unmark_duty(session: Session, *, actor: Actor | None, year: int, kind: DutyK
     row = queries.duty_row(session, year, kind)
     if row is None:
         return
-    _note(session, actor, row, "duty_undone", "tog tillbaka en notering om att något är gjort")
+    _note(session, actor, row, "duty_undone", "ångrade registreringen av att något är gjort")
     session.delete(row)
     session.flush()
 

@@ -373,11 +373,11 @@ SENTENCES = {
     "signing.last_on_paper": "De här underskrifterna är de sista som väntas, och {what} blir "
     "slutligt av dem. Kontrollera sidorna, kryssa i rutan och välj filen igen.",
     "signing.sent_to_service": "Protokollet ligger hos signeringstjänsten för underskrift. "
-    "Skriv under där, eller ta tillbaka begäran först.",
+    "Skriv under där, eller återkalla begäran först.",
     "signing.not_open": "Begäran om underskrift är redan avslutad.",
     "signing.not_offered": "Det här sättet att skriva under är inte påslaget.",
     "signing.already_open": "En begäran om underskrift är redan skickad. Skriv under hos tjänsten, "
-    "eller ta tillbaka begäran och försök igen.",
+    "eller återkalla begäran och försök igen.",
     "signing.unreadable": "Svaret från {service} går inte att läsa. Försök igen.",
     "signing.not_from_service": "Svaret är inte undertecknat av {service} och tas därför inte "
     "emot.",

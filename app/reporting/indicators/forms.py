@@ -120,7 +120,7 @@ class PublicForm(InlineConflictForm):
         sent = self.closed.raw_data and self.keys.data
         new = [title for key, title in surveys.items() if sent and str(key) not in known.split()]
         self.general_errors += [
-            f"{title} har stängts eller tagits tillbaka sedan du öppnade sidan. Sparar du igen "
+            f"{title} har stängts eller avpublicerats sedan du öppnade sidan. Sparar du igen "
             "publiceras den med resultaten."
             for title in new
         ]

@@ -365,5 +365,5 @@ def take_back_file(move_id: int, part_id: int) -> ViewResponse:
     if name is None or found.state is not MoveState.SAVED:
         return redirect_to(".move", move_id=move_id)
     if form.run_on_submit(taking_back.take_back_file, move_id=move_id, part_id=part_id):
-        return flash_and_redirect(f"{name} är tillbakatagen.", ".move", move_id=move_id)
+        return flash_and_redirect(f"Importen av {name} är ångrad.", ".move", move_id=move_id)
     return form.render("site/imports/take_back.html", move=found, called=name, reasons=[])

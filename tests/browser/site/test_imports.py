@@ -194,6 +194,6 @@ def test_a_list_is_corrected_saved_and_taken_back(open_house, clock, tmp_path, s
     tuva.told("Ek, Anna Karin")
 
     tuva.page.go_back()
-    tuva.link("Ta tillbaka importen", "Ta tillbaka importen?")
+    tuva.link("Ta tillbaka importen", "Ångra importen?")
     tuva.press("Ta tillbaka importen", "Importera")
     tuva.told("Tillbakatagen")

@@ -87,7 +87,7 @@ SENTENCES = {
     "registry.number_taken": "Diarienumret {number} finns redan i diariet.",
     "registry.built_on": (
         "Ärendet {number} har använts sedan det importerades: det har nya handlingar, eller står "
-        "på en dagordning, i ett beslut eller i en insats. Därför går det inte att ta tillbaka."
+        "på en dagordning, i ett beslut eller i en insats. Därför går det inte att ångra."
     ),
     "registry.pattern_fields": (
         "Mönstret ska innehålla {{år}} och {{nummer}} en gång var, "

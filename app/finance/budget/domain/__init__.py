@@ -27,7 +27,7 @@ SENTENCES = {
     "budget.before": "Den förra versionen fastställdes {day}. Ange den dagen eller en senare.",
     "budget.no_reference": "Skriv var budgeten beslutades, till exempel § 45.",
     "budget.stands": (
-        "Bara den senaste versionen kan tas tillbaka, och bara när kansliet har fört in beslutet."
+        "Bara den senaste versionen kan ångras, och bara när kansliet har fört in beslutet."
     ),
     "budget.consulted": "Versionen är utskickad på samråd. Ändra den i stället.",
     "budget.paste_nothing": (
@@ -80,5 +80,5 @@ SENTENCES = {
         "ersätta det."
     ),
     "consultation.early": "Förslaget skickades ut {day}. Ange den dagen eller en senare.",
-    "consultation.answered": "En medlem har redan svarat, så samrådet kan inte tas tillbaka.",
+    "consultation.answered": "En medlem har redan svarat, så samrådet kan inte återkallas.",
 }

@@ -97,7 +97,7 @@ def send_out(year: int) -> ViewResponse:
 _ACTS: dict[str, tuple[str, Callable[..., None]]] = {
     "avsluta": ("Samrådet är avslutat, och svaren är samlade i en bilaga.", consulting.close),
     "oppna": ("Samrådet är öppet igen.", consulting.reopen),
-    "ta-tillbaka": ("Samrådet är tillbakataget, och länkarna gäller inte.", consulting.call_off),
+    "ta-tillbaka": ("Samrådet är återkallat, och länkarna gäller inte.", consulting.call_off),
 }
 
 

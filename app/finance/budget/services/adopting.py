@@ -140,7 +140,10 @@ def take_back(session: Session, *, actor: Actor | None, row: Budget, version: in
     latest = queries.versions(session, row.year)[0]
     if latest is not row or row.state is not BudgetState.ADOPTED or row.adopted_by_id:
         raise DomainError("budget.stands")
-    did = f"tog tillbaka att version {row.number} fastställdes {row.decided_on}, {row.reference}"
+    did = (
+        f"ångrade registreringen av att version {row.number} fastställdes {row.decided_on}, "
+        f"{row.reference}"
+    )
     revoke(session, actor, row, did)
 
 

@@ -220,5 +220,5 @@ def call_off(session: Session, *, actor: Actor | None, found: Consultation) -> N
     _open(session, found)
     if any(one.answer for one in found.views):
         raise DomainError("consultation.answered")
-    _note(session, actor, found, "called_off", "tog tillbaka samrådet", gone=True)
+    _note(session, actor, found, "called_off", "återkallade samrådet", gone=True)
     session.delete(found)

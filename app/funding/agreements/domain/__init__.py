@@ -78,9 +78,7 @@ CANCELLING_TERMS = (
 SENTENCES = {
     "agreement.not_granted": "En överenskommelse skrivs när styrelsen har beviljat medel.",
     "agreement.exists": "Det finns redan en överenskommelse om den här ansökan.",
-    "agreement.not_draft": (
-        "Överenskommelsen är redan erbjuden. Ta tillbaka den om den ska ändras."
-    ),
+    "agreement.not_draft": ("Överenskommelsen är redan erbjuden. Återkalla den om den ska ändras."),
     "agreement.budget_year": (
         "Budgeten för {year} är {sum} men {granted} är beviljat. Ändra raderna så att de stämmer."
     ),

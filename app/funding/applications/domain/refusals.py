@@ -24,7 +24,7 @@ SENTENCES = {
         "Sista ansökningsdagen har passerat. Kontakta kansliet, som kan öppna ansökan igen."
     ),
     "application.completion_open": (
-        "En begäran om komplettering väntar på svar. Ta tillbaka den eller vänta på svaret först."
+        "En begäran om komplettering väntar på svar. Återkalla den eller vänta på svaret först."
     ),
     "application.opinions_open": (
         "Gruppens ställningstagande saknas. Skriv in det innan ärendet går till styrelsen."

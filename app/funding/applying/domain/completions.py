@@ -20,7 +20,7 @@ SENTENCES = {
         "tills den ligger på styrelsens dagordning."
     ),
     "completion.already_open": (
-        "En begäran om komplettering väntar redan på svar. Ta tillbaka den först, om du vill "
+        "En begäran om komplettering väntar redan på svar. Återkalla den först, om du vill "
         "skriva en ny."
     ),
     "completion.no_points": (
@@ -38,7 +38,7 @@ SENTENCES = {
         "Dagen {day} ger den sökande ingen tid. Välj en dag efter i dag, gärna två veckor fram."
     ),
     "completion.none_open": (
-        "Ingen begäran om komplettering väntar på svar. Den kan ha besvarats eller tagits tillbaka."
+        "Ingen begäran om komplettering väntar på svar. Den kan ha besvarats eller återkallats."
     ),
     "completion.still_missing": (
         "Något saknas ännu i de delar som ska kompletteras. Se listan, och skicka sedan."

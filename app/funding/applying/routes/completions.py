@@ -140,7 +140,7 @@ def completion_withdraw(found: Application, _: Access, number: int) -> ViewRespo
         completions.withdraw_request(
             session, actor=require_actor(), application_id=found.id, number=number
         )
-    told = "Begäran är tillbakatagen. Den sökande har fått ett e-postmeddelande om det."
+    told = "Begäran är återkallad. Den sökande har fått ett e-postmeddelande om det."
     return routes.see_page("applications.workspace", found.id, told)
 
 

@@ -213,14 +213,14 @@ def withdraw_request(
     """
     application = application_queries.application_for_update(session, application_id)
     found = queries.completion_request(session, application_id, number)
-    sentence = "tog tillbaka begäran om komplettering"
+    sentence = "återkallade begäran om komplettering"
     advance_request(session, actor, found, CompletionEvent.WITHDRAW, sentence)
     restore(session, actor=actor, found=found)
     notifications.mail(
         session,
         application,
         f"Ni behöver inte komplettera ansökan {application.name}",
-        "Kansliet har tagit tillbaka sin begäran om komplettering. Det som ni redan har skickat in "
+        "Kansliet har återkallat sin begäran om komplettering. Det som ni redan har skickat in "
         "gäller.",
     )
     return found

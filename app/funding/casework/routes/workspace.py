@@ -409,7 +409,7 @@ def _contacts(content: Content) -> list[dict[str, Any]]:
 _REQUEST_WORDS = {
     CompletionState.OPEN: ("current", "Väntar på svar"),
     CompletionState.ANSWERED: ("done", "Besvarad"),
-    CompletionState.WITHDRAWN: ("skipped", "Tillbakatagen"),
+    CompletionState.WITHDRAWN: ("skipped", "Återkallad"),
 }
 
 

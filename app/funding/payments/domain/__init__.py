@@ -242,7 +242,7 @@ SENTENCES = {
     ),
     "payment.agreement_out": (
         "En ny överenskommelse är ute för underskrift, och dess budget står fast. Vänta tills den "
-        "är undertecknad, eller ta tillbaka den först."
+        "är undertecknad, eller återkalla den först."
     ),
     "payment.same_striker": "Du har begärt strykningen. En annan person bekräftar den.",
     "payment.needed": "Posten kan inte strykas: senare poster för {line} bygger på den.",

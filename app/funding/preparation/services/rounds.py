@@ -309,7 +309,7 @@ def take_back(session: Session, *, actor: Actor, application_id: int) -> Applica
         DomainError: ``transition.not_allowed``.
     """
     application = queries.application(session, application_id)
-    sentence = "tog tillbaka ansökan till beredningen"
+    sentence = "återupptog beredningen av ansökan"
     advance(session, actor, application, application_domain.ApplicationEvent.TAKE_BACK, sentence)
     last = rows.last_preparation(session, application_id)
     if last is not None:

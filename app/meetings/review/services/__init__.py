@@ -153,7 +153,7 @@ def take_back_ready(session: Session, *, actor: Actor, version_id: int) -> None:
     found = queries.mark(session, version_id=version.id, person_id=actor.person_id)
     if found is not None:
         session.delete(found)
-        _note(session, actor, version.meeting, "not_ready", "tog tillbaka sin klarmarkering")
+        _note(session, actor, version.meeting, "not_ready", "ångrade sin klarmarkering")
 
 
 def refuse(session: Session, *, actor: Actor, version_id: int, reason: str) -> models.ReviewRefusal:

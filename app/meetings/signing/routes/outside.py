@@ -94,7 +94,7 @@ def take_back(day: date, request_id: int, number: int | None = None) -> ViewResp
             )
     except DomainError as error:
         return routes.back(format_error(error), day, number, "warning")
-    return routes.back("Begäran om underskrift är tillbakatagen.", day, number)
+    return routes.back("Begäran om underskrift är återkallad.", day, number)
 
 
 _FILES = "/undertecknad"

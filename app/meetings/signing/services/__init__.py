@@ -52,7 +52,7 @@ def cancel(
     if found.state not in OPEN:
         raise DomainError("signing.not_open")
     end(session, found, SigningState.CANCELLED)
-    meeting, sentence = found.minutes_version.meeting, "tog tillbaka begäran om underskrift"
+    meeting, sentence = found.minutes_version.meeting, "återkallade begäran om underskrift"
     note(session, actor, meeting, "cancelled", sentence, reference=found.reference)
     return found
 

@@ -146,7 +146,7 @@ def take_back(session: Session, *, actor: Actor, document_id: int, signature_id:
     if noted.way is SignatureAnswer.LOGIN or found.state is not DocumentState.ADOPTED:
         raise DomainError("year_document.signature_stays")
     session.delete(noted)
-    note(session, actor, found, "taken_back", f"tog tillbaka anteckningen om {noted.name}")
+    note(session, actor, found, "taken_back", f"ångrade registreringen om {noted.name}")
     session.expire(found, ["signatures"])
 
 

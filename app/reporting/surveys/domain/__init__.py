@@ -32,7 +32,7 @@ SENTENCES = {
         "skulle visa vad de har svarat."
     ),
     "survey.not_opened": "Öppna enkäten först. Till dess kan frågorna ändras.",
-    "survey.published": "Enkäten är publicerad. Ta tillbaka publiceringen om något ska ändras.",
+    "survey.published": "Enkäten är publicerad. Avpublicera den om något ska ändras.",
     "survey.group_twice": "Det finns redan en grupp som heter så.",
     "survey.question_twice": "Gruppen har redan den frågan.",
     "survey.link_twice": "Gruppen har redan den länken.",

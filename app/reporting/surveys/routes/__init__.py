@@ -33,7 +33,7 @@ _STEPS = {
     "oppna": (SurveyEvent.OPEN, "Enkäten är öppen. Nu kan länkarna delas ut."),
     "stang": (SurveyEvent.CLOSE, "Enkäten är stängd."),
     "publicera": (SurveyEvent.PUBLISH, "Enkäten är publicerad."),
-    "ta-tillbaka": (SurveyEvent.WITHDRAW, "Publiceringen är tillbakatagen."),
+    "ta-tillbaka": (SurveyEvent.WITHDRAW, "Resultatet är avpublicerat."),
 }
 
 

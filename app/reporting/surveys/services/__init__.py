@@ -25,7 +25,7 @@ _DONE = {
     SurveyEvent.OPEN: "öppnade",
     SurveyEvent.CLOSE: "stängde",
     SurveyEvent.PUBLISH: "publicerade",
-    SurveyEvent.WITHDRAW: "tog tillbaka publiceringen av",
+    SurveyEvent.WITHDRAW: "avpublicerade",
 }
 
 

@@ -26,8 +26,8 @@ SENTENCES = {
     ),
     "moving_in.nothing_to_save": "Det finns ingenting att spara, eftersom ingen rad tas med.",
     "moving_in.failed": "Ingenting har sparats, på grund av ett fel i Klubba. Försök igen.",
-    "moving_in.not_saved": "Importen är inte sparad, så den kan inte tas tillbaka.",
-    "moving_in.built_on": "Importen kan inte tas tillbaka. {reasons}",
+    "moving_in.not_saved": "Importen är inte sparad, så den kan inte ångras.",
+    "moving_in.built_on": "Importen kan inte ångras. {reasons}",
     "moving_in.nothing": "Välj minst en fil, eller klistra in text.",
     "moving_in.empty": "{name} innehåller ingen text.",
     "moving_in.other_format": (

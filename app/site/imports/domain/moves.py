@@ -23,7 +23,7 @@ STATE_WORDS = {
     MoveState.DRAFT: ("draft", "Inte sparad"),
     MoveState.SAVING: ("current", "Sparas"),
     MoveState.SAVED: ("done", "Sparad"),
-    MoveState.TAKEN_BACK: ("skipped", "Tillbakatagen"),
+    MoveState.TAKEN_BACK: ("skipped", "Ångrad"),
 }
 MOST_FILES = 300
 AT_ONCE = 400  # rows that are saved while somebody waits; more are left to the worker

@@ -70,7 +70,7 @@ def _built_on(session: Session, move: Move) -> Iterator[str]:
         told = set()
         for name, key, target in queries.referring(session, table, list(there)):
             if later := file_names.get((name, key)):
-                yield f"Importen av {later} bygger på den här. Ta tillbaka den först."
+                yield f"Importen av {later} bygger på den här. Ångra den först."
             elif (name, key) in own:
                 continue
             elif target not in told:
@@ -109,7 +109,7 @@ def take_back(session: Session, *, actor: Actor | None, move_id: int) -> None:
                 _remove(session, actor, table, move.made[table.name])
         cases, records = (move.made.get(name, ()) for name in ("case_file", "record"))
         register.strike(session, actor=actor, case_ids=cases, record_ids=records)
-        did = f"tog tillbaka importen {clock.local_date(move.changed_at)} av {brought(move)}"
+        did = f"ångrade importen {clock.local_date(move.changed_at)} av {brought(move)}"
         note(session, actor, move, "take_back", did)
     move.made = {
         name: [*move.made.get(name, ()), *made.get(name, ())] for name in {*move.made, *made}

@@ -55,7 +55,7 @@ def test_rule_frame_is_read_from_the_budget_that_an_attested_paragraph_adopts(de
     sign_in(desk.client, desk.world.director)
     link = desk.client.get("/budget/2018").tree.find(".//div[@class='lead']//a")
     assert link.text == plan.reference
-    assert "kan tas tillbaka" in desk.press("ta-tillbaka").words
+    assert "kan ångras" in desk.press("ta-tillbaka").words
     typed = desk.fill("/ansokningar/ram?ar=2018", ore="1")
     assert "följer den fastställda budgeten" in typed.words
     desk.fill("/ansokningar/ram?ar=2019", ore="7")
@@ -120,7 +120,7 @@ def test_versions_are_entered_revised_and_taken_back_with_their_frames(desk):
     desk.enter(number=2, day="2017-02-14", reference="§ 8")
     assert desk.frames() == {2018: 400, 2019: 900, 2020: 700, 2021: 700}
     assert "Version 2 gäller nu" in desk.client.get("/budget/2018/1").words
-    assert "kan tas tillbaka" in desk.press("ta-tillbaka").words
+    assert "kan ångras" in desk.press("ta-tillbaka").words
 
     desk.press("ta-tillbaka", number=2)
     desk.press("ta-bort", number=2)

@@ -210,9 +210,9 @@ def test_an_offered_agreement_can_be_taken_back_and_given_up(
     assert row.state is AgreementState.GIVEN_UP
     assert [mail.heading for mail in outbox()][-4:] == [
         "Överenskommelse om insatsen Vägen vidare",
-        "Överenskommelsen om insatsen Vägen vidare är tillbakatagen",
+        "Överenskommelsen om insatsen Vägen vidare är återkallad",
         "Överenskommelse om insatsen Vägen vidare",
-        "Överenskommelsen om insatsen Vägen vidare är tillbakatagen",
+        "Överenskommelsen om insatsen Vägen vidare är återkallad",
     ]
     _agreed(office, application)
     assert queries.agreement(db_session, application.id).number == 2

@@ -345,4 +345,4 @@ def test_a_signer_finds_the_link_and_the_office_can_take_it_back(
     assert "Skriv under hos Signeringen" in signer.words
     assert "Godkänn i Klubba" not in signer.words
     assert "Väntar på underskrift" in listed.words
-    assert "Tillbakataget" in office.get(f"{DAY}/justering").words
+    assert "Återkallad" in office.get(f"{DAY}/justering").words

@@ -234,7 +234,7 @@ def test_an_older_page_does_not_publish_again_what_has_been_taken_back(db_sessio
 
     refused = client.post(path, data=older)
 
-    assert "tagits tillbaka sedan du öppnade sidan" in refused.words
+    assert "avpublicerats sedan du öppnade sidan" in refused.words
     assert survey.state == "closed"
     assert client.post(path, data=refused.form()).status_code == 303
 

@@ -198,7 +198,7 @@ def test_what_builds_on_an_import_is_named_and_keeps_it(db_session, office):
     second = press(office, bring(office, ("presidiet.csv", later.encode()))).request.path
     assert "Inflyttningen av presidiet.csv bygger på" in office.get(f"{first}/ta-tillbaka").words
     office.post(f"{second}/ta-tillbaka")
-    assert office.get(f"{first}/ta-tillbaka").heading == "Ta tillbaka importen?"
+    assert office.get(f"{first}/ta-tillbaka").heading == "Ångra importen?"
 
     bo, asa = (one.id for one in accounts.people(db_session)[:2])
     office.post("/forbundet/personer/bjud-in", data={"people": [bo]})

@@ -39,7 +39,7 @@ class TestCompletion:
         assert len(outbox()) == 1
         page = office.get(f"{page_of(found)}/komplettering/1")
         assert page.heading == "Begäran om komplettering"
-        assert "Ta tillbaka begäran" in page.words
+        assert "Återkalla begäran" in page.words
         assert "Skicka kompletteringen" not in page.words
 
     @pytest.mark.parametrize(
@@ -99,7 +99,7 @@ class TestCompletion:
         assert page.heading == "Komplettera ansökan"
         assert "Antalet män saknas." in page.words
         assert page.words.count("Inte ändrad ännu") == 2
-        assert "Ta tillbaka begäran" not in page.words
+        assert "Återkalla begäran" not in page.words
 
         assert "Ingenting är ändrat" in applicant.post(f"{address}/svara").words
 
@@ -231,8 +231,8 @@ class TestCompletion:
         made = ask(found)
         address = f"{page_of(found)}/komplettering/1"
         page = office.get(f"{address}/ta-tillbaka")
-        assert page.heading == "Ta tillbaka begäran om komplettering"
-        for said in ("ångrad", "väntar inte på svar längre"):
+        assert page.heading == "Återkalla begäran om komplettering"
+        for said in ("återkallad", "väntar inte på svar längre"):
             office.post(f"{address}/ta-tillbaka", data=page.form())
             assert said in office.get(page_of(found)).words
         assert made.state is CompletionState.WITHDRAWN
