@@ -238,7 +238,7 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
             ("year_document",),
         ),
     ),
-    "Betalningar som du har velat stryka": (
+    "Betalningar som du har velat makulera": (
         Held(
             "payment", "doubted_by_id", {"made_on": "Registrerad", "doubt": "Skäl"}, ("initiative",)
         ),

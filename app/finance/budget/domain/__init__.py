@@ -49,7 +49,7 @@ SENTENCES = {
     "contribution.not_whole": "Andelarna blir {total} tillsammans. De ska bli 100 %.",
     "contribution.below": (
         "{member} har redan fått en begäran om eller betalat {taken}, och bidraget kan inte vara "
-        "lägre. Stryk det som är fel på medlemmens sida först."
+        "lägre. Makulera det som är fel på medlemmens sida först."
     ),
     "contribution.why": "Skriv var medlemmen beslutade om beloppet, eller varför det avviker.",
     "contribution.nothing": "Skriv ett belopp för minst en medlem.",

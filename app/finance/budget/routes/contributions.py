@@ -215,7 +215,11 @@ def remind(year: int, member_id: int) -> ViewResponse:
 def strike(year: int, member_id: int, entry_id: int) -> ViewResponse:
     """Strike a request or a payment."""
     routes.press(
-        "Posten är struken.", contributing.strike, year=year, member_id=member_id, entry_id=entry_id
+        "Posten är makulerad.",
+        contributing.strike,
+        year=year,
+        member_id=member_id,
+        entry_id=entry_id,
     )
     return redirect_to(".member", year=year, member_id=member_id)
 

@@ -212,5 +212,5 @@ def strike(
     entry = db.or_404(next((e for e in row.entries if e.id == entry_id and not e.struck_on), None))
     entry.struck_on = clock.today()
     what = f"{entry.name.lower()} {entry.dated} på {format_kronor(entry.ore)}, {row.member.name}"
-    _log(session, actor, found, "struck", f"strök {what}")
+    _log(session, actor, found, "struck", f"makulerade {what}")
     notifications.mail_withdrawn(session, found, entry, row.member.name)

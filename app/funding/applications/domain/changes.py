@@ -92,7 +92,7 @@ SENTENCES = {
     "change.begun": "Insatsen har börjat och kan inte ställas in. Ansök om avslut i förtid.",
     "change.paid": (
         "För {text} {year} är {paid} redan utbetalt, flyttat eller återfört. Låt minst så mycket "
-        "stå kvar, eller be kansliet återkräva medlen eller stryka sin post på raden."
+        "stå kvar, eller be kansliet återkräva medlen eller makulera sin post på raden."
     ),
     "change.whole": (
         "Den här ändringen beviljas eller avslås i sin helhet. Begär en komplettering om beloppen "

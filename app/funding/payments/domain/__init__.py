@@ -216,7 +216,7 @@ SENTENCES = {
     ),
     "payment.new_account": "Stäm av kontot med insatsägaren och kryssa i att det är gjort.",
     "payment.listed": (
-        "Utbetalningen står på utbetalningslista {number}. Be ekonomibyrån stryka den och kryssa "
+        "Utbetalningen står på utbetalningslista {number}. Be ekonomibyrån makulera den och kryssa "
         "i att det är gjort."
     ),
     "payment.future": "Dagen har inte varit ännu. Ange dagen då beloppet betalades.",
@@ -244,9 +244,9 @@ SENTENCES = {
         "En ny överenskommelse är ute för underskrift, och dess budget står fast. Vänta tills den "
         "är undertecknad, eller återkalla den först."
     ),
-    "payment.same_striker": "Du har begärt strykningen. En annan person bekräftar den.",
-    "payment.needed": "Posten kan inte strykas: senare poster för {line} bygger på den.",
-    "payment.claim_open": "Det finns redan ett återkrav. Stryk det innan du skickar ett nytt.",
+    "payment.same_striker": "Du har begärt makuleringen. En annan person bekräftar den.",
+    "payment.needed": "Posten kan inte makuleras: senare poster för {line} bygger på den.",
+    "payment.claim_open": "Det finns redan ett återkrav. Makulera det innan du skickar ett nytt.",
     "payment.claim_amount": "Skriv ett belopp över noll och högst det utbetalda, {paid}.",
     "payment.claim_day": "Ange en dag efter i dag.",
     "payment.under_way": (

@@ -68,7 +68,7 @@ def _of_association(session: Session, actor: Actor) -> Iterator[tuple[int, Task]
         if any(seat.person_id == actor.person_id for seat in queries.second_persons(session, one)):
             own: dict[str, Any] = {"initiative_id": one.initiative_id, "entry_id": one.id}
             text = (
-                f"Ta ställning till strykningen av {format_kronor(abs(one.ore))} "
+                f"Ta ställning till makuleringen av {format_kronor(abs(one.ore))} "
                 f"för {one.initiative.name}"
             )
             href = url_for("money.strike", kind="betalning", **own)

@@ -248,7 +248,7 @@ def strike(initiative_id: int, kind: str, entry_id: int) -> ViewResponse:
     found = initiatives.initiative_for(session, actor, initiative_id, APPROVE_REQUEST)
     row = queries.strikable(session, found).get((kind, entry_id))
     if row is None:
-        raise NotFound("Posten finns inte, eller är redan struken.")
+        raise NotFound("Posten finns inte, eller är redan makulerad.")
     if isinstance(row, Payment) and row.doubted_by_id and actor.may(APPROVE_REQUEST):
         return _confirm(found, row)
     if not actor.may(HANDLE_MONEY):
@@ -256,7 +256,9 @@ def strike(initiative_id: int, kind: str, entry_id: int) -> ViewResponse:
     asks, form = isinstance(row, Payment), forms.NoteForm()
     act = adjusting.ask_to_strike if asks else adjusting.strike
     if form.validate_on_submit() and _enters(form, act, found, row=row):
-        told = "Posten stryks när en person till har bekräftat." if asks else "Posten är struken."
+        told = (
+            "Posten makuleras när en person till har bekräftat." if asks else "Posten är makulerad."
+        )
         return flash_and_redirect(told, ".show", initiative_id=found.id)
     return _ask(form, "funding/payments/strike.html", found, row=row, asks=asks)
 
@@ -268,7 +270,7 @@ def _confirm(found: Initiative, row: Payment) -> ViewResponse:
             require_actor(), found, form.expected_version, "" if keeps else row.doubt
         )
         if form.run_service(adjusting.let_stand if keeps else adjusting.strike, entry, row=row):
-            told = "Posten står kvar." if keeps else "Posten är struken."
+            told = "Posten står kvar." if keeps else "Posten är makulerad."
             return flash_and_redirect(told, ".show", initiative_id=found.id)
     own = row.doubted_by_id == require_actor().person_id
     return _ask(form, "funding/payments/strike.html", found, row=row, own=own)

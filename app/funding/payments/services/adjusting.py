@@ -251,9 +251,9 @@ def ask_to_strike(session: Session, entry: Adjusting, *, row: Payment) -> None:
     """Ask a second person to strike a payment: its money could be requested again (rule PAY)."""
     _open(session, entry)
     row.doubted_by_id, row.doubt = entry.actor.person_id, entry.note
-    _log(session, entry, "doubted", f"begärde att posten {_named(row)} stryks")
+    _log(session, entry, "doubted", f"begärde att posten {_named(row)} makuleras")
     notifications.ask_to_strike(
-        session, row, f"{entry.actor.name} vill stryka posten {_named(row)}"
+        session, row, f"{entry.actor.name} vill makulera posten {_named(row)}"
     )
 
 
@@ -296,8 +296,8 @@ def strike(session: Session, entry: Adjusting, *, row: Strikable) -> None:
     percent = organisation.charter(session).move_percent
     rules.check_struck(before, queries.account(session, found), percent)
     what = _named(row)
-    _log(session, entry, "struck", f"strök posten {what}")
-    _mail_owner(session, entry, "En post är struken", f"Posten {what} gäller inte längre.")
+    _log(session, entry, "struck", f"makulerade posten {what}")
+    _mail_owner(session, entry, "En post är makulerad", f"Posten {what} gäller inte längre.")
 
 
 def follow_decision(session: Session, case_id: int) -> None:

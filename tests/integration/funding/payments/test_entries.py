@@ -44,7 +44,7 @@ def test_rule_move_small_moves_add_up_to_the_limit(desk):
     desk.session.add(Setting(name="move_percent", value=20, changed_at=clock.now()))
     assert "är flyttade" in desk.enter("omfordela", amount="5 001", **way)
     desk.approved(staff=0, rent=25_000)
-    assert "är struken" in strike(desk, "andring")
+    assert "är makulerad" in strike(desk, "andring")
     assert "bygger på den" in strike(desk, "andring")
     assert queries.committed_by_line(desk.session, desk.found) == {RENT: 25_000 * KR}
 
@@ -149,18 +149,18 @@ def test_rule_pay_a_payment_is_struck_by_two(desk, outbox):
     page = f"{desk.home}/pengar/stryk/betalning/{entry.id}"
     assert desk.chair.get(page).status_code == 403
 
-    assert "Strykning begärd" in desk.fill(desk.clerk, page, note="Fel insats").words
+    assert "Makulering begärd" in desk.fill(desk.clerk, page, note="Fel insats").words
     assert "En annan person bekräftar den" in desk.fill(desk.clerk, page).words
     assert desk.money.paid == 70_000 * KR
     assert page in outbox()[-1].body
-    assert "Ta ställning till strykningen" in desk.director.get(desk.home).words
+    assert "Ta ställning till makuleringen" in desk.director.get(desk.home).words
     assert "Posten står kvar" in desk.fill(desk.director, page, do="keep").words
 
     desk.fill(desk.clerk, page, note="Fel insats")
     own = adjusting.Adjusting(desk.actors[desk.owner], desk.found, 4, "")
     with pytest.raises(DomainError, match=r"payment\.own"):
         adjusting.strike(desk.session, own, row=entry)
-    assert "Posten är struken" in desk.fill(desk.director, page).words
+    assert "Posten är makulerad" in desk.fill(desk.director, page).words
     assert desk.money.paid == 0
 
 
