@@ -291,10 +291,8 @@ BEREDNINGSUNDERLAG = DocumentKind(
             "Medlemmarnas yttranden.",
             {
                 "medlem": expected("Medlemmens namn."),
-                "yttrande": expected(
-                    "”Tillstyrker”, ”Tillstyrker till en del”, ”Jäv”, ”Inte lämnat”."
-                ),
-                "belopp": optional("Beloppet, när det är till en del."),
+                "yttrande": expected("”Tillstyrker”, ”Tillstyrker delvis”, ”Jäv”, ”Inte lämnat”."),
+                "belopp": optional("Beloppet, vid delvis tillstyrkan."),
                 "skal": optional("Skälen i korthet."),
             },
         ),

@@ -96,12 +96,13 @@ SENTENCES = {
     "opinion.stance_missing": "Välj vad er organisation säger om ansökan.",
     "opinion.amount_missing": "Fyll i det belopp som ni tillstyrker.",
     "opinion.amount_not_part": (
-        "Ansökan gäller {applied}. Ett belopp till en del är större än noll och mindre än det."
+        "Ansökan gäller {applied}. Vid delvis tillstyrkan är beloppet större än noll och mindre "
+        "än det."
     ),
     "opinion.text_missing": "Skriv skälen, så att sökanden och styrelsen förstår er bedömning.",
     "opinion.ground_missing": "Välj vad jävet beror på.",
     "opinion.ground_alone": "Välj att ni anmäler jäv och avstår, eller Inget jäv här.",
-    "opinion.amount_alone": "Välj att ni tillstyrker till en del, eller ta bort beloppet.",
+    "opinion.amount_alone": "Välj att ni tillstyrker delvis, eller ta bort beloppet.",
     "opinion.personal_number": (
         "Texten innehåller {number}, som ser ut som ett personnummer. Yttrandet blir en allmän "
         "handling och får inte innehålla uppgifter om enskilda deltagare. Ta bort numret, eller "

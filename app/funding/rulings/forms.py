@@ -94,7 +94,7 @@ class RulingForm(NumbersForm, forms.EditForm):
         """Say beside each cell what is wrong with its amount (rule PART)."""
         fine = bool(super().validate(extra_validators))
         if self.kind.data is DecisionKind.GRANT and self._amount_typed():
-            told = "Du har ändrat ett belopp. Välj Bevilja till en del, eller skriv det sökta igen."
+            told = "Du har ändrat ett belopp. Välj Bevilja delvis, eller skriv det sökta igen."
             self.kind.errors = [told]
             return False
         if self.kind.data is not DecisionKind.GRANT_IN_PART:

@@ -75,7 +75,7 @@ APPLICATIONS: tuple[Rule, ...] = (
     ),
     Rule(
         "PART",
-        "Det som beviljas till en del är mindre än det sökta, och ingen rad något år är större.",
+        "Det som beviljas delvis är mindre än det sökta, och ingen rad något år är större.",
         "följer av ansökan",
         (E,),
         "funding.rulings.domain",
@@ -274,7 +274,8 @@ APPLICATIONS: tuple[Rule, ...] = (
     ),
     Rule(
         "PREP",
-        "En beredande grupp lämnar ett yttrande per medlem: tillstyrkan, till en del, avstyrkan, "
+        "En beredande grupp lämnar ett yttrande per medlem: tillstyrkan, delvis tillstyrkan, "
+        "avstyrkan, "
         "återremiss eller jäv. Andras yttranden visas när det egna är skickat, och det skickade "
         "är låst. Gruppens ställningstagande är enigt, delat eller ofullständigt.",
         "god ordning",

@@ -40,7 +40,7 @@ def _word_withheld(session: Session, request: RecordRequest, outcome: Outcome | 
     numbers = [record.number for record in queries.list_withheld_records(session, request.id)]
     if not numbers:
         return ""
-    extent = ", eller bara till en del" if outcome is Outcome.PARTLY_GIVEN else ""
+    extent = ", eller bara delvis" if outcome is Outcome.PARTLY_GIVEN else ""
     return f"Följande handlingar lämnas inte ut{extent}: {join_words(numbers)}."
 
 

@@ -38,7 +38,7 @@ MEETING = "Styrelsen fredag 24 februari 2017"
 DAY = "2017-02-24"
 GRANTED = {"2017": {"Personal": 120_000}, "2018": {"Personal": 200_000}}
 WHOLE = "Tillstyrker(?! till)"
-LETTER = "Styrelsen har beslutat att bevilja er ansökan till en del."
+LETTER = "Styrelsen har beslutat att delvis bevilja er ansökan."
 
 
 @pytest.mark.parametrize("scripts", [True, False], ids=["with scripts", "without scripts"])
@@ -210,9 +210,9 @@ def give_to_the_group(helena):
 
 def opinions(house):
     say(house, "lena", WHOLE)
-    say(house, "mikael", "Tillstyrker till en del", ore="320 000")
+    say(house, "mikael", "Tillstyrker delvis", ore="320 000")
     say(house, "cecilia", WHOLE)
-    say(house, "hakan", "Tillstyrker till en del", ore="320 000")
+    say(house, "hakan", "Tillstyrker delvis", ore="320 000")
     recuse(house)
 
 
@@ -251,7 +251,7 @@ def take_position(helena):
     helena.come_back("helena")
     workspace(helena)
     helena.link("Skriv gruppens ställningstagande", "Gruppens ställningstagande")
-    pick(helena, "Tillstyrker till en del")
+    pick(helena, "Tillstyrker delvis")
     helena.fill("Belopp som gruppen tillstyrker", "320 000")
     helena.fill("Skäl", "Lokalkostnaden bör rymmas hos sökanden.")
     helena.press("Spara ställningstagandet", "Beredning av")

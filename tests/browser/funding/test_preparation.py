@@ -66,7 +66,7 @@ def test_rule_prep_an_opinion_saves_itself_and_shows_the_others_when_it_is_sent(
     page.goto("/ansokningar/yttranden")
     page.get_by_role("link", name="Vägen vidare").click()
     expect(page.get_by_text(SECRET)).to_have_count(0)
-    page.get_by_label("Tillstyrker till en del").check()
+    page.get_by_label("Tillstyrker delvis").check()
     page.get_by_label("Belopp som ni tillstyrker").fill("450 000")
     page.get_by_role("textbox", name="Skäl").fill("Sista året prövas senare.")
     page.get_by_role("textbox", name="Skäl").blur()

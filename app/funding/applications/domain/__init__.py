@@ -291,7 +291,7 @@ class Stance(StrEnum):
 
 STANCE_WORDS = {
     Stance.GRANT: "Tillstyrker",
-    Stance.GRANT_IN_PART: "Tillstyrker till en del",
+    Stance.GRANT_IN_PART: "Tillstyrker delvis",
     Stance.REJECT: "Avstyrker",
     Stance.REFER_BACK: "Återremitterar",
 }

@@ -126,7 +126,7 @@ def position_sentence(group: str, stance: Stance | None, ore: int | None = None)
     return {
         Stance.GRANT: f"{group} tillstyrker ansökan.",
         Stance.GRANT_IN_PART: (
-            f"{group} tillstyrker ansökan till en del, med högst {format_kronor(ore or 0)}."
+            f"{group} tillstyrker ansökan delvis, med högst {format_kronor(ore or 0)}."
         ),
         Stance.REJECT: f"{group} avstyrker ansökan.",
         Stance.REFER_BACK: f"{group} föreslår att ansökan återremitteras.",

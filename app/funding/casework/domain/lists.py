@@ -26,7 +26,7 @@ class StateGroup(StrEnum):
 STANDING_WORDS = {
     StateGroup.PENDING: "Under handläggning",
     StateGroup.ON_AGENDA: "På dagordningen",
-    StateGroup.GRANTED: "Beviljade, helt eller till en del",
+    StateGroup.GRANTED: "Beviljade, helt eller delvis",
     StateGroup.REJECTED: "Avslagna",
     StateGroup.ENDED: "Avslutade, återtagna och avskrivna",
 }

@@ -87,9 +87,7 @@ class StanceForm(Form):
         [Optional()],
         choices={**STANCE_CHOICES, domain.RECUSED_WORD: "Vi anmäler jäv och avstår"},
     )
-    ore = MoneyField(
-        "Belopp som ni tillstyrker", description="Bara när ni tillstyrker till en del."
-    )
+    ore = MoneyField("Belopp som ni tillstyrker", description="Bara när ni tillstyrker delvis.")
     ground = RadioField(
         "Jävsgrund",
         [Optional()],
@@ -182,7 +180,7 @@ class RecordOpinionForm(StanceForm, NumbersForm):
         self.stance.label.text = "Medlemmens ställningstagande"
         self.stance.choices = {**STANCE_CHOICES, domain.RECUSED_WORD: "Anmäler jäv och avstår"}
         self.ore.label.text = "Belopp som medlemmen tillstyrker"
-        self.ore.description = "Bara vid tillstyrkan till en del."
+        self.ore.description = "Bara vid delvis tillstyrkan."
 
     def add_domain_error(self, error: DomainError) -> None:
         if error.code == "opinion.stance_missing":
@@ -204,9 +202,7 @@ class PositionForm(NumbersForm, EditForm):
     where = "ställningstagandet"
 
     stance = RadioField("Gruppens ställningstagande", [Optional()], choices=STANCE_CHOICES)
-    ore = MoneyField(
-        "Belopp som gruppen tillstyrker", description="Bara vid tillstyrkan till en del."
-    )
+    ore = MoneyField("Belopp som gruppen tillstyrker", description="Bara vid delvis tillstyrkan.")
     text = PrintedTextField(
         "Skäl", limit=domain.MEMBERS_OPINION_LIMIT, description="Står i underlaget."
     )

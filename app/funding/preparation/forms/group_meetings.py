@@ -77,7 +77,7 @@ class MeetingPositionForm(PositionForm, InlineConflictForm):
         if self.ore.data and STANCE_BY_WORD.get(self.stance.data or "") is not Stance.GRANT_IN_PART:
             self.ore.errors = [
                 *self.ore.errors,
-                "Välj Tillstyrker till en del, eller ta bort beloppet.",
+                "Välj Tillstyrker delvis, eller ta bort beloppet.",
             ]
             return False
         return is_valid

@@ -30,7 +30,7 @@ from app.kernel.text.swedish import format_day, join_words
 
 DECISION_WORDS = {
     DecisionKind.GRANT: "Bevilja",
-    DecisionKind.GRANT_IN_PART: "Bevilja till en del",
+    DecisionKind.GRANT_IN_PART: "Bevilja delvis",
     DecisionKind.REJECT: "Avslå",
     DecisionKind.REFER_BACK: "Återremittera",
     DecisionKind.TABLE: "Bordlägga",
@@ -527,7 +527,7 @@ def _by_year(ruling: Ruling) -> str:
 OUTCOME_SENTENCES = {
     domain.ApplicationOutcome.GRANTED: "{body} har beslutat att bevilja er ansökan.",
     domain.ApplicationOutcome.GRANTED_IN_PART: (
-        "{body} har beslutat att bevilja er ansökan till en del."
+        "{body} har beslutat att delvis bevilja er ansökan."
     ),
     domain.ApplicationOutcome.REJECTED: "{body} har beslutat att avslå er ansökan.",
 }

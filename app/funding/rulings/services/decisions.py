@@ -63,7 +63,7 @@ def _apply(
     event = ApplicationEvent.DECIDE if row.kind in OUTCOMES else ApplicationEvent(row.kind)
     what = {
         DecisionKind.GRANT: f"bevilja {money.format_kronor(total) if total > 0 else 'ansökan'}",
-        DecisionKind.GRANT_IN_PART: f"bevilja ansökan till en del, {money.format_kronor(total)}",
+        DecisionKind.GRANT_IN_PART: f"bevilja ansökan delvis, {money.format_kronor(total)}",
         DecisionKind.REJECT: "avslå ansökan",
         DecisionKind.REFER_BACK: "återremittera ärendet",
         DecisionKind.TABLE: "bordlägga ärendet",

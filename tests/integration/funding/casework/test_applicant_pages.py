@@ -75,8 +75,8 @@ class TestOwnPage:
     @pytest.mark.parametrize(
         ("outcome", "words"),
         [
-            (ApplicationOutcome.GRANTED, "att bevilja er ansökan."),
-            (ApplicationOutcome.GRANTED_IN_PART, "att bevilja er ansökan till en del."),
+            (ApplicationOutcome.GRANTED, "att delvis bevilja er ansökan."),
+            (ApplicationOutcome.GRANTED_IN_PART, "att delvis bevilja er ansökan."),
             (ApplicationOutcome.REJECTED, "att avslå er ansökan."),
         ],
     )

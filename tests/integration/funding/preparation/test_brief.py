@@ -141,7 +141,7 @@ def test_rule_frame_all_columns_of_the_brief_have_one_basis(db_session, world):
             "återremittera ansökan",
             "LSG föreslår att ansökan återremitteras.",
         ),
-        (Stance.GRANT_IN_PART, 5_00, "med högst 5 kr", "LSG tillstyrker ansökan till en del"),
+        (Stance.GRANT_IN_PART, 5_00, "med högst 5 kr", "LSG tillstyrker ansökan delvis"),
     ],
 )
 def test_where_a_group_stands_reads_as_a_clause_and_as_a_sentence(stance, ore, clause, sentence):

@@ -46,7 +46,7 @@ def test_positions_and_report_come_from_one_press(client, db_session, world, app
     assert positions(db_session, applications) == [None, None]
 
     values = client.get(URL).form(URL) | {"do": "report", "round1-stance": "Tillstyrker"}
-    values |= {"round2-stance": "Tillstyrker till en del", "round2-text": "Utan lokal."}
+    values |= {"round2-stance": "Tillstyrker delvis", "round2-text": "Utan lokal."}
     refused = client.post(URL, data=values)
     assert refused.status_code == 422
     assert positions(db_session, applications) == [None, None]

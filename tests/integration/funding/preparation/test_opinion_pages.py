@@ -156,7 +156,7 @@ def test_a_member_writes_reads_through_and_sends(client, sign_in, db_session, wo
     sign_in(client, world.group_users[0])
     address = page_of(application, "/yttrande")
     values = client.get(address).form() | {
-        "stance": "Tillstyrker till en del",
+        "stance": "Tillstyrker delvis",
         "ore": "450 000",
         "text": "Sista året prövas senare.",
         "do": "send",
@@ -241,8 +241,8 @@ def test_two_colleagues_at_once_meet_both_texts(
 @pytest.mark.parametrize(
     ("values", "sentence"),
     [
-        ({"stance": "Tillstyrker till en del", "ore": "600 000"}, "mindre än det"),
-        ({"stance": "Tillstyrker till en del", "ore": "-5"}, "större än noll"),
+        ({"stance": "Tillstyrker delvis", "ore": "600 000"}, "mindre än det"),
+        ({"stance": "Tillstyrker delvis", "ore": "-5"}, "större än noll"),
         ({"stance": "Tillstyrker", "ground": "represents"}, "eller Inget jäv här"),
         ({"stance": "Tillstyrker", "ore": "100 000"}, "eller ta bort beloppet"),
         ({"stance": "Kanske"}, "Välj ett av alternativen i listan."),

@@ -151,7 +151,7 @@ def test_two_colleagues_at_once_see_both_texts_and_lose_none(db_session, world, 
 
     assert conflict.value.other_person == "Britt Westin"
     assert conflict.value.fields == (
-        ("stance", "Ställningstagande", "Tillstyrker till en del", "Tillstyrker"),
+        ("stance", "Ställningstagande", "Tillstyrker delvis", "Tillstyrker"),
         ("ore", "Belopp", "100", ""),
         ("text", "Skäl", "Det andra", "Det första"),
     )

@@ -195,7 +195,7 @@ def test_two_who_write_the_position_see_both_texts(db_session, world, applicatio
         )
 
     assert conflict.value.fields[:3] == (
-        ("stance", "Ställningstagande", "Tillstyrker till en del", "Tillstyrker"),
+        ("stance", "Ställningstagande", "Tillstyrker delvis", "Tillstyrker"),
         ("ore", "Belopp", "5", ""),
         ("text", "Skäl", "Sedan", "Först"),
     )

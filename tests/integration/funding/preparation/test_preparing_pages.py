@@ -129,7 +129,7 @@ def test_a_position_that_cannot_be_is_refused_beside_the_amount(
 ):
     sign_in(client, world.director)
     address = page_of(application, "/stallningstagande")
-    values = client.get(address).form() | {"stance": "Tillstyrker till en del", "text": "Skäl"}
+    values = client.get(address).form() | {"stance": "Tillstyrker delvis", "text": "Skäl"}
     answered = client.post(address, data=values)
 
     assert answered.status_code == 422

@@ -249,11 +249,11 @@ def test_before_the_board_there_is_nothing_to_decide(office, application):
 @pytest.mark.parametrize(
     ("kind", "values", "said"),
     [
-        (DecisionKind.GRANT, {}, "att bevilja er ansökan."),
+        (DecisionKind.GRANT, {}, "att delvis bevilja er ansökan."),
         (
             DecisionKind.GRANT_IN_PART,
             {"amounts": board.HALF},
-            "att bevilja er ansökan till en del.",
+            "att delvis bevilja er ansökan.",
         ),
         (DecisionKind.REJECT, {"reasons": "Insatsen ryms inte i ramen."}, "att avslå er ansökan."),
         (DecisionKind.REFER_BACK, {"refer_to": "till LSG för komplettering"}, "återremitterat"),

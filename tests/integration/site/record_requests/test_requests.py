@@ -282,7 +282,7 @@ def test_a_partial_answer_names_what_is_not_given_whole(office, add_record, ask,
 
     office.post(f"{page}/svar", data=REFUSAL | {"outcome": "partly_given", "record_ids": lease.id})
 
-    assert f"lämnas inte ut, eller bara till en del: {offer.number}." in outbox()[0].body
+    assert f"lämnas inte ut, eller bara delvis: {offer.number}." in outbox()[0].body
 
 
 def test_only_the_office_and_the_board_can_be_named_as_deciders(office, db_session, world, ask):
