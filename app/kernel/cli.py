@@ -85,7 +85,7 @@ def _check_external_seal(head: str, seal_hashes: set[str]) -> tuple[audit_chain.
     # Paper and pages print the hash in groups, so it may be typed with spaces.
     if not head or "".join(head.split()).lower() in seal_hashes:
         return ()
-    sentence = "Förseglingen som har sparats utanför systemet finns inte i kedjan."
+    sentence = "Kontrollsumman som har sparats utanför systemet finns inte i kedjan."
     return (audit_chain.Finding("audit_seal", sentence),)
 
 
@@ -126,8 +126,8 @@ def show_head() -> None:
 
 def _format_head(head: audit_chain.ChainHead | None) -> str:
     if head is None:
-        return "Ingen försegling finns ännu."
-    return f"Försegling {head.number}, {format_datetime(head.sealed_at)}: {head.sha256}"
+        return "Ingen kontrollsumma finns ännu."
+    return f"Kontrollsumma {head.number}, {format_datetime(head.sealed_at)}: {head.sha256}"
 
 
 @audit_commands.command("seal")
@@ -135,7 +135,7 @@ def seal_now() -> None:
     """Seal everything written so far, without waiting for the worker."""
     with db.new_transaction() as session:
         count = audit_chain.seal_new_rows(session)
-    click.echo(f"{count} rader förseglade.")
+    click.echo(f"{count} rader har fått kontrollsumma.")
 
 
 @click.command("backup")
@@ -188,7 +188,7 @@ def _nearest_existing_parent(path: Path) -> Path:
 def _describe_backup(manifest: backup.Manifest) -> str:
     return (
         f"{sum(manifest.rows.values())} rader i {len(manifest.rows)} tabeller och "
-        f"{len(manifest.files)} filer, senaste förseglingen {manifest.seal or 'saknas'}"
+        f"{len(manifest.files)} filer, senaste kontrollsumman {manifest.seal or 'saknas'}"
     )
 
 
@@ -255,7 +255,7 @@ def _verify_copy(session: Session, seal: str, problems: Sequence[CheckResult] = 
         click.echo(f"FEL {finding.place}: {finding.sentence}")
     is_same_seal = (report.head.sha256 if report.head else "") == seal
     if not is_same_seal:
-        click.echo("FEL audit_seal: Den senaste förseglingen är inte den som kopian hade.")
+        click.echo("FEL audit_seal: Den senaste kontrollsumman är inte den som kopian hade.")
     for problem in problems:
         click.echo(_format_condition(problem))
     if report.findings or not is_same_seal:

@@ -311,7 +311,7 @@ def _run_package_verifications(session: Session) -> Iterator[Verification]:
 def verify_chain(session: Session) -> list[Verification]:
     """Recompute every seal and every sealed row."""
     chain = list_seals(session)
-    links = Verification(f"{len(chain)} förseglingar", tuple(_find_broken_links(chain)))
+    links = Verification(f"{len(chain)} kontrollsummor", tuple(_find_broken_links(chain)))
     seals_by_table: dict[str, list[AuditSeal]] = {}
     for seal in sorted(chain, key=lambda seal: seal.covers):
         seals_by_table.setdefault(seal.covers, []).append(seal)
@@ -324,9 +324,9 @@ def verify_chain(session: Session) -> list[Verification]:
     ]
     return [
         links,
-        Verification(f"{count} förseglade rader i {tables}", tuple(findings)),
+        Verification(f"{count} rader med kontrollsumma i {tables}", tuple(findings)),
         *_verify_erased_rows(session),
-        Verification(f"{count_unsealed(session)} rader som ännu inte är förseglade"),
+        Verification(f"{count_unsealed(session)} rader som ännu inte har någon kontrollsumma"),
     ]
 
 
@@ -378,17 +378,17 @@ def _find_broken_links(chain: Iterable[AuditSeal]) -> Iterator[Finding]:
     for seal in chain:
         place = f"audit_seal {seal.id}"
         if seal.sha256 != hash_seal(seal):
-            yield Finding(place, "Förseglingen är ändrad: den stämmer inte med sin kontrollsumma.")
+            yield Finding(place, "Kontrollsumman är ändrad: den stämmer inte med sitt underlag.")
         if seal.previous_sha256 != previous_sha256:
             yield Finding(
-                place, "Kedjan är bruten: förseglingen före den här är borttagen eller ändrad."
+                place, "Kedjan är bruten: kontrollsumman före den här är borttagen eller ändrad."
             )
         previous_sha256 = seal.sha256
 
 
 def _verify_table(session: Session, name: str, chain: list[AuditSeal]) -> list[Finding]:
     if name not in SEALED_TABLES:
-        return [Finding(name, "Tabellen är förseglad men finns inte längre.")]
+        return [Finding(name, "Tabellen har en kontrollsumma men finns inte längre.")]
     findings = list(_find_changed_rows(session, SEALED_TABLES[name][0], chain))
     omitted = len(findings) - MAX_FINDINGS_PER_TABLE
     if omitted > 0:
@@ -415,16 +415,20 @@ def _find_changed_rows(session: Session, table: Table, chain: list[AuditSeal]) -
                 break
             expected = sealed_rows.pop(row_id, None)
             if expected is None:
-                yield _row_finding(table, row_id, "är inlagd bland rader som redan var förseglade.")
+                yield _row_finding(
+                    table, row_id, "är inlagd bland rader som redan hade en kontrollsumma."
+                )
             elif _follow_erasures(erasures, row_id, expected[0]) != row_hash.hex():
                 yield _row_finding(
                     table,
                     row_id,
-                    f"är ändrad sedan den förseglades {_format_sealed_at(expected[1])}.",
+                    f"är ändrad sedan kontrollsumman beräknades {_format_sealed_at(expected[1])}.",
                 )
         for row_id, (_, seal) in sealed_rows.items():
             yield _row_finding(
-                table, row_id, f"är borttagen sedan den förseglades {_format_sealed_at(seal)}."
+                table,
+                row_id,
+                f"är borttagen sedan kontrollsumman beräknades {_format_sealed_at(seal)}.",
             )
 
 

@@ -54,8 +54,8 @@ def test_rule_o4_an_untouched_log_has_no_findings(db_session, entries):
     report = audit_chain.verify(db_session)
 
     assert report.findings == ()
-    assert report.looked[:2] == ("2 förseglingar", "6 förseglade rader i 1 tabell")
-    assert "0 rader som ännu inte är förseglade" in report.looked
+    assert report.looked[:2] == ("2 förseglingar", "6 rader med kontrollsumma i 1 tabell")
+    assert "0 rader som ännu inte har någon kontrollsumma" in report.looked
     assert report.head == audit_chain.get_head(db_session)
 
 
@@ -64,7 +64,10 @@ CHANGES = {
     "a detail": ("""UPDATE audit_entry SET details = '{"å": [1]}' WHERE id = :id""", "är ändrad"),
     "a moment": ("UPDATE audit_entry SET at = '2001-01-01 00:00:00' WHERE id = :id", "är ändrad"),
     "who": ("UPDATE audit_entry SET actor_name = 'Någon' WHERE id = :id", "är ändrad sedan den"),
-    "removed": ("DELETE FROM audit_entry WHERE id = :id", "är borttagen sedan den förseglades"),
+    "removed": (
+        "DELETE FROM audit_entry WHERE id = :id",
+        "är borttagen sedan kontrollsumman beräknades",
+    ),
 }
 
 
@@ -169,7 +172,7 @@ def test_a_table_that_is_gone_and_one_that_grew_are_told_apart(db_session, entri
         db_session.flush()
 
     assert findings(db_session) == [
-        ("no_such_table", "Tabellen är förseglad men finns inte längre.")
+        ("no_such_table", "Tabellen har en kontrollsumma men finns inte längre.")
     ]
 
 
@@ -239,7 +242,9 @@ def test_a_finding_of_the_night_is_kept_with_its_place(db_session, entries, cloc
     [[place, sentence]] = audit_chain.get_last_check(db_session).findings
 
     assert place == f"audit_entry {entries[0]}"
-    assert sentence.startswith("Raden är ändrad sedan den förseglades 2017-02-15 kl. 12.00")
+    assert sentence.startswith(
+        "Raden är ändrad sedan kontrollsumman beräknades 2017-02-15 kl. 12.00"
+    )
 
 
 @pytest.fixture
@@ -283,9 +288,9 @@ def test_the_command_says_what_it_looked_at_and_shows_the_head(app, db_session, 
     done = run(app, "verify")
 
     assert done.exit_code == 0, done.output
-    assert "  6 förseglade rader i 1 tabell" in done.output
+    assert "  6 rader med kontrollsumma i 1 tabell" in done.output
     assert "Allt är som det lämnades." in done.output
-    assert done.output.strip().endswith(f"Försegling 2, 2017-02-15 kl. 13.00: {head.sha256}")
+    assert done.output.strip().endswith(f"Kontrollsumma 2, 2017-02-15 kl. 13.00: {head.sha256}")
     assert run(app, "head").output.strip() == done.output.strip().splitlines()[-1]
     assert run(app, "verify", "--head", head.sha256.upper()).exit_code == 0
     on_paper = f"{head.sha256[:32]}\n{head.sha256[32:40]} {head.sha256[40:]}"
@@ -319,10 +324,10 @@ def test_a_head_kept_elsewhere_shows_that_the_whole_chain_was_made_anew(app, db_
 
 def test_the_commands_before_the_first_seal(app, db_session):
     db_session.commit()
-    assert run(app, "head").output.strip() == "Ingen försegling finns ännu."
+    assert run(app, "head").output.strip() == "Ingen kontrollsumma finns ännu."
     assert json.loads(run(app, "verify", "--json").output)["head"] is None
     write(db_session, "ett")
-    assert run(app, "seal").output.strip() == "1 rader förseglade."
+    assert run(app, "seal").output.strip() == "1 rader har fått kontrollsumma."
 
 
 def test_the_hash_of_a_row_is_the_same_on_both_databases(db_session, clock):

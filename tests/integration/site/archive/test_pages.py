@@ -29,7 +29,7 @@ def test_before_the_first_check_the_page_says_what_is_needed(office):
 
     assert page.heading == "Arkiv och kontroll"
     assert "Ingen kontroll har gjorts ännu" in page.text
-    assert "Ingen försegling ännu" in page.text
+    assert "Ingen kontrollsumma ännu" in page.text
     assert "Inga paket ännu" in page.text
 
 

@@ -106,12 +106,12 @@ ATTACKS = {
     "a stored document": Attack(file_gone, "finns inte på disken"),
     "a row of the log": Attack(
         sql("audit_entry", "UPDATE audit_entry SET sentence = 'annat'", AuditEntry),
-        "är ändrad sedan den förseglades",
+        "är ändrad sedan kontrollsumman beräknades",
         sealed_only=True,
     ),
     "a row of the log taken away": Attack(
         sql("audit_entry", "DELETE FROM audit_entry", AuditEntry),
-        "är borttagen sedan den förseglades",
+        "är borttagen sedan kontrollsumman beräknades",
         sealed_only=True,
     ),
     "a signature's day": Attack(
@@ -232,7 +232,7 @@ def test_every_row_that_stands_is_sealed_whatever_the_table(app, held, table):
     done = verify(app)
 
     assert f"FEL {table} " in done.output
-    assert "är ändrad sedan den förseglades" in done.output
+    assert "är ändrad sedan kontrollsumman beräknades" in done.output
 
 
 def test_other_bytes_under_an_immediately_attested_paragraph_are_named(app, db_session, world):
