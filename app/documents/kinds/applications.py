@@ -101,7 +101,7 @@ ANSOKAN = DocumentKind(
         "inskickning": Group(
             "När och av vem ansökan skickades in, tomt i ett utkast.",
             {
-                "nummer": optional("Inskickningens nummer: ”1”."),
+                "nummer": optional("Versionens nummer: ”1”."),
                 "tid": optional("”2017-02-15 kl. 12.00”."),
                 "av": optional("Den som skickade in."),
                 "sha256": optional("Ansökans kontrollsumma (SHA-256)."),

@@ -254,9 +254,9 @@ def answer(
         write_head(session, application, point.key, made.content["sections"].get(point.key) or {})
     found.answered_at, found.answer_number = made.submitted_at, made.number
     found.answer_text = text
-    sentence = f"kompletterade ansökan, inskickning {made.number}"
+    sentence = f"kompletterade ansökan, version {made.number}"
     advance_request(session, actor, found, CompletionEvent.ANSWER, sentence)
-    content = f"Komplettering av ansökan, inskickning {made.number}"
+    content = f"Komplettering av ansökan, version {made.number}"
     words = (
         [services.keep_text(session, actor, "Svar på begäran om komplettering", text).id]
         if text

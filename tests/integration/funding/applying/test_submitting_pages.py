@@ -224,7 +224,7 @@ class TestSubmit:
         submissions.freeze(db_session, actor=None, application=application)
         submissions.freeze(db_session, actor=None, application=application)
         page = client.get(f"/ansokningar/{application.id}/inskickad/1")
-        assert "Läs den senaste inskickningen" in page.words
+        assert "Läs den senaste versionen" in page.words
 
     def test_one_that_was_kept_without_its_data_is_read_all_the_same(
         self, client, db_session, fatima

@@ -179,7 +179,7 @@ class TestAnswer:
         assert second == {**before, "men": 77}
         record = register.records(db_session, found.case_id)[-1]
         assert record.direction is RecordDirection.IN
-        assert record.content == "Komplettering av ansökan, inskickning 2"
+        assert record.content == "Komplettering av ansökan, version 2"
         assert outbox()[-1].heading == "Kvitto: komplettering av ansökan Vägen vidare"
 
     def test_what_must_be_there_is_there(self, db_session, make, ask, applicant_actor, change):

@@ -112,7 +112,7 @@ class TestCompletion:
         answer = applicant.post(f"{address}/svara", data=asked.form())
         assert answer.headers["Location"].endswith(page_of(found))
         assert open_request(db_session, found.id) is None
-        assert "kompletterade ansökan, inskickning 2" in applicant.get(page_of(found)).words
+        assert "kompletterade ansökan, version 2" in applicant.get(page_of(found)).words
         words = office.get(address).words
         assert "Kompletteringen kom" in words
 
@@ -189,7 +189,7 @@ class TestCompletion:
         assert "Granska kompletteringen" in office.get(page_of(found)).words
         address = f"{page_of(found)}/skillnad/2"
         page = office.get(address)
-        assert page.heading == "Skillnad mellan inskickning 1 och 2"
+        assert page.heading == "Skillnad mellan version 1 och 2"
         assert "<ins>77</ins>" in page.text
         assert "Antal män" in page.words
         assert "Antal kvinnor" not in page.words

@@ -69,7 +69,7 @@ def test_a_request_is_answered_with_words_alone(applicant, browser, db_session, 
     db_session.refresh(made)
     assert (made.state, made.answer_text) == (CompletionState.ANSWERED, said)
     assert said in browser.get(f"{page_of(found)}/skillnad/2").text
-    registered = "Komplettering av ansökan, inskickning 2"
+    registered = "Komplettering av ansökan, version 2"
     assert texts(db_session, found) == [(RecordDirection.IN, registered, f"{said}\n")]
 
 

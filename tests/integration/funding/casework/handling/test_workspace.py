@@ -47,7 +47,7 @@ class TestWorkspace:
             "Skellefteå",
             "Behov och analys",
             "Fatima Hadad",
-            "Inskickning 1",
+            "Version 1",
         ):
             assert said in words
 
