@@ -51,10 +51,12 @@ METHOD_EXPLAINED = {
     "underskrift av dig som person.",
     AttestationMethod.ON_PAPER: "Originalet skrivs under för hand och förvaras hos förbundet. "
     "Klubba sparar en skannad bild av det.",
-    AttestationMethod.REMOTE: "Underskriftstjänsten legitimerar dig och undertecknar "
+    AttestationMethod.REMOTE: "E-underskriftstjänsten legitimerar dig och undertecknar "
     "kontrollsumman i ditt namn. Protokollet lämnar inte Klubba. Klubba kontrollerar "
     "underskriften och sparar den.",
-    AttestationMethod.UPLOADED: "Ni lägger in protokollet som PDF hos en signeringstjänst som ni "
+    AttestationMethod.UPLOADED: (
+        "Ni lägger in protokollet som PDF hos en e-underskriftstjänst som ni "
+    )
     "väljer själva. Klubba jämför filen som ni får tillbaka med den låsta, sida för sida, och "
     "sparar den med de sidor som tjänsten har lagt till.",
 }
@@ -363,16 +365,16 @@ def in_words(numbers: Sequence[int]) -> str:
 
 SENTENCES = {
     "signing.nobody_chosen": "Välj minst en person som har skrivit under.",
-    "signing.no_pdf": "Gör först den PDF som skickas till signeringstjänsten.",
-    "signing.returned_kind": "Välj den PDF som ni fick tillbaka från signeringstjänsten.",
+    "signing.no_pdf": "Gör först den PDF som skickas till e-underskriftstjänsten.",
+    "signing.returned_kind": "Välj den PDF som ni fick tillbaka från e-underskriftstjänsten.",
     "signing.returned_other": "Filen är inte det protokoll som låstes. Välj den PDF som ni fick "
-    "tillbaka från signeringstjänsten.",
+    "tillbaka från e-underskriftstjänsten.",
     "signing.returned_changed": "{where} är inte som i den fil som låstes. Kontrollera att "
-    "den PDF som finns här var den som skickades till signeringstjänsten.",
+    "den PDF som finns här var den som skickades till e-underskriftstjänsten.",
     "signing.replace_reason": "Skriv varför filen byts.",
     "signing.last_on_paper": "De här underskrifterna är de sista som väntas, och {what} blir "
     "slutligt av dem. Kontrollera sidorna, kryssa i rutan och välj filen igen.",
-    "signing.sent_to_service": "Protokollet ligger hos signeringstjänsten för underskrift. "
+    "signing.sent_to_service": "Protokollet ligger hos e-underskriftstjänsten för underskrift. "
     "Skriv under där, eller återkalla begäran först.",
     "signing.not_open": "Begäran om underskrift är redan avslutad.",
     "signing.not_offered": "Det här sättet att skriva under är inte påslaget.",

@@ -187,16 +187,16 @@ class AttestationMethod(StrEnum):
 METHOD_WORDS = {
     AttestationMethod.IN_TOOL: "Godkänt i Klubba",
     AttestationMethod.ON_PAPER: "Undertecknat på papper",
-    AttestationMethod.REMOTE: "Undertecknat hos en underskriftstjänst",
-    AttestationMethod.UPLOADED: "Undertecknat hos en signeringstjänst",
+    AttestationMethod.REMOTE: "Undertecknat hos en e-underskriftstjänst",
+    AttestationMethod.UPLOADED: "Undertecknat hos en extern e-underskriftstjänst",
 }
 
 # As the log says it.
 METHOD_SHORT = {
     AttestationMethod.IN_TOOL: "i Klubba",
     AttestationMethod.ON_PAPER: "på papper",
-    AttestationMethod.REMOTE: "hos en underskriftstjänst",
-    AttestationMethod.UPLOADED: "hos en signeringstjänst",
+    AttestationMethod.REMOTE: "hos en e-underskriftstjänst",
+    AttestationMethod.UPLOADED: "hos en extern e-underskriftstjänst",
 }
 
 # Attested minutes are public records (rule O5); before that they are working material.

@@ -74,8 +74,8 @@ def end(session: Session, request: SigningRequest, state: SigningState, because:
 
 TITLES = {
     AttestationMethod.ON_PAPER: "Underskriven sida",
-    AttestationMethod.REMOTE: "Underskrift från underskriftstjänst",
-    AttestationMethod.UPLOADED: "Undertecknat protokoll från signeringstjänst",
+    AttestationMethod.REMOTE: "Underskrift från e-underskriftstjänst",
+    AttestationMethod.UPLOADED: "Undertecknat protokoll från e-underskriftstjänst",
 }
 
 

@@ -61,7 +61,7 @@ def receive_signed(
         content=content,
         data={"minutes_version": version.id, **asdict(found)},
     )
-    sentence = "lade in en PDF från en signeringstjänst"
+    sentence = "lade in en PDF från en e-underskriftstjänst"
     services.note(session, actor, version.meeting, "received", sentence, sha256=kept.sha256)
     return kept
 

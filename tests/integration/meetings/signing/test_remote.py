@@ -224,7 +224,7 @@ def test_a_signer_goes_to_the_service_and_comes_back_with_a_signature(
     assert "form-action 'self' https://prov.example" in there.headers["Content-Security-Policy"]
     assert (back.status_code, back.location) == (303, f"{DAY}/justering")
     after = signer.get(f"{DAY}/justering")
-    assert "Undertecknat hos en underskriftstjänst 2016-11-21" in after.words
+    assert "Undertecknat hos en e-underskriftstjänst 2016-11-21" in after.words
     file = signer.get(f"{DAY}/justering/underskrift/{world.chair.person_id}")
     assert file.mimetype == "application/pkcs7-signature"
     assert len(minutes.current_version(db_session, meeting.id).attestations) == 1

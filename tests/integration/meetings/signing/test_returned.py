@@ -67,7 +67,9 @@ def test_rule_att_a_signed_pdf_is_compared_read_and_registered(sent, world, as_u
     assert {one.method for one in version.attestations} == {AttestationMethod.UPLOADED}
     assert meeting.state.value == "attested"
     after = office.get(PAGE)
-    assert "Undertecknat hos en signeringstjänst 2016-11-21, registrerat av" in after.words
+    assert (
+        "Undertecknat hos en extern e-underskriftstjänst 2016-11-21, registrerat av" in after.words
+    )
     assert done.location in [link.get("href") for link in after.tree.iter("a")]
     reader = as_user(world.chair)
     assert "Registrera underskrifterna" not in reader.get(done.location).words

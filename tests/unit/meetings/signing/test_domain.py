@@ -66,7 +66,7 @@ def test_a_signature_is_told_by_what_it_is():
     assert told(AttestationMethod.IN_TOOL) == "Godkänt i Klubba 2016-11-21 kl. 14.02"
     assert told(AttestationMethod.ON_PAPER) == "Undertecknat på papper 2016-11-21"
     assert told(AttestationMethod.REMOTE, "certificate") == (
-        "Undertecknat hos en underskriftstjänst 2016-11-21"
+        "Undertecknat hos en e-underskriftstjänst 2016-11-21"
     )
 
 
