@@ -50,7 +50,7 @@ class CallForm(EditForm):
     )
     text = PrintedTextField(
         "Ändamål",
-        "Skriv vad man kan söka medel för. Texten visas öppet.",
+        "Skriv vad man kan söka medel för. Texten publiceras.",
         limit=10_000,
         description="En tom rad delar stycken. Börja en rad med - för en punkt.",
     )
@@ -63,7 +63,7 @@ class CallForm(EditForm):
     closes_on = DateField(
         "Sista ansökningsdag", description="Lämna tomt om man kan söka hela tiden."
     )
-    open_to_all = BooleanField("Öppen för alla. Visas på de öppna sidorna.", default=True)
+    open_to_all = BooleanField("Öppen för alla. Visas på de publika sidorna.", default=True)
 
     def to_facts(self) -> CallFacts:
         """Return what was typed, as the service wants it."""

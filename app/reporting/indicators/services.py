@@ -144,7 +144,7 @@ def choose_public(session: Session, *, actor: Actor, year: int, keys: Collection
     if set(keys) != set(row.public):
         row.public = [key for key in offered if key in keys]
         what = join_words(offered[key].title for key in row.public) if keys else "ingenting"
-        _note(session, actor, row, "published", f"valde vad som visas öppet om {year}: {what}")
+        _note(session, actor, row, "published", f"valde vad som publiceras om {year}: {what}")
 
 
 _STEPS = {

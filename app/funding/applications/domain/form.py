@@ -267,7 +267,7 @@ _INITIATIVE = Section(
         Field(
             "summary",
             "Sammanfattning",
-            help="Högst 1 500 tecken. Visas öppet om insatsen beviljas.",
+            help="Högst 1 500 tecken. Publiceras om insatsen beviljas.",
             limit=1_500,
         ),
     ),

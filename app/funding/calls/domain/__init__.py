@@ -17,7 +17,7 @@ SIGN_UP_KEPT = timedelta(days=30)
 
 SENTENCES = {
     "application.call_title_missing": "Skriv vad utlysningen heter.",
-    "application.call_text_missing": "Skriv vad man kan söka medel för. Texten visas öppet.",
+    "application.call_text_missing": "Skriv vad man kan söka medel för. Texten publiceras.",
     "application.call_closes_before_opening": (
         "Sista ansökningsdagen ligger före den första. Rätta en av dem."
     ),

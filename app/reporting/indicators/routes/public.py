@@ -107,7 +107,7 @@ def publish(year: int) -> ViewResponse:
             services.choose_public, actor=require_actor(), year=year, keys=form.keys.data or ()
         )
     ):
-        told = "Valet är sparat och syns nu för alla." if form.keys.data else "Inget visas öppet."
+        told = "Valet är sparat och syns nu för alla." if form.keys.data else "Inget är publicerat."
         return flash_and_redirect(told, "indicators.publish", year=year)
     waiting = [one.title for one in closed if {OVERVIEW, DETAILS} & {*chosen}]
     return form.render(
