@@ -247,9 +247,11 @@ GRUPPRAPPORT = DocumentKind(
                 "sokande": optional("”Medlefors folkhögskola söker 600 000 kr.”"),
                 "anteckningar": prose("Vad som sades."),
                 "jav": lines("De medlemmar som har anmält jäv, en mening per rad."),
-                "stallning_inledning": optional("”LSG föreslår styrelsen”, tomt utan ställning."),
-                "stallning": lines("Gruppens ställning som att-sats, utan ordet ”att”."),
-                "skal": prose("Skälen till gruppens ställning."),
+                "stallning_inledning": optional(
+                    "”LSG föreslår styrelsen”, tomt utan ställningstagande."
+                ),
+                "stallning": lines("Gruppens ställningstagande som att-sats, utan ordet ”att”."),
+                "skal": prose("Skälen till gruppens ställningstagande."),
                 "utan_stallning": optional("En mening när gruppen inte har tagit ställning."),
             },
         ),
