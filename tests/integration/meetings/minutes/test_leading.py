@@ -235,8 +235,10 @@ def test_the_vote_is_about_the_question_that_the_page_names_and_tells_what_it_la
     move(opened, MotionKind.REJECTION)
     links = {a.text: a.get("href") for a in press(chair, "yes").tree.iter("a")}
 
-    assert chair.get(links["Votering om förra frågan"]).form()["sides"] == f"today-{referral.token}"
-    assert chair.get(links["Votering"]).form()["sides"] == "proposal-rejection"
+    assert (
+        chair.get(links["Omröstning om förra frågan"]).form()["sides"] == f"today-{referral.token}"
+    )
+    assert chair.get(links["Omröstning"]).form()["sides"] == "proposal-rejection"
     votes = ((opened.attendee("karin"), Choice.YES),)
     ballot = BallotFacts(0, yes=PROPOSAL, no=REJECTION, votes=votes)
     save(opened, deliberating.save_ballot, ballot=ballot)
