@@ -154,11 +154,11 @@ def place(book_id: int) -> ViewResponse:
     if others is not None:
         if others:
             also = join_words(sorted({one.called for one in others}))
-            flash(f"Placeringen är ändrad också i {also}.", "info")
+            flash(f"Kopplingen är ändrad också i {also}.", "info")
         if left := len(book.unplaced):
             flash(f"Sparat. {pluralize(left, 'Ett konto', 'konton')} saknar ännu rad.", "warning")
         else:
-            flash("Placeringen är sparad.", "success")
+            flash("Kopplingen är sparad.", "success")
         return _onwards(book)
     return form.render(
         "finance/books/place.html",
@@ -440,7 +440,7 @@ def own_lines() -> ViewResponse:
     """List the association's own lines, and add one."""
     form = forms.LineForm()
     if form.run_on_submit(services.add_line):
-        return flash_and_redirect("Raden är tillagd. Nu kan konton placeras på den.", ".own_lines")
+        return flash_and_redirect("Raden är tillagd. Nu kan konton kopplas till den.", ".own_lines")
     rows = queries.own_lines(db.session())
     return form.render("finance/books/own_lines.html", rows=rows, sections=SECTION_WORDS)
 

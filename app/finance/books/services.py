@@ -143,7 +143,7 @@ def confirm(session: Session, *, actor: Actor, book: Book, version: int, period:
     also = ", med hela året före som jämförelsetal" if book.previous_year_confirmed else ""
     _note(session, actor, book, "confirm", f"angav att filen är {book.called}{also}")
     if book.state is BookState.PLACED and book.new:
-        _advance(session, actor, book, BookEvent.REOPEN, "har fler konton eller objekt att placera")
+        _advance(session, actor, book, BookEvent.REOPEN, "har fler konton eller objekt att koppla")
     _placed_if_done(session, actor, book)
 
 
@@ -184,7 +184,7 @@ def _put(session: Session, book: Book, key: str, place: outcome.Belonging) -> No
 
 def _placed_if_done(session: Session, actor: Actor, book: Book) -> None:
     if book.state is BookState.READ and not book.new:
-        _advance(session, actor, book, BookEvent.PLACE, f"har placerat allt i {book.called}")
+        _advance(session, actor, book, BookEvent.PLACE, f"har kopplat allt i {book.called}")
 
 
 def place(
@@ -257,7 +257,7 @@ def _move(
     flag_modified(book, "state")  # a page that shows the former places is out of date
     what = pluralize(len(places), book.parsed.called(next(iter(places))), "konton och objekt")
     now = {key: names(to) for key, to in places.items()}
-    _note(session, actor, book, "placed", f"placerade {what}", replaced=replaced, now=now)
+    _note(session, actor, book, "placed", f"kopplade {what}", replaced=replaced, now=now)
     return True
 
 

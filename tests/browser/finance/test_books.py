@@ -36,7 +36,7 @@ def test_a_dropped_file_is_placed_and_used(live_server, open_page, enter, axe):
     page.get_by_role("button", name="Ja, gå vidare").click()
     page.get_by_label("Rad för 4010").select_option(label="Strukturella insatser")
     axe(page)
-    page.get_by_role("button", name="Spara placeringen").click()
+    page.get_by_role("button", name="Spara kopplingen").click()
     page.get_by_role("button", name="Använd bokföringen").click()
     page.get_by_role("link", name="−700").click()
 

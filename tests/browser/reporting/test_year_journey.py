@@ -65,7 +65,7 @@ def read_in_books(helena):
     helena.field("Fil från den som bokför").set_input_files(file)
     helena.press("Läs in filen", "Är det här förbundets bokföring")
     helena.press("Ja, gå vidare", "vart hör de?")
-    helena.press("Spara placeringen")
+    helena.press("Spara kopplingen")
     helena.press("Använd bokföringen", "Bokföring")
 
 

@@ -50,7 +50,7 @@ BOOK: StateMachine[BookState, BookEvent, int] = StateMachine(
 WAITING = (_S.READ, _S.PLACED)
 STATE_TAGS = {
     _S.READ: ("draft", "Inläst"),
-    _S.PLACED: ("current", "Placerad, används inte"),
+    _S.PLACED: ("current", "Kopplad, används inte"),
     _S.IN_USE: ("done", "Används"),
     _S.REPLACED: ("skipped", "Ersatt"),
 }
