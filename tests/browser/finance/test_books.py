@@ -34,11 +34,11 @@ def test_a_dropped_file_is_placed_and_used(live_server, open_page, enter, axe):
     expect(page.locator("[data-told]")).to_contain_text("större än 25 MB")
     drop(page, sie())
     page.get_by_role("button", name="Ja, gå vidare").click()
-    page.get_by_label("Rad för 4010").select_option(label="Strukturella insatser")
+    page.get_by_label("Rad för 4010").select_option(label="Strukturövergripande insatser")
     axe(page)
     page.get_by_role("button", name="Spara kopplingen").click()
     page.get_by_role("button", name="Använd bokföringen").click()
     page.get_by_role("link", name="−700").click()
 
-    expect(page.locator("h1")).to_have_text("Strukturella insatser 2016")
+    expect(page.locator("h1")).to_have_text("Strukturövergripande insatser 2016")
     expect(page.locator("main")).to_contain_text("4010 Individinriktade insatser")

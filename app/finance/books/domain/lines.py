@@ -110,7 +110,7 @@ UNREALISED_REVERSED = "unrealised_reversed"
 _FIRST = (
     BookLine(STATE, "Driftbidrag från staten", StatementSection.INCOME),
     BookLine(INDIVIDUAL, "Individinriktade insatser", StatementSection.COST),
-    BookLine(STRUCTURAL, "Strukturella insatser", StatementSection.COST),
+    BookLine(STRUCTURAL, "Strukturövergripande insatser", StatementSection.COST),
     BookLine("staff", "Personalkostnader", StatementSection.COST),
     BookLine("board", "Styrelsens arvoden och kostnader", StatementSection.COST),
     BookLine("administration", "Administration", StatementSection.COST),

@@ -46,7 +46,7 @@ PROJECTS = {
         10: "Arena Ungdom",
         20: "Rehab Team 30+",
         30: "På rätt väg",
-        90: "Strukturella insatser",
+        90: "Strukturövergripande insatser",
     }.items()
 }
 BUDGETS = {
