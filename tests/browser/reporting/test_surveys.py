@@ -89,8 +89,8 @@ def test_a_paper_bundle_is_typed_in_pasted_and_put_right(
     page.get_by_role("link", name="Kvinnor: Fråga 1 har 8 svar på 5 blanketter.").click()
     axe(page)
     women.get_by_label("Alltid").first.fill("1")
-    page.get_by_role("button", name="Spara bunten").click()
-    expect(page.get_by_text("Bunt 1 med 8 blanketter är sparad.")).to_be_visible()
+    page.get_by_role("button", name="Spara sammanställningen").click()
+    expect(page.get_by_text("Sammanställning 1 med 8 blanketter är sparad.")).to_be_visible()
 
     found = surveys.closed(db_session, director, link)
     assert found.answers(FIRST, Gender.WOMEN) == [0, 0, 0, 1, 3, 1]

@@ -43,24 +43,25 @@ SENTENCES = {
         "”{answer}” är varken bra eller dåligt och kan inte ingå i ett nyckeltal. Ta bort det: den "
         "som inte vet hoppar över frågan. Eller skriv 0 nedan, så blir det inget nyckeltal."
     ),
-    "survey.no_sheets": "Skriv hur många blanketter bunten har.",
+    "survey.no_sheets": "Ange hur många blanketter sammanställningen gäller.",
     "survey.no_ticks": "Skriv antalet kryss för varje svar. Tomma blanketter räknas inte.",
     "survey.counts": "En fråga har fler svar än det finns blanketter.",
     "survey.single_sheet": (
-        "En bunt har minst två blanketter. Ta bort bunten och skriv in blanketten för sig."
+        "En sammanställning gäller minst två blanketter. Ta bort den och registrera blanketten "
+        "för sig."
     ),
     "survey.few_late": (
         "Enkäten är stängd, och skillnaden mot det tidigare resultatet skulle visa vad några få "
         "har svarat. Blanketter kan nu bara läggas till eller tas bort minst {least} åt gången, "
-        "räknat för varje kön. Samla fler till samma bunt, eller lämna dem utanför. Felräknade "
-        "kryss går fortfarande att rätta."
+        "räknat för varje kön. Samla fler till samma sammanställning, eller lämna dem utanför. "
+        "Felräknade kryss går fortfarande att rätta."
     ),
     "paste.nothing": "Det finns inga antal i det som klistrades in.",
     "paste.unknown": (
         "”{row}” är ingen av gruppens frågor. Börja raden med hela frågan eller med till exempel "
         "”Fråga 3”."
     ),
-    "paste.twice": "”{row}” står på två rader. Klistra in ett kön och en bunt i taget.",
+    "paste.twice": "”{row}” står på två rader. Klistra in ett kön och en sammanställning i taget.",
     "paste.rows": (
         "Raderna med bara tal är {found}, men frågorna är {wanted}. Det ska vara en rad för varje "
         "fråga, inte för varje blankett. Börja annars varje rad med till exempel ”Fråga 3”."

@@ -153,8 +153,8 @@ def tally_sheet(year: int, survey_id: int, link_id: int) -> ViewResponse:
     one = _link(year, survey_id, link_id)
     rows = documents.counting_rows(domain.questions_to(one.group, one.survey.questions))
     head = [one.label, *[""] * (max(map(len, rows)) - 1)]
-    content = table_writer.to_xlsx("Räkneblad", head, rows, made_on=clock.today())
-    name = json_notation.unique_slugs([f"Räkneblad {year} {one.label}"])[0]
+    content = table_writer.to_xlsx("Sammanställningsmall", head, rows, made_on=clock.today())
+    name = json_notation.unique_slugs([f"Sammanställningsmall {year} {one.label}"])[0]
     return download_xlsx(content, name)
 
 
@@ -175,7 +175,7 @@ def bundle(year: int, survey_id: int, link_id: int, number: int | None) -> ViewR
     pasted, done = form.take_pasted(), ""
     if kept and request.form.get("do") == "remove":
         if form.run_service(answering.remove_bundle, actor=actor, bundle=kept):
-            done = f"Bunt {number} är borttagen."
+            done = f"Sammanställning {number} är borttagen."
     elif not pasted and form.validate_on_submit() and form.adds_up():
         done = _save(form, one, kept)
     if done:
@@ -202,15 +202,18 @@ def _save(form: forms.BundleForm, one: SurveyInvitation, kept: SurveyBundle | No
             counts=counts,
             version=form.expected_version,
         )
-        done = f"Bunt {kept.number} är rättad."
+        done = f"Sammanställning {kept.number} är rättad."
     else:
         ticket = form.ticket.data or ""
         made = form.run_for_result(
             answering.add_bundle, actor=actor, link=one, counts=counts, ticket=ticket
         )
-        done = "Blanketten är räknad." if sheets == 1 else "Bunten var redan sparad."
+        done = "Blanketten är räknad." if sheets == 1 else "Sammanställningen var redan sparad."
         if made:
-            done = f"Bunt {made.number} med {sheets} blanketter är sparad. Märk den med numret."
+            done = (
+                f"Sammanställning {made.number} med {sheets} blanketter är sparad. Märk den med "
+                "numret."
+            )
             if same := [b.number for b in one.bundles if b is not made and b.counts == counts]:
-                done += f" Bunt {same[0]} har precis samma antal. Är det samma bunt? Ta då bort en."
+                done += f" Sammanställning {same[0]} har precis samma antal. Är det samma papperssvar? Ta då bort en."
     return "" if form.summary_errors else done

@@ -144,7 +144,7 @@ def add_bundle(
         return None
     number = 1 + max((one.number for one in link.bundles), default=0)
     link.bundles.append(bundle := SurveyBundle(number=number, counts=counts))
-    told = f"skrev in bunt {number} med {sheets} blanketter: {link.label}"
+    told = f"registrerade sammanställning {number} med {sheets} blanketter: {link.label}"
     note(session, actor, link.survey, "typed", told)
     return bundle
 
@@ -183,7 +183,7 @@ def correct_bundle(
     before, texts = bundle.counts, _both(bundle, counts)
     if editing.save(session, bundle, {"counts": counts}, version=version, texts=texts):
         _refuse_few(session, link.survey, before, counts)
-        told = f"rättade bunt {bundle.number}, nu {sheets} blanketter: {link.label}"
+        told = f"rättade sammanställning {bundle.number}, nu {sheets} blanketter: {link.label}"
         note(session, actor, link.survey, "corrected", told)
 
 
@@ -191,5 +191,11 @@ def remove_bundle(session: Session, *, actor: Actor, bundle: SurveyBundle) -> No
     """Take a bundle's counts away; raises ``survey.published``, ``.few_late``."""
     link = _locked(session, bundle)
     _refuse_few(session, link.survey, bundle.counts, {})
-    note(session, actor, link.survey, "untyped", f"tog bort bunt {bundle.number}: {link.label}")
+    note(
+        session,
+        actor,
+        link.survey,
+        "untyped",
+        f"tog bort sammanställning {bundle.number}: {link.label}",
+    )
     link.bundles = [one for one in link.bundles if one is not bundle]

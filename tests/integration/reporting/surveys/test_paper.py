@@ -49,7 +49,10 @@ def test_a_bundle_is_saved_once_corrected_and_removed(db_session, client, direct
     new, first = f"{page_of(link)}/bunt/ny", f"{page_of(link)}/bunt/1"
     form = client.get(new).form() | TYPED
 
-    assert "Bunt 1 med 6 blanketter" in client.post(new, data=form, follow_redirects=True).words
+    assert (
+        "Sammanställning 1 med 6 blanketter"
+        in client.post(new, data=form, follow_redirects=True).words
+    )
     assert "redan sparad" in client.post(new, data=form, follow_redirects=True).words
     stale = client.get(first).form()
     assert send(client, first, {}).status_code == 303
@@ -76,7 +79,7 @@ def test_counts_that_cannot_be_right_are_refused_and_kept_on_the_page(client, li
         (TYPED | {"men-1.ongoing-0": "1,5"}, "Skriv ett heltal"),
         (TYPED | {"men-1.ongoing-0": "-1"}, "Skriv ett antal mellan 0"),
         ({"pasted-men": "1\t2"}, "Raderna med bara tal är 1, men frågorna är 7"),
-        ({"men-sheets-0": "0"}, "Skriv hur många blanketter"),
+        ({"men-sheets-0": "0"}, "Ange hur många blanketter"),
     ):
         page = send(client, f"{page_of(link)}/bunt/ny", typed)
         assert (page.status_code, told in page.words) == (422, True), told
