@@ -181,7 +181,7 @@ def set_up(director, without=""):
 
 def read_people(director, counter, board, group=()):
     director.link("Importera")
-    director.page.get_by_role("radio", name="Personer och platser").check()
+    director.page.get_by_role("radio", name="Personer och uppdrag").check()
     counter.choose_file(director.field("Filer"), "Personer.docx", list_in_word(board, group))
     director.press("Förhandsgranska")
     if group:

@@ -71,7 +71,7 @@ def _changed(found: PerCapsulamDecision) -> str:
         if (before := voter.successor_of)
     ]
     told += [
-        f" Svaret från {one.voter.name}, som lämnade platsen dessförinnan, räknas inte."
+        f" Svaret från {one.voter.name}, som lämnade uppdraget dessförinnan, räknas inte."
         for one in found.answers
         if one not in found.counted
     ]

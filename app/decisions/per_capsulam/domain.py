@@ -105,7 +105,7 @@ SENTENCES = {
     "per_capsulam.answered": "Du har redan svarat. Ett svar kan inte ändras.",
     "per_capsulam.not_a_voter": "Bara de ordinarie ledamöter som har fått frågan svarar på den.",
     "per_capsulam.not_yours": "Du svarar inte längre på frågan.",
-    "per_capsulam.place_held": "Någon annan har redan fått frågan för den platsen.",
+    "per_capsulam.place_held": "Någon annan har redan fått frågan för det uppdraget.",
     "per_capsulam.no_substitute": "Välj en ersättare som inte redan svarar på frågan.",
     "per_capsulam.substitute_lacks": (
         "{name} saknar {what} och kan inte svara. Ordna det under Förbundet, Personer, eller välj "

@@ -333,7 +333,7 @@ def _lapse(session: Session, found: models.PerCapsulamDecision) -> None:
     missing = [f"Svar saknades från {join_words(silent)} när svarstiden gick ut."] if silent else []
     if places.vacant:
         names = ", ".join(voter.name for voter in places.vacant)
-        missing.append(f"Ingen hade tagit över platsen efter {names}.")
+        missing.append(f"Ingen hade tagit över uppdraget efter {names}.")
     _end(session, None, found, PcEvent.LAPSE, " ".join(missing))
 
 

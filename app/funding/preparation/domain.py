@@ -74,8 +74,8 @@ MEMBERS_OPINION_LIMIT = 4_000
 SENTENCES = {
     "preparation.not_preparatory": "{body} bereder inte ansökningar. Välj en beredande grupp.",
     "preparation.nobody_seated": (
-        "Ingen medlem har en plats i {body} i dag. Lägg till platser under Förbundet, eller välj "
-        "en annan grupp."
+        "Ingen medlem har ett uppdrag i {body} i dag. Lägg till uppdrag under Förbundet, eller "
+        "välj en annan grupp."
     ),
     "preparation.due_passed": "Den dagen har redan varit. Välj i dag eller en senare dag.",
     "preparation.due_after_meeting": ("Gruppen möts den {day}. Be om yttranden senast den dagen."),
@@ -83,7 +83,7 @@ SENTENCES = {
     "preparation.reason_missing": "Skriv varför ansökan går till styrelsen utan beredning.",
     "preparation.no_case": "Ansökan har inget ärende ännu, så underlaget kan inte registreras.",
     "opinion.not_yours": (
-        "Du har ingen plats för den medlemmen i gruppen, så du kan inte lämna dess yttrande."
+        "Du har inget uppdrag för den medlemmen i gruppen, så du kan inte lämna dess yttrande."
     ),
     "opinion.locked": "Yttrandet är skickat och låst. Det går inte att ändra.",
     "opinion.received_in_future": "Datumet har inte varit ännu. Ange när yttrandet kom in.",

@@ -190,7 +190,7 @@ def test_a_list_is_corrected_saved_and_taken_back(open_house, clock, tmp_path, s
     with tuva.turning(REVIEW):  # Enter shows the corrections, and saves nothing
         anna.get_by_label("Förnamn").press("Enter")
     tuva.press("Spara allt", SAVED)
-    tuva.link("Personer och platser", "Personer")
+    tuva.link("Personer och uppdrag", "Personer")
     tuva.told("Ek, Anna Karin")
 
     tuva.page.go_back()

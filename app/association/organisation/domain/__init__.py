@@ -411,12 +411,12 @@ SENTENCES = {
     "association.term_too_early": (
         "{name} har sitt uppdrag från {day}. Den nya mandatperioden måste börja efter det."
     ),
-    "association.term_person_twice": "{name} är vald på två platser. Ändra en av dem.",
+    "association.term_person_twice": "{name} är vald till två uppdrag. Ändra ett av dem.",
     "association.term_role_twice": "Du har också valt {name} som {role}. Ändra en av rollerna.",
-    "association.seat_needs_member": "Välj vilken medlem platsen hör till.",
+    "association.seat_needs_member": "Välj vilken medlem uppdraget hör till.",
     "association.seat_overlaps": (
-        "{name} har redan en plats här som {role} under den tiden ({span}). "
-        "Ändra datumen eller den andra platsen."
+        "{name} har redan ett uppdrag här som {role} under den tiden ({span}). "
+        "Ändra datumen eller det andra uppdraget."
     ),
     "association.chair_taken": (
         "{name} är redan {role} under den tiden ({span}). Avsluta det uppdraget först."

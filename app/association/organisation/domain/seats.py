@@ -153,7 +153,7 @@ def _two_members(seats: Sequence[SeatFacts]) -> Iterator[Shortcoming]:
     for by_member in held.values():
         if len(by_member) > 1:
             name = next(iter(by_member.values()))
-            text = f"{name} har platser för flera medlemmar: {' och '.join(sorted(by_member))}."
+            text = f"{name} har uppdrag för flera medlemmar: {' och '.join(sorted(by_member))}."
             yield Shortcoming("F9", text, "board")
 
 
@@ -170,14 +170,14 @@ def _beyond_term(seats: Sequence[SeatFacts], charter: Charter, day: date) -> Ite
     beyond = [(seat, last) for seat, last in ends if seat.valid_to is None or seat.valid_to > last]
     if len(beyond) > max(2, len(seats) / 2):
         text = (
-            f"{len(beyond)} platser i styrelsen gäller längre än mandatperioden. Kontrollera i "
+            f"{len(beyond)} uppdrag i styrelsen gäller längre än mandatperioden. Kontrollera i "
             "inställningarna när den börjar och hur lång den är."
         )
         yield Shortcoming("F11", text, "term")
         return
     for seat, last in beyond:
         verb = "gick ut" if last < day else "går ut"
-        text = f"Mandatperioden för {seat.name} {verb} {last}, men platsen gäller {seat.span}."
+        text = f"Mandatperioden för {seat.name} {verb} {last}, men uppdraget gäller {seat.span}."
         yield Shortcoming("F11", text, "board")
 
 

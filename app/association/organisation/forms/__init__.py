@@ -231,7 +231,7 @@ class BoardSeatForm(SeatForm):
     nobody = "Välj en medlem"
     member_organisation_id = SelectField(
         "Medlem",
-        [InputRequired("Välj vilken medlem platsen hör till.")],
+        [InputRequired("Välj vilken medlem uppdraget hör till.")],
         coerce=_number_or_none,
     )
 

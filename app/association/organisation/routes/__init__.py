@@ -435,7 +435,7 @@ def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]
     members = queries.list_member_boards(session, today)
     if lacking := _shortcomings(session, members, sitting, today):
         words = pluralize(len(lacking), "En sak saknas", "saker saknas")
-        text = f"{words} bland medlemmar och platser i styrelsen"
+        text = f"{words} bland medlemmar och uppdrag i styrelsen"
         ending.append(Task(text=text, href=url_for("association.index")))
     if (gaps := _board_gaps(members)) and Feature.MEETINGS not in queries.hidden_features(session):
         ending.append(

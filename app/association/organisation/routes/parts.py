@@ -296,9 +296,9 @@ def _seat_page(place: _Place, stored: Seat | None = None) -> ViewResponse:
         edit = terms.edit_seat_with_committees if ends_others else services.edit_seat
         if stored is None:
             if form.run_service(services.add_seat, actor=require_actor(), values=values):
-                return place.done("Platsen är tillagd.")
+                return place.done("Uppdraget är tillagt.")
         elif form.run_service(edit, actor=require_actor(), seat_id=stored.id, values=values):
-            return place.done("Platsen är sparad.")
+            return place.done("Uppdraget är sparat.")
     return form.render(
         "association/organisation/seat.html",
         place=place,
@@ -324,7 +324,7 @@ def remove_seat(seat_id: int) -> ViewResponse:
     stored = queries.one(db.session(), Seat, seat_id)
     name, place, form = stored.person.name, _Place(stored.body), Form()
     if form.run_on_submit(services.remove_seat, seat_id=seat_id):
-        return place.done(f"Platsen för {name} är borttagen.")
+        return place.done(f"Uppdraget för {name} är borttaget.")
     return form.render(
         "association/organisation/seat_remove.html", place=place, seat_id=seat_id, name=name
     )

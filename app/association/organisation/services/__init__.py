@@ -332,7 +332,7 @@ def edit_seat(session: Session, *, actor: Actor, seat_id: int, values: SeatValue
     session.flush()
     if of_office:
         _keep_office(session, field="valid_to")
-    sentence = f"ändrade platsen för {name} som {_words(session, values)}"
+    sentence = f"ändrade uppdraget för {name} som {_words(session, values)}"
     _note(session, actor, seat, "edit_seat", sentence, before=before)
 
 
@@ -374,7 +374,7 @@ def remove_seat(session: Session, *, actor: Actor, seat_id: int) -> None:
     name = seat.person.name
     if _is_used(session, seat):
         raise DomainError("association.seat_used", name=name)
-    sentence = f"tog bort platsen för {name}, som hade lagts till av misstag"
+    sentence = f"tog bort uppdraget för {name}, som hade lagts till av misstag"
     before = {field: str(getattr(seat, field)) for field in SeatValues.__dataclass_fields__}
     _note(session, actor, seat, "remove_seat", sentence, before=before, gone=True)
     session.delete(seat)

@@ -105,7 +105,7 @@ def _row(entry: Mentioned, once: Facts, context: Context) -> ImportRow:
     if not sure:
         doubts |= dict.fromkeys(("given_name", "family_name"), "Är namnet delat på rätt ställe?")
     if "unsure" in facts:
-        doubts[""] = f"Personen står under ”{facts['unsure']}”. Ska personen ha platsen nu?"
+        doubts[""] = f"Personen står under ”{facts['unsure']}”. Ska personen ha uppdraget nu?"
     if "former" in facts:
         doubts[""] = f"”{facts['former']}”: tas bara med om du väljer det."
     doubts = dict(_lacking(values, context)) | doubts
@@ -179,7 +179,7 @@ def _lacking(values: dict[str, Any], context: Context) -> Iterator[tuple[str, st
     if not values["role"]:
         yield "role", "Står inte i filen. Utan uppdrag läggs personen bara in i personregistret."
         if not member:
-            yield "member_organisation", "Behövs för en plats i styrelsen."
+            yield "member_organisation", "Behövs för ett uppdrag i styrelsen."
         return
     if not values["valid_from"]:
         yield "valid_from", "Står inte i filen. Lämnas det tomt gäller uppdraget från i dag."
@@ -188,7 +188,10 @@ def _lacking(values: dict[str, Any], context: Context) -> Iterator[tuple[str, st
     if values["role"] == Role.SUBSTITUTE and not values["order_of_call"]:
         yield "order_of_call", "Ordningen för inkallelse står inte i filen."
     if body == context.board and not member:
-        yield "member_organisation", "Står inte i filen. En plats i styrelsen hör till en medlem."
+        yield (
+            "member_organisation",
+            "Står inte i filen. Ett uppdrag i styrelsen hör till en medlem.",
+        )
     if context.members and body and member and member not in context.members:
         new = "ännu och läggs till" if party_type(member) else "i förbundet. Välj i listan"
         yield "member_organisation", f"{member} är inte medlem {new}."

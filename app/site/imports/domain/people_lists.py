@@ -290,7 +290,7 @@ class _Reader:
             if meaning == "former":
                 own["former"] = f"{head.text(head.line, column)}: {text}"
             elif not meaning:
-                doubt = f"Det står ”{text[:80]}”. Ska personen ha platsen nu?"
+                doubt = f"Det står ”{text[:80]}”. Ska personen ha uppdraget nu?"
         return doubt
 
     def _find_aside(self, text: str, *, is_role: bool) -> str:

@@ -119,7 +119,7 @@ def _in_the_way(session: Session, made: Made) -> Iterator[str]:
 
 KIND = Kind(
     name="people",
-    label="Personer och platser",
+    label="Personer och uppdrag",
     hint="En lista över styrelsen, med namn, uppdrag, medlem och e-postadress.",
     groups=(people.SEATS, people.VACANT),
     read=people.read,

@@ -50,7 +50,8 @@ class TestSeats:
         page = client.get(f"/forbundet/organ/{world.board.id}/platser/ny")
         assert page.value("valid_to") == "2020-03-31"
         assert (
-            "Ingen har en plats här i dag" in client.get(f"/forbundet/organ/{world.board.id}").words
+            "Ingen har ett uppdrag här i dag"
+            in client.get(f"/forbundet/organ/{world.board.id}").words
         )
 
     def test_a_group_needs_no_last_day(
@@ -81,7 +82,7 @@ class TestSeats:
         [
             ({"role": ""}, "Välj en roll."),
             ({"role": "member"}, "Välj en roll."),
-            ({"member_organisation_id": ""}, "Välj vilken medlem platsen hör till."),
+            ({"member_organisation_id": ""}, "Välj vilken medlem uppdraget hör till."),
             ({"valid_from": ""}, "Fyll i från vilken dag uppdraget gäller."),
             ({"valid_from": "2017-02-30"}, "Datumet 2017-02-30 finns inte."),
             ({"order_of_call": "först"}, "Skriv ett heltal med siffror"),
@@ -104,7 +105,7 @@ class TestSeats:
         self, client: HtmlClient, world: World, office: Actor
     ) -> None:
         page = self.new(client, world, person_id=world.chair.person_id)
-        assert "Bo Almqvist har redan en plats här som ordförande" in page.words
+        assert "Bo Almqvist har redan ett uppdrag här som ordförande" in page.words
 
     def test_an_unknown_person_is_refused(
         self, client: HtmlClient, world: World, office: Actor

@@ -84,7 +84,7 @@ def test_rule_pc_a_successor_is_asked_and_answers_instead(
     assert said["utfall"] == (
         "Alla 5 ordinarie ledamöter har svarat och godtagit formen. I saken svarade de 5 ja och 0 "
         "nej. Per Ny svarade i stället för Mats Lundvall, vars uppdrag hade upphört. Svaret från "
-        "Mats Lundvall, som lämnade platsen dessförinnan, räknas inte."
+        "Mats Lundvall, som lämnade uppdraget dessförinnan, räknas inte."
     )
     assert said["yttranden"] == []
     assert leaving.person.email not in recipients(outbox()[before:])
@@ -262,7 +262,7 @@ def test_it_is_told_what_was_missing_when_the_time_ran_out(
     assert asked.state is PcState.LAPSED
     assert asked.ended_because == (
         "Svar saknades från Kent Arvidsson och Per Ny när svarstiden gick ut. "
-        "Ingen hade tagit över platsen efter Mats Lundvall."
+        "Ingen hade tagit över uppdraget efter Mats Lundvall."
     )
 
 

@@ -130,7 +130,7 @@ def test_rule_f11_terms_that_end_soon_and_what_is_missing_are_things_to_do(
         seat.valid_to = date(2019, 1, 14)
     words = client.get("/oversikt").words
     assert "Låt utse någon efter" in words
-    assert "saker saknas bland medlemmar och platser i styrelsen" in words
+    assert "saker saknas bland medlemmar och uppdrag i styrelsen" in words
     sign_in(client, world.auditor)
     assert "saknas bland medlemmar" not in client.get("/oversikt").words
 
@@ -174,13 +174,13 @@ def test_the_office_is_told_what_people_do_but_not_their_logins(
 ) -> None:
     chair = factory.actor_for(world.chair)
     meeting = create_meeting(db_session, world, date(2017, 2, 24))
-    told(db_session, meeting, "meeting.edited", "ändrade platsen", chair)
+    told(db_session, meeting, "meeting.edited", "ändrade uppdraget", chair)
     told(db_session, meeting, "accounts.login", "loggade in med Firefox", chair)
     told(db_session, meeting, "publication.taken_down", "tog ned anslaget", None)
     sign_in(client, world.director)
     words = client.get("/oversikt").words
     assert "Nytt den senaste veckan" in words
-    assert "Bo Almqvist ändrade platsen" in words
+    assert "Bo Almqvist ändrade uppdraget" in words
     assert "tog ned anslaget" not in words  # follows by itself, and stands in the log
     assert "loggade in med" not in words
 

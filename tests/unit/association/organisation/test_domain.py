@@ -102,7 +102,7 @@ def test_rule_f13_vacant_seats_are_told_when_the_charter_says_how_many_there_are
 def test_rule_f9_nobody_sits_for_two_members() -> None:
     seats = [*whole_board()[:-1], seat(1, Role.SUBSTITUTE, 4)]
     assert found(MEMBERS, seats) == [
-        "F9: Person 1 har platser för flera medlemmar: Arbetsförmedlingen och Älvby kommun."
+        "F9: Person 1 har uppdrag för flera medlemmar: Arbetsförmedlingen och Älvby kommun."
     ]
 
 
@@ -114,7 +114,7 @@ def test_rule_f9_a_seat_without_a_member_is_no_seat_for_two() -> None:
 def test_rule_f11_a_whole_board_beyond_its_term_is_one_question_about_the_setting() -> None:
     seats = [replace(one, valid_to=date(2019, 12, 31)) for one in whole_board()]
     (line,) = found(MEMBERS, seats)
-    assert line.startswith(f"F11: {len(seats)} platser i styrelsen gäller längre")
+    assert line.startswith(f"F11: {len(seats)} uppdrag i styrelsen gäller längre")
 
 
 def test_rule_f11_nobody_sits_beyond_the_term_of_office() -> None:
@@ -123,11 +123,11 @@ def test_rule_f11_nobody_sits_beyond_the_term_of_office() -> None:
     seats = [s for s in whole_board() if s.person_id not in {3, 4}] + [coming, late]
     assert found(MEMBERS, seats) == [
         (
-            "F11: Mandatperioden för Person 3 går ut 2019-03-31, men platsen gäller "
+            "F11: Mandatperioden för Person 3 går ut 2019-03-31, men uppdraget gäller "
             "från 2015-04-01 till och med 2020-01-01."
         ),
         (
-            "F11: Mandatperioden för Person 4 gick ut 2016-03-31, men platsen gäller "
+            "F11: Mandatperioden för Person 4 gick ut 2016-03-31, men uppdraget gäller "
             "från 2012-05-01 tills vidare."
         ),
     ]
@@ -167,7 +167,7 @@ def test_nobody_sits_twice_in_the_same_body_at_the_same_time() -> None:
     with pytest.raises(DomainError) as refused:
         check_seat(seat(1, Role.REGULAR, 1), [other])
     assert refused.value.code == "association.seat_overlaps"
-    assert "Person 1 har redan en plats här som ersättare" in sentence_of(refused.value)
+    assert "Person 1 har redan ett uppdrag här som ersättare" in sentence_of(refused.value)
 
 
 @pytest.mark.parametrize("role", [Role.CHAIR, Role.VICE_CHAIR])
