@@ -133,8 +133,8 @@ def test_a_small_association_holds_a_meeting(open_house, clock, record_property)
     lock(director)
     with director.page.expect_download():
         director.page.get_by_role("link", name="Hämta dokumentet som Word").click()
-    counter.choose_file(director.field("Skannad underskriven sida"), "sida.pdf", one_page_pdf("1"))
-    director.press("Registrera att alla har skrivit under", "Anslag")
+    counter.choose_file(director.field("Skannad undertecknad sida"), "sida.pdf", one_page_pdf("1"))
+    director.press("Registrera att alla har undertecknat", "Anslag")
     director.press("Registrera anslaget på alla tavlor")
     minutes = counter.total - before
 

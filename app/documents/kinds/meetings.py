@@ -94,7 +94,7 @@ MINUTES_FIELDS: Mapping[str, Entry] = {
     "beslut_forst": Flag("Sant när beslutet ska stå före bakgrunden."),
     "paragrafer": PARAGRAPHS,
     "underskrifter": people(
-        "De som skriver under.",
+        "De som undertecknar.",
         Empty.GAP,
         {
             "paragrafer": optional("De paragrafer som underskriften gäller, tomt för alla."),

@@ -159,9 +159,9 @@ class LetOutForm(forms.Form):
 class SigningForm(forms.ConfirmForm):
     """When and how both parties signed, with the signed pages."""
 
-    signed_on = forms.DateField("Undertecknad den", "Ange dagen då den sista skrev under.")
+    signed_on = forms.DateField("Undertecknad den", "Ange dagen då den sista undertecknade.")
     signed_by = RadioField(
-        "Så skrev parterna under",
+        "Så undertecknade parterna",
         [InputRequired("Välj hur överenskommelsen undertecknades.")],
         choices={str(how): word for how, word in SIGNED_WORDS.items()},
         coerce=SignedBy,

@@ -208,7 +208,7 @@ APPLICATIONS: tuple[Rule, ...] = (
     ),
     Rule(
         "LAST",
-        "Jämförelsetalen är de som står i förra årets underskrivna årsredovisning.",
+        "Jämförelsetalen är de som står i förra årets undertecknade årsredovisning.",
         "god redovisningssed",
         (W,),
         "finance.statements.domain",
@@ -379,7 +379,7 @@ MEETINGS: tuple[Rule, ...] = (
     ),
     Rule(
         "F22",
-        "Årsredovisningen skrivs under av de ordinarie ledamöterna, med funktion i styrelsen. Den "
+        "Årsredovisningen undertecknas av de ordinarie ledamöterna, med funktion i styrelsen. Den "
         "vars uppdrag har upphört väntas inte in.",
         "praxis",
         (E,),

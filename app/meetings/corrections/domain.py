@@ -43,7 +43,7 @@ SENTENCES = {
     ),
     "correction.no_reason": "Skriv varför det är ett uppenbart skrivfel, räknefel eller liknande.",
     "correction.changed": "Rättelsen har fått en annan lydelse sedan du läste den. Läs igenom den "
-    "en gång till och skriv under sedan.",
+    "en gång till och underteckna sedan.",
 }
 
 

@@ -259,7 +259,7 @@ def verify_corrections(session: Session) -> list[Verification]:
     """Look whether every rättelse still has the bytes that were signed (rules UNL, O4)."""
     rows = queries.all_corrections(session)
     findings = tuple(
-        Finding(f"correction {row.id}", f"{title(row.number)} har inte den fil som skrevs under.")
+        Finding(f"correction {row.id}", f"{title(row.number)} har inte den fil som undertecknades.")
         for row in rows
         if row.file_version.sha256 != row.sha256 or files.describe_file_damage(row.sha256)
     )

@@ -399,7 +399,7 @@ def _versions(document: Json) -> Iterator[JsonProblem]:
                 expected = "väntade en inläst sida för den som skrivit på papper, och bara då."
                 yield JsonProblem(f"{inner}.scan", expected)
             if (one["method"] in _OUTSIDE) != (one["evidence"] is not None):
-                expected = "väntade en fil för den som skrivit under hos en tjänst, och bara då."
+                expected = "väntade en fil för den som undertecknat hos en tjänst, och bara då."
                 yield JsonProblem(f"{inner}.evidence", expected)
 
 

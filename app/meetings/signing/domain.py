@@ -46,10 +46,10 @@ _GROUP = 8  # letters of a SHA-256 that are read together
 
 # What each way is, for the one who chooses; nothing is called more than it is.
 METHOD_EXPLAINED = {
-    AttestationMethod.IN_TOOL: "Godkännandet visar att du har loggat in och på nytt visat vem du "
+    AttestationMethod.IN_TOOL: "Justeringen visar att du har loggat in och på nytt visat vem du "
     "är. Klubba sparar kontrollsumman, tiden och sättet. Det är inte en avancerad elektronisk "
     "underskrift av dig som person.",
-    AttestationMethod.ON_PAPER: "Originalet skrivs under för hand och förvaras hos förbundet. "
+    AttestationMethod.ON_PAPER: "Originalet undertecknas för hand och förvaras hos förbundet. "
     "Klubba sparar en skannad bild av det.",
     AttestationMethod.REMOTE: "E-underskriftstjänsten legitimerar dig och undertecknar "
     "kontrollsumman i ditt namn. Protokollet lämnar inte Klubba. Klubba kontrollerar "
@@ -203,7 +203,7 @@ def offered_from(table: Mapping[str, Any]) -> Offered:
     known = [method for method in AttestationMethod if method in words]
     faults = (
         *(
-            f"{word} är inget sätt att skriva under. Skriv {_WAYS} i methods."
+            f"{word} är inget sätt att underteckna. Skriv {_WAYS} i methods."
             for word in words
             if word not in known
         ),
@@ -364,7 +364,7 @@ def in_words(numbers: Sequence[int]) -> str:
 
 
 SENTENCES = {
-    "signing.nobody_chosen": "Välj minst en person som har skrivit under.",
+    "signing.nobody_chosen": "Välj minst en person som har undertecknat.",
     "signing.no_pdf": "Gör först den PDF som skickas till e-underskriftstjänsten.",
     "signing.returned_kind": "Välj den PDF som ni fick tillbaka från e-underskriftstjänsten.",
     "signing.returned_other": "Filen är inte det protokoll som låstes. Välj den PDF som ni fick "
@@ -375,17 +375,17 @@ SENTENCES = {
     "signing.last_on_paper": "De här underskrifterna är de sista som väntas, och {what} blir "
     "slutligt av dem. Kontrollera sidorna, kryssa i rutan och välj filen igen.",
     "signing.sent_to_service": "Protokollet ligger hos e-underskriftstjänsten för underskrift. "
-    "Skriv under där, eller återkalla begäran först.",
+    "Underteckna där, eller återkalla begäran först.",
     "signing.not_open": "Begäran om underskrift är redan avslutad.",
-    "signing.not_offered": "Det här sättet att skriva under är inte påslaget.",
-    "signing.already_open": "En begäran om underskrift är redan skickad. Skriv under hos tjänsten, "
+    "signing.not_offered": "Det här sättet att underteckna är inte påslaget.",
+    "signing.already_open": "En begäran om underskrift är redan skickad. Underteckna hos tjänsten, "
     "eller återkalla begäran och försök igen.",
     "signing.unreadable": "Svaret från {service} går inte att läsa. Försök igen.",
     "signing.not_from_service": "Svaret är inte undertecknat av {service} och tas därför inte "
     "emot.",
     "signing.other_request": "Svaret från {service} gäller en annan begäran. Börja om från "
     "protokollets sida.",
-    "signing.too_old": "Svaret från {service} är för gammalt. Skriv under på nytt.",
+    "signing.too_old": "Svaret från {service} är för gammalt. Underteckna på nytt.",
     "signing.refused_there": "Underskriften avbröts hos {service}: {message}",
     "signing.other_bytes": "Underskriften från {service} gäller en annan fil än protokollet.",
     "signing.changed": "Filen från {service} är inte det protokoll som skickades dit.",

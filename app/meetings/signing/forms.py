@@ -72,14 +72,14 @@ class PaperForm(_FileForm):
 
     sha256 = HiddenField()
     person_ids = MultiCheckboxField(
-        "Vilka har skrivit under?",
-        [InputRequired("Välj minst en person som har skrivit under.")],
+        "Vilka har undertecknat?",
+        [InputRequired("Välj minst en person som har undertecknat.")],
         coerce=int,
         description="Välj flera om deras underskrifter finns på samma skannade sidor.",
     )
-    attested_on = DateField("Datum på underskriften", "Ange den dag då sidan skrevs under.")
+    attested_on = DateField("Datum på underskriften", "Ange den dag då sidan undertecknades.")
     file = FileField(
-        "Skannad underskriven sida",
+        "Skannad undertecknad sida",
         [FileRequired("Välj den skannade sidan.")],
         description="PDF, JPEG eller PNG. Originalet förvaras hos förbundet.",
     )
@@ -116,9 +116,9 @@ class AcceptForm(PaperForm):
     """Whose signatures a signed PDF shows, after somebody has read it."""
 
     file = None
-    attested_on = DateField("Dag", "Ange den dag då den sista skrev under.")
+    attested_on = DateField("Dag", "Ange den dag då den sista undertecknade.")
     checked = BooleanField(
-        "Jag har läst det som är tillagt, och det visar att de har skrivit under",
+        "Jag har läst det som är tillagt, och det visar att de har undertecknat",
         [InputRequired("Läs filen och kryssa i rutan.")],
         description="När ingen annan underskrift väntas blir det slutligt och kan inte låsas upp, "
         "och anslaget går ut samma dag.",

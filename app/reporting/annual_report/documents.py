@@ -18,7 +18,7 @@ ATTESTATION = (
     "förbundets verksamhet har gått, av årets resultat och av den ekonomiska ställningen."
 )
 EDITION = 2  # the first printed the goals thrice, and a table for each question of the surveys
-_ENDED = "Skriver inte under: uppdraget har upphört"
+_ENDED = "Undertecknar inte: uppdraget har upphört"
 
 
 def paper(
@@ -70,8 +70,8 @@ def final(
     where = domain.decided_in(found.paragraph_label, adopted_on)
     state = _stating(f"Fastställd av styrelsen, {where}", found)
     signing = (
-        "Styrelsens ledamöter har skrivit under årsredovisningen så som den fastställdes.\n"
-        f"Den underskrivna filen har kontrollsumman (SHA-256) {sha256}."
+        "Styrelsens ledamöter har undertecknat årsredovisningen så som den fastställdes.\n"
+        f"Den undertecknade filen har kontrollsumman (SHA-256) {sha256}."
     )
     places = {one.name: place for place, one in enumerate(frozen.signers)}  # the chair first
     answered = sorted(
@@ -92,8 +92,8 @@ def _function(signer: Signatory | YearSignature) -> str:
 def how(one: YearSignature) -> str:
     """Return how somebody signed, or why she did not."""
     if one.way is SignatureAnswer.EXCUSED:
-        return f"Skriver inte under: {one.how}"
+        return f"Undertecknar inte: {one.how}"
     way = (
         "på papper" if one.way is SignatureAnswer.PAPER else f"digitalt {assurance_words(one.how)}"
     )
-    return f"Skrev under {one.signed_on.isoformat()} {way}"
+    return f"Undertecknade {one.signed_on.isoformat()} {way}"

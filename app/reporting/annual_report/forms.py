@@ -152,11 +152,12 @@ class PaperForm(_FileForm, forms.ConfirmForm):
     """Signatures on paper."""
 
     person_ids = _several(
-        "Vilka har skrivit under?", InputRequired("Välj minst en ledamot."), coerce=coerce_id
+        "Vilka har undertecknat?", InputRequired("Välj minst en ledamot."), coerce=coerce_id
     )
-    day = DateField("Datum för den sista underskriften", "Ange den dag då sidan skrevs under.")
+    day = DateField("Datum för den sista underskriften", "Ange den dag då sidan undertecknades."
+    )
     file = FileField(
-        "Skannad underskriven sida",
+        "Skannad undertecknad sida",
         [FileRequired("Välj den skannade sidan.")],
         description="PDF, JPEG eller PNG. Originalet förvaras hos förbundet.",
     )
@@ -168,7 +169,7 @@ class ExcuseForm(Form):
     person_id = RadioField("Ledamot", [InputRequired("Välj en ledamot.")], coerce=coerce_id)
     reason = TextField(
         "Skäl",
-        "Skriv varför ledamoten inte skriver under.",
+        "Skriv varför ledamoten inte undertecknar.",
         description="Skrivs ut vid namnet, till exempel ”har förhinder”. Skriv inget om hälsa.",
     )
 
@@ -231,15 +232,15 @@ class AuditForm(_FileForm):
 
     auditor = TextField(
         "Revisor",
-        "Skriv vem som har skrivit under berättelsen.",
+        "Skriv vem som har undertecknat berättelsen.",
         limit=200,
-        description="Den eller de som har skrivit under, gärna med vem som har utsett dem.",
+        description="Den eller de som har undertecknat, gärna med vem som har utsett dem.",
     )
-    day = DateField("Berättelsens datum", "Ange den dag då revisionsberättelsen skrevs under.")
+    day = DateField("Berättelsens datum", "Ange den dag då revisionsberättelsen undertecknades.")
     file = FileField(
         "Revisionsberättelse",
         [FileRequired("Välj filen med revisionsberättelsen.")],
-        description="Helst en underskriven PDF, högst 25 MB.",
+        description="Helst en undertecknad PDF, högst 25 MB.",
         render_kw={"accept": ACCEPT},
     )
 

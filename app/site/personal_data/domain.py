@@ -193,7 +193,7 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         Held("vote", "attendance_id", {"choice": "Röst"}, _AT_PARAGRAPH),
         Held("dissent", "attendance_id", {"motivation": "Reservation"}, _AT_PARAGRAPH),
         Held("statement", "attendance_id", {"text": "Anteckning"}, _AT_PARAGRAPH),
-        Held("signer", "person_id", {"role": "Skriver under som", "name": "Namn"}, _MEETING),
+        Held("signer", "person_id", {"role": "Undertecknar som", "name": "Namn"}, _MEETING),
         Held(
             "attestation",
             "person_id",
@@ -211,7 +211,7 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         ),
         Held("review_draft_request", "person_id", {"sent_at": "Fick utkastet"}, _MEETING),
         Held("review_draft_request", "sent_by_id", {"sent_at": "Skickade utkastet"}, _MEETING),
-        Held("review_refusal", "person_id", {"reason": "Skriver inte under"}, _MEETING),
+        Held("review_refusal", "person_id", {"reason": "Undertecknar inte"}, _MEETING),
         Held("review_reminder", "person_id", {"sent_on": "Påmind"}, _MEETING),
         Held("correction", "made_by_id", {"should_be": "Rättelse"}, _MEETING),
         Held("signed_ruling", "stated_by_id", {"stated_at": "Angav ett beslut"}),
@@ -234,7 +234,7 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         Held(
             "year_signature",
             "person_id",
-            {"function": "Skrev under som", "signed_on": "Dag", "how": "Sätt, vittne eller skäl"},
+            {"function": "Undertecknade som", "signed_on": "Dag", "how": "Sätt, vittne eller skäl"},
             ("year_document",),
         ),
     ),

@@ -43,8 +43,8 @@ def test_a_year_goes_from_an_empty_budget_to_a_signed_annual_report(open_house, 
         "Resultatet blev 100 000 kr",
         "950 000",  # what was typed in the budget
         "Fastställd av styrelsen",
-        "Skrev under 2018-03-16 digitalt",
-        "Skrev under 2018-03-16 på papper",
+        "Undertecknade 2018-03-16 digitalt",
+        "Undertecknade 2018-03-16 på papper",
     ):
         assert expected in words
 
@@ -161,16 +161,16 @@ def close(helena):
 
 def the_board_signs(house, helena):
     ingrid = house.visitor("ingrid", width=320)
-    ingrid.link("Läs och skriv under", "Skriv under årsredovisning 2017")
+    ingrid.link("Läs och underteckna", "Underteckna årsredovisning 2017")
     ingrid.told("Ingrid Sandahl, ordförande")
     ingrid.confirm()
-    ingrid.press("Skriv under", REPORT)
+    ingrid.press("Underteckna", REPORT)
     open_document(helena, REPORT)
     helena.link("För in underskrifter på papper", "För in underskrifter på papper")
     for box in helena.page.get_by_role("checkbox").all():
         box.check()
     helena.fill("Datum för den sista underskriften", "2018-03-16")
     scan = {"name": SCAN.filename, "mimeType": "application/pdf", "buffer": SCAN.content}
-    helena.field("Skannad underskriven sida").set_input_files(scan)
+    helena.field("Skannad undertecknad sida").set_input_files(scan)
     helena.press("För in underskrifterna", REPORT)
-    helena.told("Nu är årsredovisningen underskriven")
+    helena.told("Nu är årsredovisningen undertecknad")

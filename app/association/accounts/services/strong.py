@@ -358,7 +358,7 @@ def authenticator_apps() -> Iterator[conditions.CheckResult]:
     )
     said = (
         f"{lost} av {len(secrets)} autentiseringsappar kan inte kontrolleras, eftersom SECRET_KEY "
-        "har bytts. De som har dem kan inte skriva under."
+        "har bytts. De som har dem kan inte underteckna."
     )
     yield conditions.CheckResult(PART, state, said, _ADVICE)
 

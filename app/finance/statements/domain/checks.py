@@ -344,7 +344,7 @@ def changed(tables: Iterable[Table], signed: Iterable[Table], year: int) -> Iter
         spot = here or there
         if spot and (here is None or here.value is not None) and abs(ore - was) > 2 * _HALF_A_KRONA:
             text = (
-                f"”{spot.label}” ({spot.where}) är nu {rounded(ore)}, men i den underskrivna "
+                f"”{spot.label}” ({spot.where}) är nu {rounded(ore)}, men i den undertecknade "
                 f"årsredovisningen för {year - 1} står {rounded(was)}. "
                 f"Skillnaden är {rounded(abs(ore - was))}."
             )

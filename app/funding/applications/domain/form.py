@@ -214,7 +214,7 @@ _ORGANISATION = Section(
 _CONTACTS = Section(
     "contacts",
     "Kontaktpersoner",
-    "De som vi kan fråga, och den som får skriva under för organisationen.",
+    "De som vi kan fråga, och den som får underteckna för organisationen.",
     (
         Field(
             "people",

@@ -220,7 +220,7 @@ _AGREE = NextStep(
 _SIGNED = NextStep(
     "Registrera underskriften",
     "applications.sign_agreement",
-    "Överenskommelsen väntar på underskrift. Registrera den när båda parter har skrivit under.",
+    "Överenskommelsen väntar på underskrift. Registrera den när båda parter har undertecknat.",
 )
 _OPINE = NextStep(
     "Skriv er organisations yttrande",

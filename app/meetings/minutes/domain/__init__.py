@@ -165,8 +165,8 @@ SENTENCES = {
     "attest.not_signer": "{name} ska inte justera det här protokollet.",
     "attest.twice": "{name} har redan justerat protokollet.",
     "attest.before_freezing": "Dagen ligger före den {day}, då protokollet låstes. Kontrollera "
-    "datumet på den underskrivna sidan.",
-    "attest.in_future": "Dagen har inte varit ännu. Ange den dag då sidan skrevs under.",
+    "datumet på den undertecknade sidan.",
+    "attest.in_future": "Dagen har inte varit ännu. Ange den dag då sidan undertecknades.",
     "attest.scan_kind": "Välj en skannad sida som PDF, JPEG eller PNG.",
     "extract.not_attested": "Utdrag kan göras när protokollet är justerat.",
     "extract.no_paragraphs": "Välj minst en paragraf.",

@@ -178,7 +178,7 @@ def _roles(facts: MinutesFacts) -> Iterator[Problem]:
 def _attester(table: PresenceTable, person: Attendee) -> Iterator[Problem]:
     """An elected attester was there, and did not take the minutes (rule ATT)."""
     if person.takes_minutes:
-        sentence = f"{person.name} kan inte skriva under i två roller. Utse någon annan justerare."
+        sentence = f"{person.name} kan inte underteckna i två roller. Utse någon annan justerare."
         yield Problem("freeze.two_roles", None, sentence)
     if not table.ever_present(person):
         yield Problem(

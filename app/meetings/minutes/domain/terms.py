@@ -185,7 +185,7 @@ class AttestationMethod(StrEnum):
 
 
 METHOD_WORDS = {
-    AttestationMethod.IN_TOOL: "Godkänt i Klubba",
+    AttestationMethod.IN_TOOL: "Justerat i Klubba",
     AttestationMethod.ON_PAPER: "Undertecknat på papper",
     AttestationMethod.REMOTE: "Undertecknat hos en e-underskriftstjänst",
     AttestationMethod.UPLOADED: "Undertecknat hos en extern e-underskriftstjänst",

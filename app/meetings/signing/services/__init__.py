@@ -73,7 +73,7 @@ def end(session: Session, request: SigningRequest, state: SigningState, because:
 
 
 TITLES = {
-    AttestationMethod.ON_PAPER: "Underskriven sida",
+    AttestationMethod.ON_PAPER: "Undertecknad sida",
     AttestationMethod.REMOTE: "Underskrift från e-underskriftstjänst",
     AttestationMethod.UPLOADED: "Undertecknat protokoll från e-underskriftstjänst",
 }

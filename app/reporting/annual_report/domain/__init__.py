@@ -53,7 +53,7 @@ STATE_WORDS = {
     DocumentState.DRAFTING: "Utkast",
     DocumentState.PROPOSED: "Låst förslag",
     DocumentState.ADOPTED: "Fastställd",
-    DocumentState.SIGNED: "Underskriven",
+    DocumentState.SIGNED: "Undertecknad",
     DocumentState.AUDITED: "Reviderad",
     DocumentState.CLOSED: "Avslutad",
 }
@@ -147,7 +147,7 @@ def background(kind: PaperKind, year: int) -> str:
         ),
         PaperKind.INTERIM: "Rapporten visar utfallet hittills och en prognos för hela året.",
         PaperKind.ANNUAL: (
-            "När den är fastställd skriver ledamöterna under den. Därefter granskar revisorerna "
+            "När den är fastställd undertecknar ledamöterna den. Därefter granskar revisorerna "
             "den, och varje medlem prövar frågan om ansvarsfrihet för styrelsen."
         ),
     }[kind]
@@ -253,22 +253,22 @@ SENTENCES = {
     ),
     "year_document.other_bytes": "Sidan visade en annan fil än den fastställda. Ladda om den.",
     "year_document.not_scan": "Filen ska vara en PDF, JPEG eller PNG.",
-    "year_document.no_reason": "Skriv varför ledamoten inte skriver under.",
-    "year_document.nobody_signs": "Minst en ledamot måste skriva under.",
+    "year_document.no_reason": "Skriv varför ledamoten inte undertecknar.",
+    "year_document.nobody_signs": "Minst en ledamot måste underteckna.",
     "year_document.signature_stays": (
-        "Underskriften står kvar: ledamoten har lämnat den själv, eller så har alla skrivit under."
+        "Underskriften står kvar: ledamoten har lämnat den själv, eller så har alla undertecknat."
     ),
     "year_document.day_outside": "Ange en dag från och med den {first} till och med i dag.",
     "year_document.not_final": (
-        "Dokumentet är inte färdigt. Det ska vara fastställt, och en årsredovisning underskriven."
+        "Dokumentet är inte färdigt. Det ska vara fastställt, och en årsredovisning undertecknad."
     ),
     "year_document.no_recipient": "Välj minst en mottagare.",
-    "year_document.not_signed": "Revisionsberättelsen lämnas när årsredovisningen är underskriven.",
+    "year_document.not_signed": "Revisionsberättelsen lämnas när årsredovisningen är undertecknad.",
     "year_document.audit_came": (
         "Revisionsberättelsen har bytts ut eller tagits bort sedan du öppnade sidan. Gå till "
         "årsredovisningens sida och se vilka som finns nu."
     ),
-    "year_document.no_auditor": "Skriv vem som har skrivit under berättelsen.",
+    "year_document.no_auditor": "Skriv vem som har undertecknat berättelsen.",
     "year_document.audit_twice": "Den här filen är redan lämnad, som berättelse från {auditor}.",
     "year_document.only_audit": "Den enda revisionsberättelsen kan bytas ut, men inte tas bort.",
     "year_document.names_secret": (

@@ -87,7 +87,7 @@ def _after_decision(now: DocumentProgress) -> Next:
             Stage.SIGN, f"Väntar på underskrift av {join_words(now.unsigned) or 'styrelsen'}."
         )
     if now.state is DocumentState.SIGNED and not now.sent:
-        text = "Årsredovisningen är underskriven."
+        text = "Årsredovisningen är undertecknad."
         return Next(Stage.SEND, text, "Skicka till revisorer och medlemmar", "skicka")
     if now.state is DocumentState.SIGNED:
         text = (

@@ -334,8 +334,8 @@ def tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
 def _task(session: Session, actor: Actor, found: YearDocument) -> Task | None:
     if found.state is DocumentState.ADOPTED and actor.may(domain.SIGN_DOCUMENT):
         if any(one.person_id == actor.person_id for one in queries.awaited(session, found)):
-            text, due = f"Skriv under {found.title.lower()}", date(found.year + 1, 3, 31)
-            return Task(text, address(found, "sign"), due, mine=True, act="Läs och skriv under")
+            text, due = f"Underteckna {found.title.lower()}", date(found.year + 1, 3, 31)
+            return Task(text, address(found, "sign"), due, mine=True, act="Läs och underteckna")
     elif found.state is DocumentState.SIGNED and is_auditor(actor, None):
         text = f"Lämna revisionsberättelsen för {found.year}"
         return Task(text, address(found, "audit"), mine=True)

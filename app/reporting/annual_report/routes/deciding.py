@@ -89,7 +89,7 @@ def decision(year: int, name: str) -> ViewResponse:
 
 
 def _after_signing(found: YearDocument, sentence: str) -> ViewResponse:
-    whole = " Nu är årsredovisningen underskriven och förseglas." if found.signed_on else ""
+    whole = " Nu är årsredovisningen undertecknad och förseglas." if found.signed_on else ""
     return done(sentence + whole, found)
 
 
@@ -103,7 +103,7 @@ def sign(year: int, name: str) -> ViewResponse:
         return web.redirect_to("annual_report.document", year=year, name=name)
     form = forms.SignForm(data={"sha256": db.or_404(found.frozen).sha256})
     if form.run_on_submit(signing.sign, document_id=found.id):
-        return _after_signing(found, "Du har skrivit under.")
+        return _after_signing(found, "Du har undertecknat.")
     return form.render(
         "reporting/annual_report/sign.html",
         found=found,

@@ -83,7 +83,7 @@ def sign(
         session, actor=actor, bound_to=sha256, statement=statement, **strong
     )
     _add(found, who, SignatureAnswer.LOGIN, assurance, clock.today())
-    note(session, actor, found, "signed", f"skrev under som {who.function}", sha256=sha256)
+    note(session, actor, found, "signed", f"undertecknade som {who.function}", sha256=sha256)
     _finish(session, actor, found)
 
 
@@ -130,7 +130,7 @@ def excuse(
     _add(found, who, SignatureAnswer.EXCUSED, reason.strip(), clock.today())
     if not _days(found) and not queries.awaited(session, found):
         raise DomainError("year_document.nobody_signs")
-    sentence = f"antecknade att {who.name} inte skriver under: {reason.strip()}"
+    sentence = f"antecknade att {who.name} inte undertecknar: {reason.strip()}"
     note(session, actor, found, "excused", sentence)
     _finish(session, actor, found)
 
@@ -160,7 +160,7 @@ def _finish(session: Session, actor: Actor | None, found: YearDocument) -> None:
         return
     found.signed_on = max(_days(found))
     make_final(session, actor, found)
-    advance(session, None, found, DocumentEvent.SIGN, "gjorde den underskrivna årsredovisningen")
+    advance(session, None, found, DocumentEvent.SIGN, "gjorde den undertecknade årsredovisningen")
     mark_duty(
         session,
         actor=None,
@@ -169,7 +169,7 @@ def _finish(session: Session, actor: Actor | None, found: YearDocument) -> None:
         done_on=found.signed_on,
         reference=domain.decided_in(found.paragraph_label, db.or_404(found.adopted_on)),
     )
-    arrived(session, actor=actor, text=f"{found.title} är underskriven.", place=found.path)
+    arrived(session, actor=actor, text=f"{found.title} är undertecknad.", place=found.path)
 
 
 def finish_after_ended_terms(session: Session) -> None:

@@ -83,7 +83,7 @@ class TestAddingAnApp:
         sign_in(client, asa)
         values = {"password": factory.PASSWORD, "code": code_for(db_session, asa)}
         spare = strong.new_recovery_codes(db_session, asa.id)
-        assert "kan du inte skriva under" in client.get(f"{TWO_STEPS}/kodapp/ta-bort").words
+        assert "kan du inte underteckna" in client.get(f"{TWO_STEPS}/kodapp/ta-bort").words
         wrong = client.post(f"{TWO_STEPS}/kodapp/ta-bort", data=values | {"code": "000000"})
         assert wrong.status_code == 422
         # The telephone is gone: a code on paper will do.

@@ -202,7 +202,7 @@ def test_an_offered_agreement_can_be_taken_back_and_given_up(
     assert office.post(f"{address}/steg", data={"do": "annat"}).status_code == 404
     question = office.get(f"{address}/lat-falla")
     assert (
-        "får ett e-postmeddelande om att överenskommelsen inte ska skrivas under" in question.words
+        "får ett e-postmeddelande om att överenskommelsen inte ska undertecknas" in question.words
     )
     assert row.state is AgreementState.OFFERED
     office.post(f"{address}/lat-falla")

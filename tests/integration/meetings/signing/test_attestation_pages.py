@@ -146,7 +146,7 @@ def test_a_signer_finds_the_task_reads_and_signs_with_the_password(
     assert "Du har justerat protokollet." in signer.get(done.location).words
     after = signer.get(f"{DAY}/justering")
     assert "1 av 3 har justerat protokollet, §§ 1–8." in after.words
-    assert "Godkänt i Klubba 2016-11-21 kl. 14.00, med lösenord och engångskod" in after.words
+    assert "Justerat i Klubba 2016-11-21 kl. 14.00, med lösenord och engångskod" in after.words
     assert len(version_of(db_session, meeting).attestations) == 1
 
 

@@ -43,7 +43,7 @@ def test_rule_att_the_document_tells_who_signed_when_how_and_which_bytes(db_sess
     assert made.sha256 != version.sha256
     text = words(made)
     sha = " ".join(version.sha256[at : at + 8] for at in range(0, 64, 8))
-    assert text.count("Godkänt i Klubba 2016-11-21 kl. 14.00") == 3
+    assert text.count("Justerat i Klubba 2016-11-21 kl. 14.00") == 3
     assert text.count(f"SHA-256 {sha}") == 1
     assert "Kontrollsumma" not in words(version.file_version)
     assert "SHA-256" not in words(version.file_version)

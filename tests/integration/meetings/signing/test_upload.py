@@ -342,7 +342,7 @@ def test_a_signer_finds_the_link_and_the_office_can_take_it_back(
 
     assert back.status_code == again.status_code == 303
     assert "Du får en länk när tjänsten har tagit emot det." in early.words
-    assert "Skriv under hos Signeringen" in signer.words
+    assert "Underteckna hos Signeringen" in signer.words
     assert "Godkänn i Klubba" not in signer.words
     assert "Väntar på underskrift" in listed.words
     assert "Återkallad" in office.get(f"{DAY}/justering").words

@@ -39,13 +39,13 @@ def test_rule_f22_the_regulars_sign_with_their_function(office, browser_of, db_s
     sign = f"{REPORT}/skriv-under"
     assert browser_of(world.board_users[5]).get(sign).status_code == 403  # a substitute
     chair = browser_of(world.chair)
-    assert "Skriv under årsredovisning 2016" in chair.get("/oversikt").words
+    assert "Underteckna årsredovisning 2016" in chair.get("/oversikt").words
     proof = strong(db_session, world.chair, PASSWORD)
     form = chair.get(sign).form() | proof
     assert "en annan fil" in chair.post(sign, data=form | {"sha256": "0" * 64}).words
     assert chair.post(sign, data=form | {"password": "fel"}).status_code == 422
     assert chair.post(sign, data=form).location == chair.post(sign, data=form).location == REPORT
-    assert "Skriv under årsredovisning 2016" not in chair.get("/oversikt").words
+    assert "Underteckna årsredovisning 2016" not in chair.get("/oversikt").words
 
     others = [user.person_id for user in world.board_users[1:5]]
     paper = {"person_ids": others[:3], "day": "15 feb 2017", "file": attached(make.SCAN)}
@@ -79,7 +79,7 @@ def test_rule_f22_a_term_that_has_ended_blocks_nothing(db_session, world, clock)
     assert (found.state, found.signed_on) == (DocumentState.SIGNED, TODAY)
     gone = found.final.data["underskrifter"][-1]
     assert gone["namn"] == "Mats Lundvall"
-    assert gone["undertecknat"] == "Skriver inte under: uppdraget har upphört"
+    assert gone["undertecknat"] == "Undertecknar inte: uppdraget har upphört"
 
 
 def test_what_the_office_notes_is_checked_and_can_be_taken_back(

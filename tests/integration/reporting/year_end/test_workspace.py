@@ -198,7 +198,9 @@ def test_a_signed_report_leads_the_auditor_on_and_binds_next_years_column(
     book = read_in(db_session, office, part, date(2017, 1, 31))
     books.use(db_session, actor=office, book=book, version=book.version_id)
     said = words(client, "/aret/2017/bokslut")
-    assert "är nu 900 500 kr, men i den underskrivna årsredovisningen för 2016 står 900 000" in said
+    assert (
+        "är nu 900 500 kr, men i den undertecknade årsredovisningen för 2016 står 900 000" in said
+    )
     sign_in(client, Role.DIRECTOR)
     assert "Skicka till revisorer och medlemmar" in words(client, "/aret/2016")
 

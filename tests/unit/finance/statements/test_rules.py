@@ -146,7 +146,7 @@ def test_typed_equity_that_does_not_follow_from_the_year_before_is_a_warning():
 def test_rule_last_tells_each_change_from_the_signed_report_once():
     signed = tables(booked(2023, state=900, audit=40, rent=760, cash=500))
     assert texts(checks.changed(tables(NOW, LAST), signed, 2024)) == [
-        f"”{row}” (Not 2. Verksamhetens kostnader, 2023) är nu {now} kr, men i den underskrivna "
+        f"”{row}” (Not 2. Verksamhetens kostnader, 2023) är nu {now} kr, men i den undertecknade "
         f"årsredovisningen för 2023 står {then} kr. Skillnaden är 40 kr."
         for row, now, then in (("Lokalhyra", 800, 760), ("Revisionsarvoden", 0, 40))
     ]

@@ -61,9 +61,9 @@ def test_a_signature_is_told_by_what_it_is():
         return how_signed(given)
 
     assert told(AttestationMethod.IN_TOOL, "password_totp") == (
-        "Godkänt i Klubba 2016-11-21 kl. 14.02, med lösenord och engångskod"
+        "Justerat i Klubba 2016-11-21 kl. 14.02, med lösenord och engångskod"
     )
-    assert told(AttestationMethod.IN_TOOL) == "Godkänt i Klubba 2016-11-21 kl. 14.02"
+    assert told(AttestationMethod.IN_TOOL) == "Justerat i Klubba 2016-11-21 kl. 14.02"
     assert told(AttestationMethod.ON_PAPER) == "Undertecknat på papper 2016-11-21"
     assert told(AttestationMethod.REMOTE, "certificate") == (
         "Undertecknat hos en e-underskriftstjänst 2016-11-21"
@@ -114,7 +114,7 @@ def test_a_service_that_is_described_is_offered_unless_left_out():
 @pytest.mark.parametrize(
     ("table", "words"),
     [
-        ({"methods": ["in_tool", "fax"]}, "fax är inget sätt att skriva under"),
+        ({"methods": ["in_tool", "fax"]}, "fax är inget sätt att underteckna"),
         ({"methods": ["remote"]}, "[remote] saknar en inställning"),
         ({"uploaded": {**UPLOAD, "address": "http://signera.example"}}, "börjar med https"),
         ({"methods": ["uploaded"], "uploaded": {**UPLOAD, "extra": "1"}}, "en för mycket"),
