@@ -55,10 +55,10 @@ METHOD_EXPLAINED = {
     "kontrollsumman i ditt namn. Protokollet lämnar inte Klubba. Klubba kontrollerar "
     "underskriften och sparar den.",
     AttestationMethod.UPLOADED: (
-        "Ni lägger in protokollet som PDF hos en e-underskriftstjänst som ni "
-    )
-    "väljer själva. Klubba jämför filen som ni får tillbaka med den låsta, sida för sida, och "
-    "sparar den med de sidor som tjänsten har lagt till.",
+        "Ni lägger in protokollet som PDF hos en e-underskriftstjänst som ni väljer själva. Klubba "
+        "jämför filen som ni får tillbaka med den låsta, sida för sida, och sparar den med de "
+        "sidor som tjänsten har lagt till."
+    ),
 }
 
 

@@ -215,5 +215,8 @@ def _save(form: forms.BundleForm, one: SurveyInvitation, kept: SurveyBundle | No
                 "numret."
             )
             if same := [b.number for b in one.bundles if b is not made and b.counts == counts]:
-                done += f" Sammanställning {same[0]} har precis samma antal. Är det samma papperssvar? Ta då bort en."
+                done += (
+                    f" Sammanställning {same[0]} har precis samma antal. "
+                    "Är det samma blanketter? Ta då bort en."
+                )
     return "" if form.summary_errors else done

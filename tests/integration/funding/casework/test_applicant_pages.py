@@ -75,7 +75,7 @@ class TestOwnPage:
     @pytest.mark.parametrize(
         ("outcome", "words"),
         [
-            (ApplicationOutcome.GRANTED, "att delvis bevilja er ansökan."),
+            (ApplicationOutcome.GRANTED, "att bevilja er ansökan."),
             (ApplicationOutcome.GRANTED_IN_PART, "att delvis bevilja er ansökan."),
             (ApplicationOutcome.REJECTED, "att avslå er ansökan."),
         ],

@@ -249,7 +249,7 @@ def test_before_the_board_there_is_nothing_to_decide(office, application):
 @pytest.mark.parametrize(
     ("kind", "values", "said"),
     [
-        (DecisionKind.GRANT, {}, "att delvis bevilja er ansökan."),
+        (DecisionKind.GRANT, {}, "att bevilja er ansökan."),
         (
             DecisionKind.GRANT_IN_PART,
             {"amounts": board.HALF},
