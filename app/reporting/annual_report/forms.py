@@ -154,8 +154,7 @@ class PaperForm(_FileForm, forms.ConfirmForm):
     person_ids = _several(
         "Vilka har undertecknat?", InputRequired("Välj minst en ledamot."), coerce=coerce_id
     )
-    day = DateField("Datum för den sista underskriften", "Ange den dag då sidan undertecknades."
-    )
+    day = DateField("Datum för den sista underskriften", "Ange den dag då sidan undertecknades.")
     file = FileField(
         "Skannad undertecknad sida",
         [FileRequired("Välj den skannade sidan.")],
