@@ -188,7 +188,7 @@ def _nearest_existing_parent(path: Path) -> Path:
 def _describe_backup(manifest: backup.Manifest) -> str:
     return (
         f"{sum(manifest.rows.values())} rader i {len(manifest.rows)} tabeller och "
-        f"{len(manifest.files)} filer, senaste kontrollsumman {manifest.seal or 'saknas'}"
+        f"{len(manifest.files)} filer, loggens senaste kontrollsumma {manifest.seal or 'saknas'}"
     )
 
 

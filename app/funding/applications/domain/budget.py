@@ -169,7 +169,7 @@ def _new_money(budget: ApplicationBudget) -> Lack:
             "utöver det som redan är beviljat."
         )
     else:
-        text = "Ni söker inga nya pengar. Fyll i budgeten om ni behöver mer än det beviljade."
+        text = "Ni söker inga nya medel. Fyll i budgeten om ni behöver mer än det beviljade."
     return warning(BUDGET, "applied", "budget.new_money", text)
 
 

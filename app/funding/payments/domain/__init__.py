@@ -216,7 +216,7 @@ SENTENCES = {
     ),
     "payment.new_account": "Stäm av kontot med insatsägaren och kryssa i att det är gjort.",
     "payment.listed": (
-        "Utbetalningen står på utbetalningslista {number}. Be ekonomibyrån makulera den och kryssa "
+        "Utbetalningen står på utbetalningslista {number}. Be ekonomibyrån ta bort den och kryssa "
         "i att det är gjort."
     ),
     "payment.future": "Dagen har inte varit ännu. Ange dagen då beloppet betalades.",

@@ -195,7 +195,7 @@ def unwaive(year: int, stage: str) -> ViewResponse:
         calendar.unmark_duty(
             session, actor=require_actor(), year=domain.duty_year(year, kind), kind=kind
         )
-    return flash_and_redirect("Noteringen är tillbakatagen.", "year.show", year=year)
+    return flash_and_redirect("Markeringen är ångrad.", "year.show", year=year)
 
 
 def _document(found: Year, kind: PaperKind) -> PanelLink:

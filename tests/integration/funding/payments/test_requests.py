@@ -215,7 +215,7 @@ def test_a_payment_that_the_bank_refused_is_stopped_and_can_be_requested_again(d
     desk.make_list()
     desk.step(desk.clerk, "pay", day="2017-04-03")
     desk.step(desk.clerk, "unpay")
-    assert "Be ekonomibyrån makulera" in desk.step(desk.clerk, "stop").words
+    assert "Be ekonomibyrån ta bort" in desk.step(desk.clerk, "stop").words
     assert desk.money.left == 50_000 * KR
     desk.step(desk.clerk, "stop", confirmed="y")
     assert "100 000 kr finns kvar" in desk.owner.get(f"{desk.home}/pengar").words

@@ -32,7 +32,7 @@ from tests.support.installations import empty_app, run, store
 def test_a_backup_comes_back_whole_and_verified(kept, tmp_path, database_kind):
     taken = run(kept, "backup", tmp_path / "kopia")
     assert taken.exit_code == 0, taken.output
-    assert "och 10 filer, senaste kontrollsumman" in taken.output
+    assert "och 10 filer, loggens senaste kontrollsumma" in taken.output
 
     with empty_app(database_kind, tmp_path) as other:
         done = run(other, "restore", tmp_path / "kopia", "--verify")
