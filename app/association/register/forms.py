@@ -90,7 +90,7 @@ class RecordFactsForm(Form):
     """A record's statutory facts."""
 
     direction = RadioField(
-        "Vilken sorts handling är det?",
+        "Vilken typ av handling är det?",
         choices={str(value): word for value, word in domain.DIRECTION_WORDS.items()},
         default=str(RecordDirection.IN),
     )
@@ -129,7 +129,7 @@ class RecordForm(RecordFactsForm):
     """A new record with its files."""
 
     prevent_double_submit = True
-    file = UploadsField("Filer", description="Alla slags filer. De sparas som de kom. Högst 25 MB.")
+    file = UploadsField("Filer", description="Alla filtyper. De sparas som de kom. Högst 25 MB.")
 
     @classmethod
     def for_today(cls) -> Self:

@@ -25,7 +25,7 @@ class DecisionForm(ClauseForm):
     """A decision on delegation, or the chair's urgent one."""
 
     kind = EnumRadioField(
-        "Slag av beslut", KIND_WORDS, "Välj slag av beslut.", default=DecisionKind.DELEGATED
+        "Typ av beslut", KIND_WORDS, "Välj typ av beslut.", default=DecisionKind.DELEGATED
     )
     decided_on = DateField("Beslutsdag", "Fyll i vilken dag beslutet fattades.")
     decided_by_id = SelectField(

@@ -282,7 +282,7 @@ PUBLICERAT_PROTOKOLL = DocumentKind(
             "”Justerat av Robert Ek, ordförande, den 28 november 2016.”, en rad per underskrift.",
             Empty.GAP,
         ),
-        "maskat": lines("Varför något är maskat, en mening per slag."),
+        "maskat": lines("Varför något är maskat, en mening per typ."),
     },
     required=(
         *meetings.MINUTES_REQUIRED,

@@ -71,7 +71,7 @@ COMMON_FIELDS: Mapping[str, Entry] = {
             "orgnr": optional("Organisationsnummer."),
         },
     ),
-    "dokumenttyp": expected("Vad det är för slags dokument: ”Protokoll”."),
+    "dokumenttyp": expected("Dokumentets typ: ”Protokoll”."),
     "organ": expected("Organet: ”Styrelsen”."),
     "datum": expected(
         "Dokumentets datum: ”2017-02-16”. I protokoll och utdrag sammanträdets datum."

@@ -59,7 +59,7 @@ class ListForm(Form):
     )
     year = SelectField("Inkommen år", validate_choice=False)
     standing = SelectField("Status", choices=_words("Alla", STANDING_WORDS), validate_choice=False)
-    kind = SelectField("Slag", choices=_words("Alla", domain.KIND_WORDS), validate_choice=False)
+    kind = SelectField("Typ", choices=_words("Alla", domain.KIND_WORDS), validate_choice=False)
     direction = SelectField(
         "Inriktning", choices=_words("Alla", domain.DIRECTION_WORDS), validate_choice=False
     )

@@ -75,7 +75,7 @@ def _read_zip(content: bytes) -> list[FileSheet]:
     except Exception as error:  # a corrupt file can make the libraries raise anything
         raise ParseError("Filen är skadad och går inte att öppna. Spara den igen.") from error
     if names & {"word/document.xml", "content.xml"}:
-        raise ParseError(f"Filen är ett dokument av annat slag. {_SAVE_AS_HINT}")
+        raise ParseError(f"Filen är ett dokument av annan typ. {_SAVE_AS_HINT}")
     raise ParseError(f"Filen är packad eller ingen tabell. Packa upp den. {_SAVE_AS_HINT}")
 
 

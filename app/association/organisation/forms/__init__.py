@@ -79,7 +79,7 @@ class MemberForm(InlineConflictForm):
 
     name = TextField("Namn", "Fyll i medlemmens namn.", limit=200)
     party_type = _one_of(
-        "Slag av medlem", "Välj vilket slag av medlem det är.", PartyType, domain.PARTY_WORDS
+        "Typ av medlem", "Välj vilken typ av medlem det är.", PartyType, domain.PARTY_WORDS
     )
     outside_region = BooleanField(
         "Kommunen ingår inte i någon region",
@@ -109,8 +109,8 @@ class NewBodyForm(BoardForm):
     """A new body of the association."""
 
     kind = _one_of(
-        "Slag av organ",
-        "Välj vilket slag av organ det är.",
+        "Typ av organ",
+        "Välj vilken typ av organ det är.",
         BodyKind,
         {kind: word for kind, word in domain.BODY_WORDS.items() if kind is not BodyKind.BOARD},
     )

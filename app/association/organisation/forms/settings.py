@@ -63,7 +63,7 @@ class SettingsForm(InlineConflictForm):
         _called("qualified_majorities"),
         limit=_LINES,
         description=(
-            "Ett slags beslut på varje rad, med den majoritet som förbundsordningen kräver. Lämnas "
+            "En typ av beslut på varje rad, med den majoritet som förbundsordningen kräver. Lämnas "
             "tomt när den inte nämner något."
         ),
     )

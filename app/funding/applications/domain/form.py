@@ -366,7 +366,7 @@ _PARTIES = Section(
             row_word="part",
             at_least=2,
             fields=(
-                Field("party_type", "Slag", Sort.CHOICE, choices=PARTY_CHOICES),
+                Field("party_type", "Typ", Sort.CHOICE, choices=PARTY_CHOICES),
                 _line("name", "Organisation"),
                 Field("contribution", "Vad parten bidrar med", limit=1_000),
             ),

@@ -52,7 +52,7 @@ _LOCKED = "Filen är skyddad med lösenord och kan därför inte tas med här."
 _DAMAGED = "Filen är skadad och kan inte läsas."
 _PICTURE = "Bilden är skadad, eller för stor för att tas med här."
 _GONE = "Filen kan inte läsas från lagringen. Be kansliet att lägga till den igen."
-_UNKNOWN = "Filer av det här slaget kan inte visas i en PDF."
+_UNKNOWN = "Filer av den här typen kan inte visas i en PDF."
 WHERE = "Öppna den från sammanträdets sida i Klubba:"
 
 

@@ -34,7 +34,7 @@ SENTENCES = {
         "{name} är i ett format som inte kan läsas här. Öppna filen och spara den som {instead}."
     ),
     "moving_in.not_a_document": (
-        "{name} går inte att läsa. Filen kan vara skadad eller av ett annat slag. Det som kan "
+        "{name} går inte att läsa. Filen kan vara skadad eller av en annan typ. Det som kan "
         "läsas är Excel (.xlsx), Word (.docx), PDF, kalender (.ics) och text (.csv, .txt)."
     ),
     "moving_in.picture": (

@@ -105,7 +105,7 @@ class TestMembers:
         form = {"name": "Sörsele kommun", "party_type": party}
         page = client.post("/forbundet/medlemmar/ny", data=form)
         assert page.status_code == 422
-        assert page.words.count("Välj vilket slag av medlem det är.") == 2
+        assert page.words.count("Välj vilken typ av medlem det är.") == 2
         assert page.value("name") == "Sörsele kommun"
 
     def test_a_member_that_has_left_stays_in_what_has_been(

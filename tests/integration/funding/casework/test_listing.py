@@ -235,8 +235,8 @@ def test_the_charts_show_five_years_and_as_many_as_one_asks_for(
     assert '<th scope="row">2020</th>' in five
     assert "Per slag" not in five
     assert '<th scope="row">2017</th>' in ten
-    assert "Kronor per slag bland ansökningar som kom in 2015 eller senare" in ten
-    assert "<caption>Kronor per slag</caption>" in every
+    assert "Kronor per typ bland ansökningar som kom in 2015 eller senare" in ten
+    assert "<caption>Kronor per typ</caption>" in every
 
 
 def test_before_the_first_application_the_pages_say_what_to_do(world, sign_in, client):

@@ -157,7 +157,7 @@ def test_a_kind_that_is_not_known_and_a_file_that_is_gone_are_told(
     assert gone.left_out
     assert unknown.left_out
     assert "kan inte läsas från lagringen" in words[0]
-    assert "Filer av det här slaget" in words[1]
+    assert "Filer av den här typen" in words[1]
 
 
 def test_progress_is_stored_as_it_goes(db_session, director, meeting, add, monkeypatch):

@@ -149,7 +149,7 @@ def test_the_period_is_read_from_the_title(title, day):
         (PLAIN + "x\n" * 20_000, "mer än 20 000 rader"),
         (workbook(Blad=PLAIN + "x\n" * 20_000), "mer än 20 000 rader"),
         (workbook(Blad=PLAIN)[:-40], "skadad"),
-        (zipped("word/document.xml", b""), "dokument av annat slag"),
+        (zipped("word/document.xml", b""), "dokument av annan typ"),
         (zipped("bok.se", b"#FLAGGA 0"), "Packa upp den"),
         (zipped("xl/workbook.xml", b" " * 11_000_000), "mer än 10 MB"),
         (bytes.fromhex("d0cf11e0a1b11ae1"), "äldre format"),
