@@ -66,7 +66,7 @@ class ExampleForm(Form):
         description="Så kort att den ryms på en rad i dagordningen.",
     )
     body = wtforms.SelectField("Organ", choices=_BODIES)
-    day = DateField("Dag", "Välj vilken dag ni ska träffas.")
+    day = DateField("Datum", "Välj vilken dag ni ska träffas.")
     starts_at = TimeField("Börjar", "Skriv när sammanträdet börjar.")
     ends_at = TimeField("Slutar")
     amount = MoneyField("Belopp", [Optional()], description="Hela kronor, till exempel 600 000.")

@@ -272,7 +272,7 @@ def report_and_propose(director):
 def plan(director):
     director.menu("Möten")
     director.link("Planera sammanträde")
-    director.fill("Dag", "2027-02-24")
+    director.fill("Datum", "2027-02-24")
     director.fill("Börjar", "9")
     director.fill("Slutar", "12")
     director.fill("Plats", "Kansliet")

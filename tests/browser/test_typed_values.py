@@ -27,7 +27,7 @@ def helena(open_house, clock):
 
 def test_a_day_and_clocks_are_read_as_people_write_them(helena):
     keys = Keys(helena)
-    keys.write("Dag", "fredag 30/6 2017")
+    keys.write("Datum", "fredag 30/6 2017")
     keys.write("Börjar", "kl 9")
     keys.write("Slutar", "15.00")
     keys.write("Plats", "Kansliet")
@@ -39,17 +39,17 @@ def test_a_day_and_clocks_are_read_as_people_write_them(helena):
 
 def test_what_is_half_filled_is_refused_and_stays(helena):
     keys = Keys(helena)
-    keys.write("Dag", "0027-02-24")
+    keys.write("Datum", "0027-02-24")
     keys.write("Plats", "Kansliet")
     keys.press("Enter")
 
     helena.told(re.compile("Året 0027 kan inte stämma"))
-    expect(helena.field("Dag")).to_have_value("0027-02-24")
+    expect(helena.field("Datum")).to_have_value("0027-02-24")
 
-    keys.write("Dag", "2027-02")
+    keys.write("Datum", "2027-02")
     keys.press("Enter")
     helena.told(re.compile("Skriv datumet som år-månad-dag"))
-    expect(helena.field("Dag")).to_have_value("2027-02")
+    expect(helena.field("Datum")).to_have_value("2027-02")
 
 
 def test_the_calendar_of_the_browser_fills_the_field(helena):
@@ -60,5 +60,5 @@ def test_the_calendar_of_the_browser_fills_the_field(helena):
     group.locator(".day-calendar").evaluate(
         "calendar => { calendar.value = '2017-06-30'; calendar.dispatchEvent(new Event('change')) }"
     )
-    expect(helena.field("Dag")).to_have_value("2017-06-30")
-    expect(helena.field("Dag")).to_be_focused()
+    expect(helena.field("Datum")).to_have_value("2017-06-30")
+    expect(helena.field("Datum")).to_be_focused()

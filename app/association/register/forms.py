@@ -159,7 +159,7 @@ class MarkForm(InlineConflictForm):
         "Ange vilken myndighet som har gjort anteckningen.",
         description="Den myndighet som gör anteckningen, oftast förbundet självt.",
     )
-    marked_on = DateField("Dag", "Fyll i den dag då anteckningen görs.")
+    marked_on = DateField("Datum", "Fyll i den dag då anteckningen görs.")
     unpublish = BooleanField("Avpublicera protokollen tills de har prövats och maskats")
 
     @classmethod

@@ -27,7 +27,7 @@ class DecisionForm(ClauseForm):
     kind = EnumRadioField(
         "Typ av beslut", KIND_WORDS, "Välj typ av beslut.", default=DecisionKind.DELEGATED
     )
-    decided_on = DateField("Beslutsdag", "Fyll i vilken dag beslutet fattades.")
+    decided_on = DateField("Beslutsdatum", "Fyll i vilken dag beslutet fattades.")
     decided_by_id = SelectField(
         "Beslutsfattare", [InputRequired("Välj vem som har beslutat.")], coerce=forms.coerce_id
     )

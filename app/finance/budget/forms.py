@@ -205,7 +205,7 @@ class ProposeForm(VersionForm):
 class DecisionForm(VersionForm):
     """A decision that was taken outside Klubba."""
 
-    day = DateField("Beslutsdag", "Ange dagen då styrelsen beslutade.")
+    day = DateField("Beslutsdatum", "Ange dagen då styrelsen beslutade.")
     reference = TextField(
         "Paragraf", "Skriv var budgeten beslutades, till exempel § 45.", limit=_NAME
     )
@@ -284,7 +284,7 @@ class ReceiveForm(VersionForm):
     """Money that has come."""
 
     ore = MoneyField("Inbetalt belopp", [InputRequired("Skriv hur mycket som har kommit in.")])
-    day = DateField("Betalningsdag", "Ange dagen då beloppet kom in.")
+    day = DateField("Betalningsdatum", "Ange dagen då beloppet kom in.")
 
 
 class DecidedForm(InlineConflictForm):
@@ -353,4 +353,4 @@ class AnswerForm(InlineConflictForm):
 class TypedAnswerForm(AnswerForm):
     """The same when it came by letter, or was said at a meeting."""
 
-    answered_on = DateField("Dag då svaret kom", "Ange dagen då svaret kom.")
+    answered_on = DateField("Datum då svaret kom", "Ange dagen då svaret kom.")

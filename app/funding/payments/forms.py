@@ -98,7 +98,7 @@ class StopForm(NoteForm):
 class PaidForm(StepForm):
     """When money left or came."""
 
-    day = DateField("Betalningsdag", "Ange dagen då beloppet betalades.")
+    day = DateField("Betalningsdatum", "Ange dagen då beloppet betalades.")
 
 
 class _GiroForm(StepForm):

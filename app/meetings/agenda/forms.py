@@ -44,7 +44,7 @@ class MeetingForm(forms.EditForm):
     """When and where, and who calls."""
 
     body_id = SelectField("Organ", coerce=forms.coerce_id)
-    held_on = forms.DateField("Dag", "Fyll i vilken dag sammanträdet hålls.")
+    held_on = forms.DateField("Datum", "Fyll i vilken dag sammanträdet hålls.")
     starts_at = forms.TimeField("Börjar", "Fyll i när sammanträdet börjar.")
     ends_at = forms.TimeField("Slutar", "Fyll i när sammanträdet slutar.")
     ends_on = forms.DateField(

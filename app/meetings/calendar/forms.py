@@ -20,7 +20,7 @@ class DayOfYear(DateField):
 class DayForm(InlineConflictForm):
     """When and where one meeting of a plan is to be."""
 
-    held_on = DayOfYear("Dag", "Fyll i vilken dag sammanträdet hålls.")
+    held_on = DayOfYear("Datum", "Fyll i vilken dag sammanträdet hålls.")
     starts_at = TimeField("Börjar", "Fyll i när sammanträdet börjar.")
     ends_at = TimeField("Slutar", "Fyll i när sammanträdet slutar.")
     ends_on = DayOfYear(
@@ -38,7 +38,7 @@ class DayForm(InlineConflictForm):
 class DutyForm(InlineConflictForm):
     """When something the year asks for was done, and where it is written."""
 
-    done_on = DateField("Dag", "Fyll i vilken dag det gjordes.")
+    done_on = DateField("Datum", "Fyll i vilken dag det gjordes.")
     reference = TextField(
         "Hänvisning",
         "Skriv var det beslutades eller lämnades.",

@@ -116,7 +116,7 @@ class AcceptForm(PaperForm):
     """Whose signatures a signed PDF shows, after somebody has read it."""
 
     file = None
-    attested_on = DateField("Dag", "Ange den dag då den sista undertecknade.")
+    attested_on = DateField("Datum", "Ange den dag då den sista undertecknade.")
     checked = BooleanField(
         "Jag har läst det som är tillagt, och det visar att de har undertecknat",
         [InputRequired("Läs filen och kryssa i rutan.")],

@@ -252,7 +252,7 @@ class DischargeForm(_FileForm, forms.InlineConflictForm):
         [InputRequired("Välj vad medlemmen beslutade.")],
         choices={"yes": "Ansvarsfrihet beviljas", "no": "Ansvarsfrihet beviljas inte"},
     )
-    day = DateField("Beslutsdag", "Ange den dag då medlemmen beslutade.")
+    day = DateField("Beslutsdatum", "Ange den dag då medlemmen beslutade.")
     remark = LongTextField(
         "Anmärkning eller skäl", limit=2000, description="Behövs när ansvarsfrihet inte beviljas."
     )

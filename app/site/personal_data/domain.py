@@ -234,7 +234,11 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         Held(
             "year_signature",
             "person_id",
-            {"function": "Undertecknade som", "signed_on": "Dag", "how": "Sätt, vittne eller skäl"},
+            {
+                "function": "Undertecknade som",
+                "signed_on": "Datum",
+                "how": "Sätt, vittne eller skäl",
+            },
             ("year_document",),
         ),
     ),

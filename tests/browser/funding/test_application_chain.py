@@ -114,7 +114,7 @@ def the_public_reads_the_call(house):
 def plan_a_meeting(helena):
     helena.menu("Möten", "Sammanträden")
     helena.link("Planera sammanträde", "Planera sammanträde")
-    helena.fill("Dag", DAY)
+    helena.fill("Datum", DAY)
     helena.fill("Börjar", "09:00")
     helena.fill("Slutar", "15:00")
     helena.fill("Plats", "Kansliet")

@@ -66,7 +66,7 @@ def open_cases(helena):
 def plan(helena):
     helena.menu("Möten", "Sammanträden")
     helena.link("Planera sammanträde", "Planera sammanträde")
-    helena.fill("Dag", DAY)
+    helena.fill("Datum", DAY)
     helena.fill("Börjar", "09:00")
     helena.fill("Slutar", "15:00")
     helena.fill("Plats", seed_summons.PLACE)

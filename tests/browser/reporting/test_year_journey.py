@@ -115,7 +115,7 @@ def decide(house, helena, clock, title, day):
     """Plan a meeting, put the document on its agenda, hold it and have the minutes attested."""
     helena.menu("Möten", "Sammanträden")
     helena.link("Planera sammanträde", "Planera sammanträde")
-    for label, text in {"Dag": day, "Börjar": "9", "Slutar": "12", "Plats": "Kansliet"}.items():
+    for label, text in {"Datum": day, "Börjar": "9", "Slutar": "12", "Plats": "Kansliet"}.items():
         helena.fill(label, text)
     helena.press("Planera sammanträdet", "Dagordning")
     open_document(helena, title)

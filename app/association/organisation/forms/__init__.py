@@ -91,7 +91,7 @@ class MemberEditForm(MemberForm):
     """One member organisation that may have left."""
 
     joined_on = DateField(
-        "Första dag som medlem",
+        "Medlem från och med",
         description="Bara om den kom med senare. Den prövar inte ansvarsfrihet för åren innan.",
     )
     left_on = DateField(

@@ -87,7 +87,7 @@ class NewMeetingForm(Form):
     """A group's meeting that is not noted yet."""
 
     body_id = SelectField("Grupp", [InputRequired("Välj grupp.")])
-    held_on = DateField("Dag", "Fyll i vilken dag gruppen möts.")
+    held_on = DateField("Datum", "Fyll i vilken dag gruppen möts.")
     place = TextField("Plats")
 
     @classmethod
@@ -104,7 +104,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
     where = "anteckningarna"
     has_unversioned_data = True  # the ticks are of the seats as they are now
 
-    held_on = DateField("Dag", "Fyll i vilken dag gruppen möts.")
+    held_on = DateField("Datum", "Fyll i vilken dag gruppen möts.")
     place = TextField("Plats")
     seated = MultiCheckboxField(
         "Närvarande", description="De som inte är markerade står som frånvarande i rapporten."

@@ -123,7 +123,7 @@ def _call_the_office(session: Session, meeting: Meeting) -> None:
 
 # What each is called on the page with both texts, and in the log.
 _NAMES = {
-    "held_on": ("Dag", "dagen"),
+    "held_on": ("Datum", "dagen"),
     "starts_at": ("Börjar", "starttiden"),
     "ends_at": ("Slutar", "sluttiden"),
     "ends_on": ("Slutar en annan dag", "slutdagen"),

@@ -53,7 +53,7 @@ class CloseForm(Form):
     """When the meeting really ended."""
 
     closed_at = TimeField("Sammanträdet avslutas kl.", "Skriv när sammanträdet avslutas.")
-    closed_on = DateField("Dag")
+    closed_on = DateField("Datum")
 
 
 class _RowsForm(InlineConflictForm):

@@ -17,7 +17,7 @@ MEETING = Group(
     "meeting",
     "Styrelsens sammanträden",
     (
-        Field("held_on", "Dag", Type.DAY, required=True),
+        Field("held_on", "Datum", Type.DAY, required=True),
         Field("starts_at", "Starttid", Type.CLOCK, required=True, shared=True),
         Field("ends_at", "Sluttid", Type.CLOCK, required=True, shared=True),
         Field("place", "Plats", required=True, shared=True),
@@ -29,7 +29,7 @@ MEETING = Group(
 OTHER = Group(
     "other",
     "Andra dagar",
-    (Field("day", "Dag", Type.DAY), Field("what", "Vad")),
+    (Field("day", "Datum", Type.DAY), Field("what", "Vad")),
     title=("day", "what"),
     saved=False,
     note="De här dagarna är inte styrelsens sammanträden och sparas inte.",

@@ -25,7 +25,7 @@ INITIATIVE = Group(
         Field("owner", "Insatsägare", required=True, suggests="members"),
         Field("starts_on", "Första dag", Type.DAY),
         Field("ends_on", "Sista dag", Type.DAY),
-        Field("decided_on", "Beslutsdag", Type.DAY),
+        Field("decided_on", "Beslutsdatum", Type.DAY),
         Field("paragraph", "Paragraf", Type.WHOLE),
         Field("delegated", "På delegation", Type.YES),
         Field("case", "Diarienummer"),
