@@ -164,17 +164,17 @@ def budget(maj: Visitor) -> None:
     """A substitute in the vacant seat, from meeting mode; equal votes, decided by the chair."""
     exception(maj, "Rut Boman", "Tjänstgjorde vid paragrafen", BUDGET, replaces="En vakant plats")
     take_up(maj, BUDGET)
-    maj.link(re.compile("^Yrkande$"), "Skriv in ett yrkande")
+    maj.link(re.compile("^Yrkande$"), "Anteckna ett yrkande")
     move(maj, "Bifall", "Kent Arvidsson", "Mia Brolin", more=True)
     move(maj, "Avslag", "Mats Lundvall", more=True)
     move(maj, "Ändring", "Ann Edvall", text="beloppet är 100 000 kr", withdrawn=True, more=False)
     put(maj, "bifall respektive avslag", "styrelsen bifaller förslaget")
-    maj.link(re.compile("^Omröstning$"), "Skriv in en omröstning")
+    maj.link(re.compile("^Omröstning$"), "Anteckna en omröstning")
     vote(maj, "att bifalla förslaget", "att avslå förslaget", no=("Ann", "Mats", "Rut"))
     maj.told("Röstetalet är lika, 3 mot 3. Ordföranden avgör.")
     maj.page.get_by_role("group", name="Ordförandens utslagsröst").get_by_label("Ja").check()
     maj.press("Spara omröstningen", "Mötesläge")
-    maj.link(re.compile("^Reservation$"), "Skriv in en reservation")
+    maj.link(re.compile("^Reservation$"), "Anteckna en reservation")
     maj.choose("Mats Lundvall")
     maj.select("Till förmån för", "Mats Lundvall")
     maj.fill("Anmäldes kl.", "14:20")
@@ -220,14 +220,14 @@ def move(
     if withdrawn:
         maj.choose("Yrkandet är återtaget")
     if more:
-        maj.press("Spara och lägg till ett nytt", "Skriv in ett yrkande")
+        maj.press("Spara och lägg till ett nytt", "Anteckna ett yrkande")
     else:
         maj.press("Spara yrkandet", AT_PARAGRAPH)
 
 
 def put(maj: Visitor, asked: str, found: str) -> None:
     """Write in how the chair put the question."""
-    maj.link(re.compile("^Proposition$"), "Skriv in en proposition")
+    maj.link(re.compile("^Proposition$"), "Anteckna en proposition")
     maj.choose(f"Proposition på {asked}: {found}.")
     maj.press(re.compile("^Spara propositionen$"), AT_PARAGRAPH)
 
@@ -263,25 +263,25 @@ def vote(
 def application(maj: Visitor) -> None:
     """Two ballots; in the second a yes is for rejection. One abstains, one takes no part."""
     open_paragraph(maj, APPLICATION)
-    maj.link(re.compile("^Yrkande$"), "Skriv in ett yrkande")
+    maj.link(re.compile("^Yrkande$"), "Anteckna ett yrkande")
     move(maj, "Återremiss", "Ann Edvall", reason="budgeten ska förtydligas", more=True)
     move(maj, "Avslag", "Kent Arvidsson", more=False)
     maj.link("Deltar inte i beslutet", "Deltar inte i beslutet")
     maj.choose("Mia Brolin")
     maj.press("Spara markeringen", "Protokoll")
     put(maj, "återremiss mot avgörande i dag", "ärendet ska avgöras i dag")
-    maj.link(re.compile("^Omröstning$"), "Skriv in en omröstning")
+    maj.link(re.compile("^Omröstning$"), "Anteckna en omröstning")
     maj.told("Deltar inte i beslutet: Mia Brolin.")
     vote(maj, "att avgöra ärendet i dag", "att återremittera ärendet", no=("Ann",))
     put(maj, "bifall respektive avslag", "styrelsen avslår förslaget")
-    maj.link(re.compile("^Omröstning$"), "Skriv in en omröstning")
+    maj.link(re.compile("^Omröstning$"), "Anteckna en omröstning")
     labels = ("avslag på ansökan", "bifall till ansökan")
     sides = ("att avslå förslaget", "att bifalla förslaget")
     vote(maj, *sides, no=("Mats",), abstains=("Ann",), labels=labels)
     clause = "motivera avslaget med att insatsen inte bygger på ett gemensamt behov"
     acts.clauses(maj, [clause])
     confirm(maj)
-    maj.link("Yttrande eller anteckning", "Skriv in ett yttrande")
+    maj.link("Yttrande eller anteckning", "Anteckna ett yttrande")
     maj.select("Av", "Ann Edvall")
     maj.fill("Text", "Jag hade velat se en fördjupad beredning innan styrelsen tog ställning.")
     maj.press(re.compile("^Spara yttrandet$"), "Protokoll")
@@ -290,8 +290,8 @@ def application(maj: Visitor) -> None:
 def election(maj: Visitor) -> None:
     """Slips, equal votes, and the lot."""
     open_paragraph(maj, ELECTION)
-    maj.link(re.compile("^Omröstning$"), "Skriv in en omröstning")
-    maj.link("Val med slutna sedlar", "Skriv in en omröstning")
+    maj.link(re.compile("^Omröstning$"), "Anteckna en omröstning")
+    maj.link("Val med slutna sedlar", "Anteckna en omröstning")
     for row, name in enumerate(("Kent Arvidsson", "Mia Brolin")):
         maj.field("Kandidat").nth(row).fill(name)
         maj.field("Röster").nth(row).fill("2")

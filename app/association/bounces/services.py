@@ -36,5 +36,7 @@ def set_aside(session: Session, *, actor: Actor | None, message_id: int) -> None
     """
     found = queries.letter(session, message_id)
     if outbox.dismiss(found):
-        sentence = f"noterade att meddelandet ”{found.heading}” till {found.recipient} inte behövs"
+        sentence = (
+            f"registrerade att meddelandet ”{found.heading}” till {found.recipient} inte behövs"
+        )
         _note(session, actor, found, "set_aside", sentence)

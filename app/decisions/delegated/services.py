@@ -285,7 +285,7 @@ def mark_notified(
             agenda_services.wait_again(session, [matter])
         elif made:
             made.notified_in, made.notified_on = at.label, attested.meeting_on
-            told = f"noterade att {made.label} anmäldes i {at.label} den {attested.meeting_on}"
+            told = f"registrerade att {made.label} anmäldes i {at.label} den {attested.meeting_on}"
             note(session, actor, made, "notified", told)
 
 

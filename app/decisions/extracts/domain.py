@@ -18,7 +18,7 @@ SENTENCES = {
     "dispatch.not_email": "{why}",
     "dispatch.no_reason": "Skriv varför {name} inte behöver något utdrag.",
     "dispatch.not_letter": "Utdraget har skickats med e-post. Det är inget brev att posta.",
-    "dispatch.already_posted": "Det är redan noterat att brevet är postat.",
+    "dispatch.already_posted": "Det är redan registrerat att brevet är postat.",
     "dispatch.posted_in_future": "Dagen har inte varit ännu. Ange den dag då brevet postades.",
     "dispatch.posted_too_early": (
         "Utdraget gjordes den {day}. Brevet kan inte ha postats tidigare."

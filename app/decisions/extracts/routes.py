@@ -234,7 +234,7 @@ def _outcome_words(done: services.Outcome) -> str:
     if done.letters:
         letters = pluralize(done.letters, "ett brev", "brev")
         parts.append(f"{letters.capitalize()} väntar på att skrivas ut och postas.")
-    return " ".join(parts) or "Det är noterat vilka som inte behöver något utdrag."
+    return " ".join(parts) or "Det är registrerat vilka som inte behöver något utdrag."
 
 
 @pages.route("/<int:dispatch_id>/igen", methods=GET_POST)
@@ -271,7 +271,9 @@ def posted(day: date, dispatch_id: int) -> ViewResponse:
         raise NotFound
     form = PostedForm(data={"posted_on": clock.today()})
     if form.run_on_submit(services.register_posted, meeting_id=meeting.id, dispatch_id=dispatch_id):
-        return flash_and_redirect("Det är noterat att brevet är postat.", "dispatch.index", day=day)
+        return flash_and_redirect(
+            "Det är registrerat att brevet är postat.", "dispatch.index", day=day
+        )
     return form.render("decisions/extracts/posted.html", meeting=meeting, dispatch=found)
 
 

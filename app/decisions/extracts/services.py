@@ -173,7 +173,7 @@ def _not_needed(
     for choice, lines in picked:
         for line in lines if choice.way is Way.NOT_NEEDED else ():
             line.not_needed = choice.address.strip()
-            sentence = f"noterade att {line.name} inte behöver något utdrag av {line.label}"
+            sentence = f"registrerade att {line.name} inte behöver något utdrag av {line.label}"
             _note(session, actor, meeting, "not_needed", f"{sentence}: {line.not_needed}")
 
 
@@ -367,7 +367,7 @@ def register_posted(
     lines = _lines_of(session, meeting, found)
     _Sending(session, actor, meeting, found.extract).register(lines, posted_on, "som brev")
     sentence = (
-        f"noterade att utdraget av {found.extract.paragraphs} till {found.recipient} postades"
+        f"registrerade att utdraget av {found.extract.paragraphs} till {found.recipient} postades"
     )
     _note(session, actor, meeting, "posted", f"{sentence} {posted_on.isoformat()}")
 

@@ -285,7 +285,7 @@ def decide(day: date, mark: str) -> ViewResponse:
     verdict = Verdict.STAND if request.form.get("verdict") == Verdict.STAND else Verdict.MASK
     if form.run_on_submit(services.decide, meeting_id=meeting.id, key=finding.key, verdict=verdict):
         return flash_and_redirect(
-            f"Beslutet om {finding.where} är noterat.", "disclosure.show", day=day
+            f"Beslutet om {finding.where} är registrerat.", "disclosure.show", day=day
         )
     return _office_page(meeting, verdicts={mark: form})
 

@@ -360,7 +360,7 @@ def type_year(
     ]
     if earlier := editing.save(session, row, figures, version=version, texts=texts):
         replaced = [(label, old) for label, old in earlier["replaced"] if old]
-        _note(session, actor, row, "typed", f"skrev in nyckeltal för {year}", replaced=replaced)
+        _note(session, actor, row, "typed", f"registrerade nyckeltal för {year}", replaced=replaced)
 
 
 def _typed(name: str, value: int | None) -> str:

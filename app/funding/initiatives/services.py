@@ -121,7 +121,9 @@ def _extend(
         )
     )
     found.ends_on, found.goals = ends_on, _goals(session, application)
-    did = f"förde in beslutet i {application.paragraph_label} om {application.kind_words.lower()}"
+    did = (
+        f"registrerade beslutet i {application.paragraph_label} om {application.kind_words.lower()}"
+    )
     now = f"{format_kronor(total_granted(session, found))} till och med {ends_on}"
     _note(session, actor, found, "extended", f"{did}: {now}")
     if application.topic is Topic.CANCEL:

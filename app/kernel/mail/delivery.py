@@ -98,7 +98,9 @@ def _record_sent(session: Session, message: OutboxMessage, *, saved_as_file: boo
         except DBAPIError:
             if delay is None:
                 raise
-            log.exception("Meddelandet %s har skickats, och det noteras strax.", message.message_id)
+            log.exception(
+                "Meddelandet %s har skickats, och det registreras strax.", message.message_id
+            )
             time.sleep(delay)
         else:
             return

@@ -241,7 +241,7 @@ def duty(year: int, kind: str) -> ViewResponse:
     asked = _one_asked(year, kind)
     form = DutyForm(obj=asked)
     if form.run_on_submit(services.mark_duty, year=year, kind=asked.kind):
-        return flash_and_redirect("Det är noterat.", "planning.year", year=year)
+        return flash_and_redirect("Det är registrerat.", "planning.year", year=year)
     return form.render("meetings/calendar/duty.html", year=year, duty=asked)
 
 
@@ -256,7 +256,7 @@ def not_ours(year: int, kind: str) -> ViewResponse:
     }
     with db.transaction() as session:
         services.mark_duty(session, **duty, done_on=clock.today(), reference=domain.NOT_OURS)
-    return flash_and_redirect("Det är noterat.", "planning.year", year=year)
+    return flash_and_redirect("Det är registrerat.", "planning.year", year=year)
 
 
 @pages.post(f"{_DUTY}/angra")

@@ -217,7 +217,9 @@ def mark_duty(
         session.add(row)
     row.done_on, row.reference = done_on, reference.strip()
     what = next(one.heading for one in duties(year, {}) if one.kind is kind).lower()
-    _note(session, actor, row, "duty_done", f"noterade att det är gjort: {what} ({row.reference})")
+    _note(
+        session, actor, row, "duty_done", f"registrerade att det är gjort: {what} ({row.reference})"
+    )
 
 
 def unmark_duty(session: Session, *, actor: Actor | None, year: int, kind: DutyKind) -> None:

@@ -81,7 +81,7 @@ class GoalForm(Placed):
     measure = SelectField(
         "Mäts med",
         [InputRequired("Välj vad målet mäts med.")],
-        description="Klubba räknar fram resultatet, utom för måtten under Skrivs in.",
+        description="Klubba räknar fram resultatet, utom för måtten under Registreras.",
     )
     bound = RadioField(
         "Resultatet ska vara",

@@ -95,7 +95,7 @@ def enter(
         if key in before
     ]
     whose = "rikets" if source is Source.NATIONAL else "förbundets"
-    told = f"förde in {whose} resultat {year}, {pluralize(len(changed), 'en rad', 'rader')}"
+    told = f"registrerade {whose} resultat {year}, {pluralize(len(changed), 'en rad', 'rader')}"
     _note(session, actor, row, "entered", told, replaced=replaced)
     return len(changed)
 

@@ -110,7 +110,7 @@ def _first_steps(session: Session) -> list[dict[str, Any]]:
             url_for("moving_in.index"),
             progress.people,
         ),
-        ("Eller skriv in ledamöter och ersättare en i taget", board, progress.people),
+        ("Eller registrera ledamöter och ersättare en i taget", board, progress.people),
     ]
     if head.uses(Feature.APPLICATIONS):
         steps.append(_group_step(progress))

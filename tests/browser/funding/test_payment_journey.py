@@ -81,7 +81,7 @@ def test_an_owner_goes_from_report_to_payment(
     with fetched.value.path().open("rb") as file:
         assert load_workbook(file).worksheets[0]["D2"].value == 65_000
     page.get_by_label("Betalningsdatum", exact=True).fill("21/8 2017")
-    press(page, "Anteckna listan som betald", "Inget återstår att betala")
+    press(page, "Registrera listan som betald", "Inget återstår att betala")
     begin(owner, "Rekvirera upp till 35 000 kr")
 
     begin(clerk, "Granska lägesrapporten")

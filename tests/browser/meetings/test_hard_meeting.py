@@ -282,10 +282,10 @@ def recuses(keys: Keys) -> None:
 
 def moves(keys: Keys) -> None:
     """Write in two motions, one after the other."""
-    keys.follow(re.compile("^Yrkande$"), "Skriv in ett yrkande")
+    keys.follow(re.compile("^Yrkande$"), "Anteckna ett yrkande")
     keys.tick("Mia Brolin")
     keys.choose("Typ av yrkande", "Bifall")
-    keys.send("Spara och lägg till ett nytt", "Skriv in ett yrkande")
+    keys.send("Spara och lägg till ett nytt", "Anteckna ett yrkande")
     keys.tick("Ann Edvall")
     keys.choose("Typ av yrkande", "Avslag")
     keys.send("Spara yrkandet", "Mötesläge")
@@ -293,7 +293,7 @@ def moves(keys: Keys) -> None:
 
 def votes(keys: Keys) -> None:
     """Take a vote: everybody yes, then the one who is not."""
-    keys.follow(re.compile("^Omröstning$"), "Skriv in en omröstning")
+    keys.follow(re.compile("^Omröstning$"), "Anteckna en omröstning")
     keys.reach("button", "Alla ja")
     keys.press("Enter")
     keys.choose(re.compile("^Ann Edvall"), "Nej")

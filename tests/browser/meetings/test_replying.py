@@ -87,7 +87,7 @@ def test_a_no_from_the_letter_asks_the_substitute_whose_yes_is_foreseen(
     expect(maj.get_by_text("Hans Jonsered tjänstgör")).to_be_visible()
     expect(maj.get_by_text("Är bortrest")).to_be_visible()
     look(maj)
-    maj.get_by_role("link", name="Anteckna svar från Ann Edvall").click()
+    maj.get_by_role("link", name="Registrera svar från Ann Edvall").click()
     look(maj)
     maj.get_by_label("Kommer", exact=True).check()
     maj.get_by_role("button", name="Spara svaret").click()

@@ -95,7 +95,7 @@ def test_the_office_sends_in_what_came_on_paper(open_house, clock, scripts):
     helena.link("Fyll i ansökan", "Kontrollera ansökan")
     helena.told("Ansökan är komplett")
     helena.link("Granska och skicka in", "Skicka in ansökan")
-    helena.choose("Svaren är inskrivna så som de står i ansökan")
+    helena.choose("Svaren är registrerade så som de står i ansökan")
     helena.fill("Kom in", "2017-02-13")
     helena.press("Skicka in ansökan", "Skicka in ansökan")
     helena.told("Välj den inskannade filen")

@@ -23,7 +23,7 @@ def test_the_office_reads_the_result_beside_last_years(
     enter(page, office)
 
     page.goto("/indikatorer")
-    page.get_by_role("link", name="För in rikets resultat").click()
+    page.get_by_role("link", name="Registrera rikets resultat").click()
     page.get_by_label("Tabellen").fill("Riket 2016\n\nIndikator\tGrupp\tAndel\n1\tPågående\t0,76")
     page.get_by_role("button", name="Förhandsgranska tabellen").click()
     page.get_by_role("button", name="Spara en rad").click()

@@ -166,11 +166,11 @@ def the_board_signs(house, helena):
     ingrid.confirm()
     ingrid.press("Underteckna", REPORT)
     open_document(helena, REPORT)
-    helena.link("För in underskrifter på papper", "För in underskrifter på papper")
+    helena.link("Registrera underskrifter på papper", "Registrera underskrifter på papper")
     for box in helena.page.get_by_role("checkbox").all():
         box.check()
     helena.fill("Datum för den sista underskriften", "2018-03-16")
     scan = {"name": SCAN.filename, "mimeType": "application/pdf", "buffer": SCAN.content}
     helena.field("Skannad undertecknad sida").set_input_files(scan)
-    helena.press("För in underskrifterna", REPORT)
+    helena.press("Registrera underskrifterna", REPORT)
     helena.told("Nu är årsredovisningen undertecknad")

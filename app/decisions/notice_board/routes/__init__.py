@@ -174,7 +174,7 @@ def was_shown(day: date, posting_id: int) -> ViewResponse:
     shown = form.answer.data == SHOWN
     act = partial(services.answer, posting_id=posting_id, shown=shown)
     words = (
-        "Det är noterat att anslaget visades. Överklagandetiden gäller."
+        "Det är registrerat att anslaget visades. Överklagandetiden gäller."
         if shown
         else "Anslaget är uppsatt på nytt, med en ny överklagandetid."
     )
@@ -188,7 +188,7 @@ def taken_down(day: date, posting_id: int) -> ViewResponse:
     form = TakenDownForm(prefix=f"ned-{posting_id}-")
     down_on = _day(form.taken_down_on)
     act = partial(services.register_taken_down, posting_id=posting_id, taken_down_on=down_on)
-    return _do(day, form, f"ned-{posting_id}", act, "Det är noterat att anslaget är nedtaget.")
+    return _do(day, form, f"ned-{posting_id}", act, "Det är registrerat att anslaget är nedtaget.")
 
 
 @pages.post(f"{_ONE}/brutet")
@@ -196,7 +196,7 @@ def taken_down(day: date, posting_id: int) -> ViewResponse:
 def broken(day: date, posting_id: int) -> ViewResponse:
     """Note that a notice was not shown for the whole time."""
     act = partial(services.mark_broken, posting_id=posting_id)
-    words = "Det är noterat. Sätt upp anslaget på nytt."
+    words = "Det är registrerat. Sätt upp anslaget på nytt."
     return _do(day, Form(), f"brutet-{posting_id}", act, words)
 
 

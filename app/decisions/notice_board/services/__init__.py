@@ -229,7 +229,7 @@ def mark_broken(session: Session, *, actor: Actor | None, meeting_id: int, posti
     if found.taken_down_at is not None:
         raise DomainError("posting.already_down")
     found.broken_at = found.broken_at or clock.now()
-    sentence = f"noterade att anslaget på {found.notice_board.name} inte visades hela tiden"
+    sentence = f"registrerade att anslaget på {found.notice_board.name} inte visades hela tiden"
     _note(session, actor, meeting_id, "broken", sentence)
 
 
@@ -344,7 +344,7 @@ def _step_when_on_every_board(
     if queries.missing_boards(session, minutes.meeting_id):
         return
     if queries.appeal_period(session, postings[0].minutes_version_id).last_day is not None:
-        sentence = "noterade att justeringen är anslagen på alla anslagstavlor"
+        sentence = "registrerade att justeringen är anslagen på alla anslagstavlor"
         step(session, actor=actor, meeting=meeting, event=MeetingEvent.POST, sentence=sentence)
 
 

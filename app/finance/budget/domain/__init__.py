@@ -27,7 +27,7 @@ SENTENCES = {
     "budget.before": "Den förra versionen fastställdes {day}. Ange den dagen eller en senare.",
     "budget.no_reference": "Skriv var budgeten beslutades, till exempel § 45.",
     "budget.stands": (
-        "Bara den senaste versionen kan ångras, och bara när kansliet har fört in beslutet."
+        "Bara den senaste versionen kan ångras, och bara när kansliet har registrerat beslutet."
     ),
     "budget.consulted": "Versionen är utskickad på samråd. Ändra den i stället.",
     "budget.paste_nothing": (

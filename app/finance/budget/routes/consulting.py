@@ -146,7 +146,9 @@ def type_answer(year: int, member_id: int) -> ViewResponse:
         obj=view.answer, version=view.version_id, answered_on=clock.today()
     )
     if _answers(form, view, require_actor()):
-        return flash_and_redirect(f"Svaret från {view.member.name} är infört.", ".year", year=year)
+        return flash_and_redirect(
+            f"Svaret från {view.member.name} är registrerat.", ".year", year=year
+        )
     return form.render("finance/budget/type_answer.html", year=year, view=view)
 
 

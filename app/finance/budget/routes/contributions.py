@@ -173,7 +173,7 @@ def receive(year: int, member_id: int) -> ViewResponse:
     """Enter money that has come."""
     form = forms.ReceiveForm()
     if form.run_on_submit(contributing.receive, year=year, member_id=member_id):
-        return flash_and_redirect("Inbetalningen är antecknad.", ".year", year=year)
+        return flash_and_redirect("Inbetalningen är registrerad.", ".year", year=year)
     return _member_page(year, member_id, form)
 
 
@@ -188,7 +188,7 @@ def decide(year: int, member_id: int) -> ViewResponse:
         contributing.decide, year=year, member_id=member_id, version=form.expected_version
     ):
         return flash_and_redirect(
-            "Beslutet är antecknat.", ".member", year=year, member_id=member_id
+            "Beslutet är registrerat.", ".member", year=year, member_id=member_id
         )
     return _again(form, year, "finance/budget/decide.html", row=row)
 

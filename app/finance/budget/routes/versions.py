@@ -255,7 +255,7 @@ def enter(year: int, number: int) -> ViewResponse:
     """Enter a decision that was taken outside Klubba."""
     row, form = _version(year, number), forms.DecisionForm(version=_seen(year))
     if form.run_on_submit(adopting.enter_decision, row=row):
-        done = f"Budgeten är införd som fastställd, och ramen för {year} följer den."
+        done = f"Budgeten är registrerad som fastställd, och ramen för {year} följer den."
         return flash_and_redirect(done, ".show", year=year, number=number)
     plan = queries.plan_of(db.session(), row)
     return form.render(
@@ -303,7 +303,7 @@ def tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Tell the office of late contributions, and of a § in other words than the proposal."""
     return [
         Task(
-            f"Påminn {one.name} om bidraget för {one.year}, eller anteckna att det har kommit",
+            f"Påminn {one.name} om bidraget för {one.year}, eller registrera att det har kommit",
             url_for("contributions.member", year=one.year, member_id=one.member_id),
         )
         if one.member_id

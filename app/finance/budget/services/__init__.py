@@ -137,7 +137,7 @@ def follow_contributions(session: Session, actor: Actor | None, year: int) -> No
         return
     paid = queries.decided_by_line(session, year)
     _put(session, row, rules.with_contributions(queries.plan_of(session, row).amounts, paid))
-    did = f"förde in medlemmarnas bidrag i version {row.number}"
+    did = f"registrerade medlemmarnas bidrag i version {row.number}"
     log(session, actor, locked(session, year), "written", did)
 
 

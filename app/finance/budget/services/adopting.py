@@ -158,7 +158,7 @@ def _adopt(
 ) -> None:
     row.state, row.reference, row.decided_on = BudgetState.ADOPTED, reference, day
     row.adopted_by_id, row.heard, row.held = record_id, {}, False
-    did = f"antecknade att version {row.number} fastställdes {day}, {reference}"
+    did = f"registrerade att version {row.number} fastställdes {day}, {reference}"
     log(session, actor, year, "adopted", did)
     for one in queries.plan_of(session, row).years:
         _set_frame(session, actor, one, row.year)

@@ -172,7 +172,7 @@ def answer(
         counterpart=view.member.name,
         file_version_ids=[keep_text(session, actor, title, said.words).id],
     )
-    how, stance = "förde in" if actor else "tog emot", STANCE_WORDS[said.stance].lower()
+    how, stance = "registrerade" if actor else "tog emot", STANCE_WORDS[said.stance].lower()
     did = f"{how} svaret från {view.member.name}: {stance}"
     _note(session, actor, found, "answered", did, replaced=replaced)
     if actor is None:

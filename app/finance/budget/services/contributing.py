@@ -97,7 +97,7 @@ def decide(
         raise DomainError("contribution.why", field="reference")
     row.own_ore, row.reference = None if decided == row.by_key_ore else decided, reference
     _check_covered(found, row, "decided")
-    did = f"antecknade att {row.member.name} bidrar med {format_kronor(decided)}"
+    did = f"registrerade att {row.member.name} bidrar med {format_kronor(decided)}"
     _log(session, actor, found, "decided", f"{did}: {reference}" if reference else did)
     services.follow_contributions(session, actor, year)
 
@@ -199,7 +199,7 @@ def receive(
     if day.year < year - 1:  # the autumn before, it may be paid in advance
         raise DomainError("contribution.too_early", field="day", year=year)
     row.entries.append(ContributionEntry(kind=EntryKind.RECEIVED, ore=ore, dated=day))
-    did = f"antecknade att {row.member.name} betalade {format_kronor(ore)} {day}"
+    did = f"registrerade att {row.member.name} betalade {format_kronor(ore)} {day}"
     _log(session, actor, found, "received", did)
 
 

@@ -147,7 +147,7 @@ class BudgetMatter(Matter):
             adopting.adopt(self.session, actor, self.row, signed)
             return
         self._reopen()
-        sentence = f"antecknade att {cite(signed)} inte fastställer version {self.row.number}"
+        sentence = f"registrerade att {cite(signed)} inte fastställer version {self.row.number}"
         log(self.session, actor, self.year, "not_adopted", sentence)
 
     def on_returned(

@@ -52,7 +52,7 @@ _REMARK = (
     "Beviljat, utbetalt och bokfört är samma medel i olika skeden och läggs inte ihop. Kvar av "
     "budgeten är budgeten minus det bokförda, eller minus det som är beviljat och inte återfört om "
     "det är mer. För medlemsbidrag står det beslutade under Beviljat och det inbetalda under "
-    "Utbetalt. Där dras det inbetalda av, eller det bokförda om inbetalningarna inte antecknas."
+    "Utbetalt. Där dras det inbetalda av, eller det bokförda om inbetalningarna inte registreras."
 )
 
 

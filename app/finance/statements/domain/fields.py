@@ -118,7 +118,7 @@ def of_whole_year(tables: Iterable[Table]) -> Iterator[ProseField]:
     """Yield what only an årsredovisning knows."""
     cells = Cells(tables)
     staff = cells.value("overview.staff")
-    source = "Antal anställda skrivs in under Ekonomi, Bokföring, Nyckeltal."
+    source = "Antal anställda registreras under Ekonomi, Bokföring, Nyckeltal."
     yield ProseField(
         "anstallda", "Antal anställda", None if staff is None else number(staff), source
     )

@@ -12,7 +12,7 @@ SENTENCES = {
         "Någon måste kunna skicka in ansökan. Ge först en kollega den uppgiften, eller be kansliet "
         "byta kontakt."
     ),
-    "application.replaced_by_same": "{name} är den som ska ersättas. Skriv in någon annan.",
+    "application.replaced_by_same": "{name} är den som ska ersättas. Ange någon annan.",
     "application.collaborator_email_missing": "Fyll i kollegans e-postadress.",
     "application.login_closed": (
         "Kontot för den här adressen är stängt. Kontakta kansliet, som kan öppna det."
@@ -27,7 +27,7 @@ SENTENCES = {
         "En begäran om komplettering väntar på svar. Återkalla den eller vänta på svaret först."
     ),
     "application.opinions_open": (
-        "Gruppens ställningstagande saknas. Skriv in det innan ärendet går till styrelsen."
+        "Gruppens ställningstagande saknas. Registrera det innan ärendet går till styrelsen."
     ),
     "application.no_proposal": "Skriv ett förslag till beslut innan ärendet läggs på dagordningen.",
     "application.view_without_name": "Ge urvalet ett namn, till exempel Förstudier i Norsjö.",

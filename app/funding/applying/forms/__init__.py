@@ -127,7 +127,7 @@ class PaperForm(SubmitForm):
         limit=2000,
         description="Fyll bara i om ansökan kom in för sent.",
     )
-    confirmed = BooleanField("Svaren är inskrivna så som de står i ansökan")
+    confirmed = BooleanField("Svaren är registrerade så som de står i ansökan")
 
 
 class WithdrawForm(Form):

@@ -145,7 +145,7 @@ _ASK = NextStep("Begär komplettering", "applications.completion_new", "")
 _WRITE = NextStep(
     "Fyll i ansökan",
     "applications.check",
-    "Ansökan kom på papper. Skriv in svaren del för del, och skicka in den när allt är med.",
+    "Ansökan kom på papper. Registrera svaren del för del, och skicka in den när allt är med.",
 )
 _WAIT = NextStep(
     "Se begäran om komplettering",

@@ -230,7 +230,7 @@ SENTENCES = {
     ),
     "payment.none_to_list": "Det finns inga attesterade utbetalningar att sätta upp på en lista.",
     "payment.held": (
-        "Rekvisition {number} för {name} ryms inte längre. Öppna och stoppa den, eller anteckna "
+        "Rekvisition {number} för {name} ryms inte längre. Öppna och stoppa den, eller registrera "
         "där att den ändå har betalats."
     ),
     "payment.move_amount": "Skriv ett belopp över noll och högst {most}.",
@@ -250,7 +250,8 @@ SENTENCES = {
     "payment.claim_amount": "Skriv ett belopp över noll och högst det utbetalda, {paid}.",
     "payment.claim_day": "Ange en dag efter i dag.",
     "payment.under_way": (
-        "En attesterad rekvisition är inte betald. Anteckna den som betald eller stoppa den först."
+        "En attesterad rekvisition är inte betald. Registrera den som betald eller stoppa den "
+        "först."
     ),
     "payment.earlier_unknown": (
         "Det är inte registrerat vad insatsen har fått tidigare. Inget attesteras förrän kansliet "

@@ -145,7 +145,7 @@ def _of_request(session: Session, actor: Actor, row: PaymentRequest) -> Task | N
         return Task(f"Stoppa {name}: beloppet ryms inte längre", row.place, mine=True)
     if listed := row.payment.listed:
         href = url_for("payments.show_list", number=listed.number)
-        return Task(f"Anteckna när utbetalningslista {listed.number} är betald", href)
+        return Task(f"Registrera när utbetalningslista {listed.number} är betald", href)
     return Task("Gör en utbetalningslista till ekonomibyrån", url_for("payments.index"))
 
 

@@ -135,7 +135,7 @@ def earlier(initiative_id: int) -> ViewResponse:
     found, money = _load(initiative_id)
     if request.form.get("do") == "nothing":
         if _enters(forms.StepForm(), adjusting.nothing_earlier, found):
-            flash("Det är antecknat att inget har betalats ut tidigare.", "success")
+            flash("Det är registrerat att inget har betalats ut tidigare.", "success")
         else:
             flash(format_error(DomainError("payment.changed")), "info")
         return redirect_to(".show", initiative_id=found.id)

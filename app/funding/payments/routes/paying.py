@@ -143,7 +143,7 @@ def list_paid(number: int) -> ViewResponse:
     if form.validate_on_submit() and form.run_service(
         requesting.mark_list_paid, actor=require_actor(), listed=listed, day=form.day.data
     ):
-        return flash_and_redirect("Listan är antecknad som betald.", ".show_list", number=number)
+        return flash_and_redirect("Listan är registrerad som betald.", ".show_list", number=number)
     return _list_page(listed, form)
 
 

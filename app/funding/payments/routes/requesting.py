@@ -59,7 +59,7 @@ _STEPS = {
     _E.PAY: _Step(
         forms.PaidForm,
         requesting.mark_paid,
-        "Anteckna som betald",
+        "Registrera som betald",
         "utbetald",
         "Beloppet har betalats",
     ),
@@ -75,8 +75,8 @@ _STEPS = {
     _E.UNPAY: _Step(
         forms.NoteForm,
         requesting.mark_unpaid,
-        "Anteckna som obetald",
-        "antecknad som obetald",
+        "Registrera som obetald",
+        "registrerad som obetald",
         "Betalningen gick inte igenom, eller dagen är fel",
     ),
     _E.WITHDRAW: _Step(
@@ -349,7 +349,7 @@ def _payee(session: Session, actor: Actor, row: PaymentRequest) -> Iterator[str]
         checked = (
             f"{confirmer.name} har stämt av det."
             if confirmer
-            else "Det stäms av med insatsägaren av någon annan än den som skrev in det."
+            else "Det stäms av med insatsägaren av någon annan än den som registrerade det."
         )
         yield f"{row.giro} står inte i ansökan och har inte använts förut. {checked}"
     for seat in queries.presidium(session):

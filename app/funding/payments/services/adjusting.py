@@ -144,7 +144,7 @@ def nothing_earlier(session: Session, entry: Adjusting) -> None:
     """Note that nothing has been paid without a request here."""
     _open(session, entry)
     entry.found.payments_missing = False
-    _log(session, entry, "nothing_earlier", "antecknade att inget har betalats ut tidigare")
+    _log(session, entry, "nothing_earlier", "registrerade att inget har betalats ut tidigare")
 
 
 def enter_repayment(

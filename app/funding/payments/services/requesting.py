@@ -415,7 +415,7 @@ def _paid(session: Session, actor: Actor, row: PaymentRequest, day: date) -> Non
         raise DomainError("payment.future", field="day")
     if day < payment.made_on:
         raise DomainError("payment.before_approval", field="day", day=payment.made_on)
-    advance(session, actor, row, RequestEvent.PAY, f"antecknade att den betalades {day}")
+    advance(session, actor, row, RequestEvent.PAY, f"registrerade att den betalades {day}")
     payment.paid_on = day
     told = f"Beloppet betalades till {row.giro.lower()} den {format_day(day)}."
     notifications.mail_about_request(session, row, "är utbetald", told)
@@ -427,7 +427,7 @@ def mark_unpaid(
     """Take back the word that it was paid, as when the bank refused it; it stays on its list."""
     lock_request(session, row, version)
     domain.refuse_personal_numbers(note=note)
-    advance(session, actor, row, RequestEvent.UNPAY, f"antecknade att den inte är betald: {note}")
+    advance(session, actor, row, RequestEvent.UNPAY, f"registrerade att den inte är betald: {note}")
     _payment(row).paid_on = None
     for line in queries.account(session, row.initiative).lines:
         if line.paid < 0:

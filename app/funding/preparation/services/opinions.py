@@ -193,7 +193,7 @@ def _writable(
 def _attribute(actor: Actor | LinkHolder, sentence: str) -> tuple[Actor | None, str]:
     """Return who the log names, and its sentence. The holder of a link is not a logged-in user."""
     if isinstance(actor, LinkHolder):
-        return None, f"noterade att {actor.name} {sentence} via sin personliga länk"
+        return None, f"registrerade att {actor.name} {sentence} via sin personliga länk"
     return actor, sentence
 
 

@@ -245,7 +245,7 @@ def set_position(
         return found
     if "position" in earlier["before"]:
         found.position_at = clock.now() if stance else None
-    sentence = f"skrev in ställningstagandet från {found.body.name}"
+    sentence = f"registrerade ställningstagandet från {found.body.name}"
     audit_log.record(
         session, actor=actor, action="preparation.position", subject=found, sentence=sentence
     )

@@ -69,7 +69,7 @@ def _apply(
         DecisionKind.TABLE: "bordlägga ärendet",
     }[row.kind]
     where = f"{paragraph.paragraph_label} den {paragraph.meeting_on.isoformat()}"
-    sentence = f"förde in styrelsens beslut i {where}: {what}"
+    sentence = f"registrerade styrelsens beslut i {where}: {what}"
     with session.no_autoflush:  # state and outcome reach the database together
         if row.kind in OUTCOMES:
             application.outcome, application.granted_ore = OUTCOMES[row.kind], total

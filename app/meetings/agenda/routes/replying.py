@@ -282,6 +282,6 @@ def reply_for(day: date, person_id: int) -> ViewResponse:
         _answer, form, meeting, person_id, require_actor()
     ):
         return flash_and_redirect(
-            f"Svaret från {row.person.name} är antecknat.", "meetings.replies", day=day
+            f"Svaret från {row.person.name} är registrerat.", "meetings.replies", day=day
         )
     return form.render("meetings/agenda/reply_for.html", **facts)

@@ -179,7 +179,7 @@ def _log_sentence(actor: Actor | None, row: Reply, word: str) -> str:
         return f"tog emot svar på kallelsen från {row.person.name}: {word}"
     if actor.person_id == row.person_id:
         return f"svarade på kallelsen: {word}"
-    return f"antecknade svar på kallelsen från {row.person.name}: {word}"
+    return f"registrerade svar på kallelsen från {row.person.name}: {word}"
 
 
 def ask_after_lost_seats(session: Session) -> None:

@@ -291,7 +291,7 @@ def _ballot_problems(
 ) -> Iterator[Problem]:
     found = ballots.result(facts, one.place, ballot)
     if found.given == 0:
-        yield one.problem("ballot_empty", f"{which} saknar röster. Skriv in dem eller ta bort.")
+        yield one.problem("ballot_empty", f"{which} saknar röster. Anteckna dem eller ta bort.")
     elif found.undecided:
         yield one.problem("ballot_tied", f"{which} slutade lika. {tie_words(ballot)}")
     if ballots.chair_abstains_at_tie(facts, one.place, ballot):

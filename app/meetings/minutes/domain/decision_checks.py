@@ -177,7 +177,7 @@ def _outcome_conflicts(
     ):
         sentence = (
             "utfallet är ett annat än det som propositionen eller omröstningen gav. Ändra "
-            "utfallet, eller skriv in yrkandet och propositionen som ledde till det."
+            "utfallet, eller anteckna yrkandet och propositionen som ledde till det."
         )
         yield paragraph.problem("outcome_against", sentence)
     for motion in decision.standing.postponing:
@@ -233,7 +233,7 @@ def _ruling_conflicts(paragraph: ParagraphFacts, decision: Decision) -> Iterator
     if proposal_won and not draft.ruling.has_same_effect(proposed):
         sentence = (
             "förslaget vann, men beslutet är ett annat än förslaget. Återgå till förslaget, eller "
-            "skriv in ändringen som ett yrkande."
+            "anteckna ändringen som ett yrkande."
         )
         yield replace(paragraph.problem("ballot_against", sentence), field=VERDICT_FIELD)
 

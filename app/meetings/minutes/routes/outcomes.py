@@ -165,7 +165,7 @@ def election(day: date, place: int) -> ViewResponse:
                 session, actor=require_actor(), meeting=meeting, paragraph_id=one.id, clause=clause
             )
         if not form.summary_errors:
-            return routes.back_to_paragraph("Valet är inskrivet i beslutet.", day, one.place)
+            return routes.back_to_paragraph("Valet är antecknat i beslutet.", day, one.place)
     return render_in_paragraph("meetings/minutes/election.html", form, meeting, facts, one)
 
 

@@ -114,7 +114,7 @@ class LockedParagraph:
         write(row)
         session.add(row)
         session.flush()
-        verb, before = ("ändrade", [self._worded(theirs)]) if theirs else ("skrev in", [])
+        verb, before = ("ändrade", [self._worded(theirs)]) if theirs else ("antecknade", [])
         self.note(session, actor, f"{part}_saved", f"{verb} {_NAMES[part]}", replaced=before)
         self._update_decision(session, part)
         return row

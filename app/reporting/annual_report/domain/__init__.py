@@ -277,8 +277,8 @@ SENTENCES = {
     "year_document.not_published": "Publicera årsredovisningen först.",
     "year_document.audit_sensitive": "Skriv varför filen kan publiceras, eller be om en ny fil.",
     "year_document.answer_came": (
-        "Någon annan har fört in beslutet sedan du öppnade sidan: ansvarsfrihet {said} den {day}. "
-        "Spara igen om ditt ska gälla i stället."
+        "Någon annan har registrerat beslutet sedan du öppnade sidan: ansvarsfrihet {said} den "
+        "{day}. Spara igen om ditt ska gälla i stället."
     ),
     "year_document.audit_stays": (
         "En medlem har redan prövat ansvarsfriheten, så revisionsberättelsen kan inte bytas ut."

@@ -103,4 +103,4 @@ def _after_decision(now: DocumentProgress) -> Next:
         )
         return Next(Stage.DISCHARGE, text, "Skicka revisionsberättelsen till medlemmarna", "skicka")
     text = f"Väntar på beslut från {join_words(now.unanswered)}."
-    return Next(Stage.DISCHARGE, text, "För in medlemmarnas beslut", "ansvarsfrihet")
+    return Next(Stage.DISCHARGE, text, "Registrera medlemmarnas beslut", "ansvarsfrihet")

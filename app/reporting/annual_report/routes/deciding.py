@@ -127,7 +127,7 @@ def on_paper(year: int, name: str) -> ViewResponse:
     form = forms.PaperForm(version=document.frozen_id)
     form.person_ids.choices = _names(document)
     if form.run_on_submit(signing.sign_on_paper, document_id=document.id):
-        return _after_signing(document, "Underskrifterna är införda.")
+        return _after_signing(document, "Underskrifterna är registrerade.")
     return form.render("reporting/annual_report/on_paper.html", found=document)
 
 
@@ -244,7 +244,7 @@ def discharge(year: int, name: str, member_id: int) -> ViewResponse:
             sending.remove_discharge(session, actor=require_actor(), **at)
         return done(f"Beslutet från {row.name} är borttaget.", found, "discharges")
     if form.run_on_submit(sending.note_discharge, **at):
-        return done(f"Beslutet från {row.name} är infört.", found, "discharges")
+        return done(f"Beslutet från {row.name} är registrerat.", found, "discharges")
     form.version.data = sending.version_of(row)
     return form.render("reporting/annual_report/discharge.html", found=found, row=row)
 

@@ -201,7 +201,7 @@ def adopt(
     day = came.meeting_on
     where = domain.decided_in(came.paragraph_label, day)
     found.adopted_on = date(day.year, day.month, day.day)
-    sentence = f"förde in att styrelsen fastställde dokumentet i {where}"
+    sentence = f"registrerade att styrelsen fastställde dokumentet i {where}"
     advance(session, actor, found, DocumentEvent.ADOPT, sentence)
     if found.budget_id is not None:
         budget.adopt_by(session, actor=actor, budget_id=found.budget_id, decision=came)

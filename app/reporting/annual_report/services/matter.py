@@ -64,7 +64,7 @@ class DocumentMatter(Matter):
         if self.document.discharges:
             return (
                 "Årsredovisningen kan inte ersättas när en medlem har prövat ansvarsfriheten. Är "
-                "den fel, ta upp det med styrelsen och revisorerna, och anteckna det här."
+                "den fel, ta upp det med styrelsen och revisorerna, och registrera det här."
             )
         return (
             "Ett fastställt dokument får inget nytt beslut här. Är det fel, gör en rättad "

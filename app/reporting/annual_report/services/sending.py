@@ -231,7 +231,7 @@ def note_discharge(
     row.decided_on, row.granted = answer.day, answer.granted
     row.remark, row.extract = answer.remark.strip(), extract
     did = "beviljade" if answer.granted else "inte beviljade"
-    sentence = f"förde in att {name} {did} ansvarsfrihet den {format_day(answer.day)}"
+    sentence = f"registrerade att {name} {did} ansvarsfrihet den {format_day(answer.day)}"
     note(session, actor, found, "discharge_noted", sentence, replaced=replaced)
     _close(session, found)
 

@@ -110,7 +110,7 @@ def sign_on_paper(
     stored = take_in(session, actor, found, file, what=what, sender=names)
     for who in chosen:
         _add(found, who, SignatureAnswer.PAPER, actor.name, day, stored.id)
-    note(session, actor, found, "signed_on_paper", f"förde in underskrift på papper av {names}")
+    note(session, actor, found, "signed_on_paper", f"registrerade underskrift på papper av {names}")
     notice = notifications.signed_on_paper(session, found, chosen, day, actor.name)
     queue_letter(session, notice, found)
     _finish(session, actor, found)
@@ -130,7 +130,7 @@ def excuse(
     _add(found, who, SignatureAnswer.EXCUSED, reason.strip(), clock.today())
     if not _days(found) and not queries.awaited(session, found):
         raise DomainError("year_document.nobody_signs")
-    sentence = f"antecknade att {who.name} inte undertecknar: {reason.strip()}"
+    sentence = f"registrerade att {who.name} inte undertecknar: {reason.strip()}"
     note(session, actor, found, "excused", sentence)
     _finish(session, actor, found)
 

@@ -29,7 +29,7 @@ class Bound(StrEnum):
 
 
 BOUND_WORDS = {Bound.AT_LEAST: "Minst", Bound.AT_MOST: "Högst"}
-TYPED, REPORTS, BOOKS = "Skrivs in", "Ur insatsernas rapporter", "Ur bokföringen"
+TYPED, REPORTS, BOOKS = "Registreras", "Ur insatsernas rapporter", "Ur bokföringen"
 OWN, SURVEYS = "Ur förbundets uppföljning", "Ur enkäterna"
 
 

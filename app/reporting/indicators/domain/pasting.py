@@ -64,7 +64,7 @@ def understand(text: str, source: Source, year: int) -> Understood:
     if not found.entries and _SPACED.search(text):
         raise ParseError(
             "Texten har mellanslag i stället för kolumner, som när den kommer från en PDF. Kopiera "
-            "tabellen från Excel eller Word, eller skriv in talen under gruppens flik."
+            "tabellen från Excel eller Word, eller registrera talen under gruppens flik."
         )
     if not (found.entries or found.left):
         whose = "Riket" if source is Source.NATIONAL else "Positiva svar, Antal svar"

@@ -140,7 +140,7 @@ def add_bundle(
         return None
     session.connection().execute(_ADDED, added)
     if sheets == 1:
-        note(session, actor, link.survey, "typed", f"skrev in en blankett: {link.label}")
+        note(session, actor, link.survey, "typed", f"registrerade en blankett: {link.label}")
         return None
     number = 1 + max((one.number for one in link.bundles), default=0)
     link.bundles.append(bundle := SurveyBundle(number=number, counts=counts))

@@ -179,7 +179,7 @@ def waive(year: int, stage: str) -> ViewResponse:
                 reference=NOT_OURS,
             )
     if allowed or facts.duties[kind].reference == NOT_OURS:
-        return flash_and_redirect("Det är noterat.", "year.show", year=year)
+        return flash_and_redirect("Det är registrerat.", "year.show", year=year)
     flash("Steget är redan påbörjat eller gjort, så det kan inte hoppas över.", "error")
     return redirect_to("year.show", year=year)
 

@@ -351,7 +351,7 @@ def test_rule_frame_the_room_is_shown_and_warned_about(office, db_session, appli
 def test_the_board_reads_the_frame_but_does_not_write_it(new_client, sign_in, world, db_session):
     browser = new_client()
     sign_in(browser, world.chair)
-    assert "Skriv in eller ändra" not in browser.get("/ansokningar/ram").text
+    assert "Registrera eller ändra" not in browser.get("/ansokningar/ram").text
     assert browser.post("/ansokningar/ram", data={"year": "2017", "ore": "1"}).status_code == 403
 
 

@@ -220,7 +220,7 @@ class TestOffice:
     ):
         regular, substitute = world.board_users[2], world.board_users[7]
         address = f"{DAY}/svar/{regular.person_id}"
-        assert office.get(address).heading == "Anteckna svar från Kent Arvidsson"
+        assert office.get(address).heading == "Registrera svar från Kent Arvidsson"
         assert office.post(address, data={}).status_code == 422
         office.post(address, data={"answer": "absent", "comment": "Ringde"})
 

@@ -224,7 +224,7 @@ def test_an_election_is_composed_and_added_to_the_decision(db_session, world, me
     )
     db_session.commit()
     place = about(db_session, meeting, "Val av vice").place
-    assert "Skriv in valet" in office.get(f"{WRITE}?oppen={place}").words
+    assert "Anteckna valet" in office.get(f"{WRITE}?oppen={place}").words
     page = send(office, f"{WRITE}/{place}/val", people="", office="")
     assert page.status_code == 422
     assert "Skriv namnet på den som utses." in page.words

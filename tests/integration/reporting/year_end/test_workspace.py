@@ -84,7 +84,7 @@ def test_not_ours_is_noted_once_and_can_be_taken_back(client, sign_in, db_sessio
     for _ in range(2):
         page = client.post("/aret/2016/galler-inte/bokslut", follow_redirects=True)
     assert "Inget att göra" in page.words
-    assert page.words.count("noterade att det är gjort") == 1
+    assert page.words.count("registrerade att det är gjort") == 1
     assert calendar.asked(db_session, 2017)[0].reference == NOT_OURS
     page = client.post("/aret/2016/galler-inte/arsredovisning/angra", follow_redirects=True)
     assert "Läs in bokföringen" in page.words
