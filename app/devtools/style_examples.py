@@ -223,7 +223,7 @@ ERRORS: dict[str, dict[str, Any]] = {
     "409": {},
     "413": {},
     "422": {
-        "sentences": ["Kallelsen är redan skickad. Gör en ny version om något ska ändras."],
+        "sentences": ["Kallelsen är redan skickad. Skapa en ny version om något ska ändras."],
         "back_href": "#innehall",
     },
     "429": {},

@@ -176,7 +176,7 @@ def set_up(director, without=""):
     director.press("Spara och fortsätt")
     give_name(director, DIRECTOR)
     director.press("Spara och fortsätt")
-    choose_password(director, "Lägg upp förbundet")
+    choose_password(director, "Skapa förbundet")
 
 
 def read_people(director, counter, board, group=()):
@@ -195,7 +195,7 @@ def read_people(director, counter, board, group=()):
 
 def open_call(director):
     director.place("Ansökningar", "Utlysningar")
-    director.link("Skriv en utlysning")
+    director.link("Skapa en utlysning")
     director.fill("Rubrik", "Medel 2027")
     director.fill("Ändamål", "Insatser som ger samordnat stöd.")
     pick(director, "Ansökan som bilaga")

@@ -52,7 +52,7 @@ def set_up_code() -> None:
     """Print the code that lets somebody set up the association in production."""
     with db.new_session(read_only=True) as session:
         if queries.find_association(session) is not None:
-            raise click.ClickException("Förbundet är redan upplagt.")
+            raise click.ClickException("Förbundet är redan skapat.")
     if not settings().production:
         raise click.ClickException(
             "Utan KLUBBA_ENV=production behövs ingen kod. Kör kommandot med serverns inställningar."

@@ -138,7 +138,7 @@ def register_decision(
 
 def case_choices(session: Session) -> dict[str, str]:
     """Return the cases that a decision can belong to, a new one first."""
-    return {"0": "Lägg upp ett nytt ärende"} | agenda_queries.cases_for_items(session)
+    return {"0": "Skapa ett nytt ärende"} | agenda_queries.cases_for_items(session)
 
 
 def _decider(session: Session, decision: DelegatedDecision) -> _Decider:

@@ -85,7 +85,7 @@ def _begin(
         state=InitiativeState.AGREED,
     )
     session.add(made)
-    did = f"lade upp insatsen: överenskommelsen undertecknades {signed.signed_on}"
+    did = f"skapade insatsen: överenskommelsen undertecknades {signed.signed_on}"
     _note(session, actor, made, "begun", did)
 
 

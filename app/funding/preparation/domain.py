@@ -120,7 +120,7 @@ SENTENCES = {
     ),
     "group.matter_elsewhere": "Ärendet hör till en annan grupp.",
     "group.nobody_present": "Fyll i vilka som var med innan rapporten görs.",
-    "group.in_future": "Mötet är den {day} och har inte varit ännu. Gör rapporten efter mötet.",
+    "group.in_future": "Mötet är den {day} och har inte varit ännu. Skapa rapporten efter mötet.",
 }
 """What is said when something about the preparation is refused."""
 

@@ -52,7 +52,7 @@ SCHEMA_MISMATCH = Outage(
 WRONG_ENCODING = Outage(
     "Databasen kan inte spara all text.",
     "Databasens teckenkodning saknar tecken som svensk text behöver.",
-    "Gör en ny databas med createdb --encoding UTF8 --template template0, och ange den i "
+    "Skapa en ny databas med createdb --encoding UTF8 --template template0, och ange den i "
     "DATABASE_URL.",
 )
 STORAGE_MESSAGE = "Fillagringen går inte att använda just nu."

@@ -39,7 +39,7 @@ SENTENCES = {
         "rättelsen inte ändrar belopp, villkor eller utgång."
     ),
     "correction.text_and_ruling": (
-        "Gör en rättelse för beslutets fält och en annan för texten. Lämna textfälten tomma här."
+        "Skapa en rättelse för beslutets fält och en annan för texten. Lämna textfälten tomma här."
     ),
     "correction.no_reason": "Skriv varför det är ett uppenbart skrivfel, räknefel eller liknande.",
     "correction.changed": "Rättelsen har fått en annan lydelse sedan du läste den. Läs igenom den "

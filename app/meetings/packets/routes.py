@@ -105,7 +105,7 @@ def packet_panel(session: Session, meeting: Meeting, actor: Actor) -> PaperPanel
         return None
     here = url_for("packets.packet", day=meeting.day)
     if last is None:
-        return PaperPanel("Handlingspaket", (), "Gör hela handlingspaketet som PDF", here)
+        return PaperPanel("Handlingspaket", (), "Skapa hela handlingspaketet som PDF", here)
     old = last.fingerprint != services.contents_of(session, meeting).fingerprint()
     return PaperPanel("Handlingspaket", (_link(last, here, old=old),))
 

@@ -365,7 +365,7 @@ def in_words(numbers: Sequence[int]) -> str:
 
 SENTENCES = {
     "signing.nobody_chosen": "Välj minst en person som har undertecknat.",
-    "signing.no_pdf": "Gör först den PDF som skickas till e-underskriftstjänsten.",
+    "signing.no_pdf": "Skapa först den PDF som skickas till e-underskriftstjänsten.",
     "signing.returned_kind": "Välj den PDF som ni fick tillbaka från e-underskriftstjänsten.",
     "signing.returned_other": "Filen är inte det protokoll som låstes. Välj den PDF som ni fick "
     "tillbaka från e-underskriftstjänsten.",

@@ -212,7 +212,7 @@ def _where(kind: Kind, reading: Reading, row: ImportRow) -> str:
 
 def _save(kind: Kind, readings: Sequence[Reading], context: Context) -> None:
     if not context.association:
-        raise click.ClickException("Förbundet är inte upplagt ännu. Gör det först, i webbläsaren.")
+        raise click.ClickException("Förbundet är inte skapat ännu. Gör det först, i webbläsaren.")
     by_part: dict[int, Reading] = {}
     try:
         with db.new_transaction() as session:

@@ -47,10 +47,10 @@ def test_an_empty_installation_becomes_an_association(
     visitor.press("Spara och fortsätt", "Kontrollera dina svar")
     visitor.told("Saknas ännu en region.")
     choose_password(visitor, "Välj ett lösenord", "sommar2017!!")
-    visitor.press("Lägg upp förbundet", "Kontrollera dina svar")
+    visitor.press("Skapa förbundet", "Kontrollera dina svar")
     visitor.told("Lösenordet är lätt att gissa.")
     choose_password(visitor, "Välj ett lösenord", PASSWORD)
-    visitor.press("Lägg upp förbundet", acts.OVERVIEW)
+    visitor.press("Skapa förbundet", acts.OVERVIEW)
     visitor.goto("/forbundet", "Förbundet")
     visitor.told("Bland medlemmarna saknas en region.")
 

@@ -46,8 +46,8 @@ def found(founder):
     founder.told("Forsby kommun")
     founder.fill("Välj ett lösenord", PASSWORD)
     founder.fill("Samma lösenord en gång till", PASSWORD)
-    founder.press("Lägg upp förbundet", acts.OVERVIEW)
-    founder.told("Förbundet är upplagt och du är inloggad.")
+    founder.press("Skapa förbundet", acts.OVERVIEW)
+    founder.told("Förbundet är skapat och du är inloggad.")
 
 
 def log_in(visitor, address):

@@ -95,7 +95,7 @@ def pick(visitor, start):
 
 def open_a_call(helena):
     helena.goto("/ansokningar/utlysningar", "Utlysningar")
-    helena.link(re.compile("Skriv en utlysning"), "Skriv en utlysning")
+    helena.link(re.compile("Skapa en utlysning"), "Skapa en utlysning")
     helena.fill("Rubrik", "Medel för insatser 2017")
     helena.fill("Ändamål", "Insatser som ger samordnat stöd till arbete och studier.")
     helena.fill("Första ansökningsdag", "2017-01-09")

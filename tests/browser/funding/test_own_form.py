@@ -81,7 +81,7 @@ def test_an_applicant_answers_a_short_form(open_house, clock, tmp_path):
 
 
 def set_up(helena):
-    helena.goto("/ansokningar/utlysningar/ny", "Skriv en utlysning")
+    helena.goto("/ansokningar/utlysningar/ny", "Skapa en utlysning")
     helena.fill("Rubrik", CALL)
     helena.fill("Ändamål", "Att pröva något nytt tillsammans.")
     helena.page.get_by_role("radio", name="Kort formulär").check()

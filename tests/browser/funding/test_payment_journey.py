@@ -74,8 +74,8 @@ def test_an_owner_goes_from_report_to_payment(
     press(page, "till attest", "En annan person attesterar den.")
     begin(director, "Attestera rekvisition 1")
     approve(page, code)
-    begin(clerk, "Gör en utbetalningslista")
-    press(page, "Gör en utbetalningslista", "Listan är klar")
+    begin(clerk, "Skapa en utbetalningslista")
+    press(page, "Skapa en utbetalningslista", "Listan är klar")
     with page.expect_download() as fetched:
         follow(page, "Hämta som Excel")
     with fetched.value.path().open("rb") as file:

@@ -92,7 +92,7 @@ def set_up(tuva):
     tuva.press("Spara och fortsätt", "Kontrollera dina svar")
     tuva.fill("Välj ett lösenord", PASSWORD)
     tuva.fill("Samma lösenord en gång till", PASSWORD)
-    tuva.press("Lägg upp förbundet", acts.OVERVIEW)
+    tuva.press("Skapa förbundet", acts.OVERVIEW)
 
 
 def move_in(tuva, folder):

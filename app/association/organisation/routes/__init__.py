@@ -324,7 +324,7 @@ def set_up_check() -> ViewResponse:
     form = forms.SetUpPasswordForm()
     if form.validate_on_submit() and (login := form.run_for_result(_make, form)):
         start_session(login)  # also forgets the answers and the code
-        return flash_and_redirect("Förbundet är upplagt och du är inloggad.", "overview.index")
+        return flash_and_redirect("Förbundet är skapat och du är inloggad.", "overview.index")
     features_form = _answered(FeaturesForm, "delar")
     chosen = features_form.to_features()
     given = _whole_answer()

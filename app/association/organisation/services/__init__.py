@@ -584,7 +584,7 @@ def set_up(
     session.add(association)
     user = create_first_login(session, facts=director, password=password)
     actor = Actor(user.id, user.person_id, director.name)
-    _note(session, actor, association, "set_up", f"lade upp {facts.name}")
+    _note(session, actor, association, "set_up", f"skapade {facts.name}")
     # Stored rather than the default, so that an upgrade opens no association's papers to links.
     session.merge(models.Setting(name="papers_by_link", value=True, changed_at=clock.now()))
     if appeal_court:

@@ -74,7 +74,7 @@ _SAME_SUM = frozenset({Topic.TIME, Topic.YEARS, Topic.LINES})
 SENTENCES = {
     "change.too_late": (
         "Insatsen slutade {day}, för mer än ett halvår sedan, och kan inte längre förlängas eller "
-        "ändras. Gör en ny ansökan."
+        "ändras. Skapa en ny ansökan."
     ),
     "change.over": "Insatsen är avslutad eller genomförs inte, och kan därför inte ändras.",
     "change.awaits_signatures": (

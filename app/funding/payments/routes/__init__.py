@@ -146,7 +146,7 @@ def _of_request(session: Session, actor: Actor, row: PaymentRequest) -> Task | N
     if listed := row.payment.listed:
         href = url_for("payments.show_list", number=listed.number)
         return Task(f"Registrera när utbetalningslista {listed.number} är betald", href)
-    return Task("Gör en utbetalningslista till ekonomibyrån", url_for("payments.index"))
+    return Task("Skapa en utbetalningslista till ekonomibyrån", url_for("payments.index"))
 
 
 def _of_owner(session: Session, actor: Actor, found: Initiative) -> Iterator[Task]:

@@ -99,7 +99,7 @@ def group_meeting_new() -> ViewResponse:
         )
     ):
         return flash_and_redirect(
-            "Mötet är upplagt.", "applications.group_meeting", meeting_id=made.id
+            "Mötet är skapat.", "applications.group_meeting", meeting_id=made.id
         )
     return form.render("funding/preparation/group_meeting_new.html")
 

@@ -289,7 +289,7 @@ def create_meeting(
     _refuse_taken(session, body, held_on)
     made = GroupMeeting(body=body, held_on=held_on, place=place.strip())
     session.add(made)
-    sentence = f"lade upp mötet i {body.name} den {held_on.isoformat()}"
+    sentence = f"skapade mötet i {body.name} den {held_on.isoformat()}"
     _note(session, actor, made, "create", sentence)
     return made
 

@@ -67,7 +67,7 @@ class DocumentMatter(Matter):
                 "den fel, ta upp det med styrelsen och revisorerna, och registrera det här."
             )
         return (
-            "Ett fastställt dokument får inget nytt beslut här. Är det fel, gör en rättad "
+            "Ett fastställt dokument får inget nytt beslut här. Är det fel, skapa en rättad "
             "version på dokumentets sida. Styrelsen fastställer sedan den."
         )
 

@@ -104,7 +104,7 @@ def test_rule_unl_a_rattelse_is_shown_at_its_paragraph_in_the_list_and_on_the_ca
     assert f"{DAY}/rattelser" in chair.get(f"{DAY}/efter").text
     office = as_user(world.director)
     listed = office.get(f"{DAY}/rattelser")
-    assert "Gör en rättelse" in listed.text
+    assert "Skapa en rättelse" in listed.text
     assert address in listed.text
     extract = office.get(f"{DAY}/utdrag/{attested}")
     assert "ska rätteligen vara" in extract.text

@@ -39,7 +39,7 @@ class TestMaking:
         add("Ansökan.pdf")
         make.send_summons(db_session, world, meeting)
         page = office.get(f"{DAY}/kallelse")
-        assert "Gör hela handlingspaketet som PDF" in page.words
+        assert "Skapa hela handlingspaketet som PDF" in page.words
 
         assert office.post(PACKET, data=page.form()).status_code == 303
         words = office.get(PACKET).words

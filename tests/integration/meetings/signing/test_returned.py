@@ -108,7 +108,7 @@ def test_a_picture_is_no_signed_pdf_and_without_a_pdf_nothing_can_be_compared(
         data=form,
         content_type="multipart/form-data",
     )
-    assert "Gör först den PDF som skickas" in early.words
+    assert "Skapa först den PDF som skickas" in early.words
     assert version.attestations == []
 
 

@@ -240,7 +240,7 @@ def test_a_file_is_checked_but_not_saved_before_there_is_an_association(app):
     args = ["import", "people", str(BOARD_LIST)]
 
     assert "Medlem: Tallviks kommun" in run(args=[*args, "--check"]).stdout
-    assert "Förbundet är inte upplagt" in run(args=args).stderr
+    assert "Förbundet är inte skapat" in run(args=args).stderr
 
 
 def test_everybody_with_a_seat_and_an_address_is_invited_at_once(db_session, office, outbox):
