@@ -16,7 +16,7 @@ from tests.factories import office_xml as xml
 
 METHOD = OwnQuestion("Metod", Sort.CHOICE, choices=("Metod X", "Metod Y", "Annan"))
 PAGES = printed(TailoredForm(own=((MORE, METHOD),)), [])
-COSTS = ["Typ", "Vad kostnaden är (valfritt)", "Betalas av", "År eller fas", "Belopp i kronor"]
+COSTS = ["Slag", "Vad kostnaden är (valfritt)", "Betalas av", "År eller fas", "Belopp i kronor"]
 BLANK = [[["Logotyp", "Vi"]], *(page.title for page in PAGES), [["Metod\nVälj ett.", ""]]]
 YEARS = ["År", "Belopp i kronor"]
 

@@ -36,7 +36,7 @@ class Letter(Form):
     amount = MoneyField("Belopp")
     copies = WholeNumberField("Antal")
     reply_to = EmailField("E-post")
-    kind = SelectField("Typ", choices=[SelectChoice("a", "A")], default="a")
+    kind = SelectField("Slag", choices=[SelectChoice("a", "A")], default="a")
     version = VersionField()
 
 

@@ -125,7 +125,7 @@ def test_a_plan_that_is_sent_has_come_to_its_end():
 def test_a_frozen_paper_is_read_as_it_was_written_and_only_numbers_count_as_changes():
     chapters = (Chapter("Ett", ("Text", TABLE, Chart(TABLE, (0,), "Staplar"))),)
     paper = WholeDocument(
-        "Typ", "Titel", date(2025, 3, 1), chapters, signers=(DocumentSigner("Bo", "Ordf."),)
+        "Slag", "Titel", date(2025, 3, 1), chapters, signers=(DocumentSigner("Bo", "Ordf."),)
     )
     assert keeping.read(keeping.written(paper)) == paper
     reworded = replace(TABLE, caption="Annan")

@@ -31,6 +31,6 @@ def test_fields_are_filled_and_notes_split_without_reading_any_sign():
 
 
 def test_a_frozen_document_keeps_blocks_beside_older_text():
-    paper = WholeDocument("Typ", "Titel", date(2026, 1, 1), (Chapter("Ett", (TEXT, "- Äldre")),))
+    paper = WholeDocument("Slag", "Titel", date(2026, 1, 1), (Chapter("Ett", (TEXT, "- Äldre")),))
     written, older = keeping.read(keeping.written(paper)).chapters[0].parts
     assert (written.blocks, type(older)) == (TEXT.blocks, str)
