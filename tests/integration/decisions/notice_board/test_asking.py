@@ -233,8 +233,10 @@ def test_the_office_is_asked_to_look_until_somebody_has_read_the_board(
     window().looked(in_vain=True)
     assert asked_of(app, db_session, cycle.office(world)) == [
         (
-            "Kontrollera att anslagstavlan kan läsas på "
-            "https://klubba.alvbygden.example/anslagstavla",
+            (
+                "Kontrollera att anslagstavlan kan läsas på "
+                "https://klubba.alvbygden.example/anslagstavla"
+            ),
             "servern når inte sidan sedan 2016-11-21 kl. 17.00",
         )
     ]
