@@ -22,7 +22,8 @@ SENTENCES = {
     "commission.reported_early": (
         "Uppdraget gavs den {day}. Ange den dagen eller en senare som redovisningsdag."
     ),
-    "commission.reported_late": "Dagen har inte varit ännu. Ange den dag då uppdraget redovisades.",
+    "commission.reported_late": "Datumet ligger i framtiden. Ange den dag då uppdraget "
+    "redovisades.",
     "commission.no_case": "Paragrafen hör inte till något ärende. Redovisa utan att registrera.",
 }
 # So long before the last day a commission is put in the queue for the meeting that comes then.

@@ -17,7 +17,7 @@ SENTENCES = {
     "budget_meeting.no_registrar": (
         "Registratorns e-postadress saknas för {board}. Ange den under Förbundet."
     ),
-    "budget_meeting.posted_out_of_range": "Ange ett datum som har varit, senast den {last_day}.",
+    "budget_meeting.posted_out_of_range": "Ange ett datum senast den {last_day}.",
 }
 
 

@@ -19,13 +19,13 @@ SENTENCES = {
     "dispatch.no_reason": "Skriv varför {name} inte behöver något utdrag.",
     "dispatch.not_letter": "Utdraget har skickats med e-post. Det är inget brev att posta.",
     "dispatch.already_posted": "Det är redan registrerat att brevet är postat.",
-    "dispatch.posted_in_future": "Dagen har inte varit ännu. Ange den dag då brevet postades.",
+    "dispatch.posted_in_future": "Datumet ligger i framtiden. Ange den dag då brevet postades.",
     "dispatch.posted_too_early": (
         "Utdraget gjordes den {day}. Brevet kan inte ha postats tidigare."
     ),
     "dispatch.secret": (
-        "Något i utdraget behöver prövas innan det går med vanlig e-post. Välj brev, eller skriv "
-        "varför det får gå ut."
+        "Något i utdraget behöver prövas innan det skickas med vanlig e-post. Välj brev, eller "
+        "ange skäl för att ändå skicka."
     ),
     "dispatch.is_letter": "Utdraget är ett brev. Skriv ut det och posta det på nytt.",
 }

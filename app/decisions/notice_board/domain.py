@@ -22,7 +22,7 @@ SENTENCES = {
         "Kontrollera datumet."
     ),
     "posting.nothing_posted": "Justeringen är inte anslagen ännu.",
-    "posting.in_future": "Dagen har inte varit ännu. Ange den dag då det verkligen gjordes.",
+    "posting.in_future": "Datumet ligger i framtiden. Ange det datum då det gjordes.",
     "posting.already_up": "Anslaget sitter redan uppe på {board}.",
     "posting.no_such_board": "Förbundet anslår inte på den anslagstavlan.",
     "posting.digital_today": (

@@ -77,7 +77,7 @@ SENTENCES = {
         "Ingen medlem har ett uppdrag i {body} i dag. Lägg till uppdrag under Förbundet, eller "
         "välj en annan grupp."
     ),
-    "preparation.due_passed": "Den dagen har redan varit. Välj i dag eller en senare dag.",
+    "preparation.due_passed": "Datumet har passerat. Välj i dag eller en senare dag.",
     "preparation.due_after_meeting": ("Gruppen möts den {day}. Be om yttranden senast den dagen."),
     "preparation.none_open": "Ansökan bereds inte just nu, så det här går inte att ändra.",
     "preparation.reason_missing": "Skriv varför ansökan går till styrelsen utan beredning.",
@@ -86,7 +86,7 @@ SENTENCES = {
         "Du har inget uppdrag för den medlemmen i gruppen, så du kan inte lämna dess yttrande."
     ),
     "opinion.locked": "Yttrandet är skickat och låst. Det går inte att ändra.",
-    "opinion.received_in_future": "Datumet har inte varit ännu. Ange när yttrandet kom in.",
+    "opinion.received_in_future": "Datumet ligger i framtiden. Ange när yttrandet kom in.",
     "opinion.not_by_office": "Bara ett yttrande som kansliet har registrerat går att ångra.",
     "preparation.due_without_opinions": (
         "Gruppen ombeds inte att yttra sig skriftligt. Ta bort sista dagen för yttranden."

@@ -56,12 +56,13 @@ class EditConflict(DomainError):  # noqa: N818 -- an expected outcome, like NotF
 
 
 _sentences: dict[str, str] = {
-    "edit.conflict": "Någon annan hann spara före dig. Jämför texterna och välj vad som ska gälla.",
+    "edit.conflict": "Någon annan har sparat en ändring. Jämför texterna och välj vad som ska "
+    "gälla.",
     "limit.reached": "{what} Försök igen {when}, eller kontakta förbundets kansli.",
     "transition.not_allowed": (
         "Det går inte med nuvarande status. Ladda om sidan och se vad som gäller."
     ),
-    "transition.blocked": "Det går inte ännu: {reasons}",
+    "transition.blocked": "Åtgärden kan inte utföras ännu: {reasons}",
 }
 
 

@@ -19,7 +19,7 @@ _MAX_PATIENT = 16  # running or waiting; more are kept only while the queue move
 _STALLED_SECONDS = 3.0
 _POLL_SECONDS = 0.5
 _BUSY = (
-    "Klubba hinner inte svara just nu, och inget har sparats. Gå tillbaka och försök igen om en "
+    "Klubba är överbelastat just nu, och inget har sparats. Gå tillbaka och försök igen om en "
     "stund.\n"
 )
 

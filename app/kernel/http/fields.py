@@ -103,7 +103,7 @@ class ApprovalReasonField(LongTextField):
     """The reason for sending out something that ``sensitive`` has flagged."""
 
     def __init__(self, **kwargs: Any) -> None:
-        help_text = "Gäller allt som räknas upp här, och står i loggen. Lämna tomt annars."
+        help_text = "Gäller allt som räknas upp här och sparas i loggen. Lämna tomt annars."
         super().__init__("Skäl för att ändå skicka", limit=500, description=help_text, **kwargs)
 
 

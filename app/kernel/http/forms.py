@@ -68,8 +68,8 @@ _MAX_CLAUSE_LENGTH = 4000  # characters of one att-sats
 _MAX_CODE_LENGTH = 60  # characters
 _EID_FIELDS = ("eid_choice", "eid_reference")
 _STALE_MESSAGE = (
-    "Inget är gjort, eftersom uppgifterna har ändrats sedan du öppnade sidan. Här står det som "
-    "gäller nu. Läs det och försök igen."
+    "Åtgärden utfördes inte, eftersom uppgifterna har ändrats sedan du öppnade "
+    "sidan. Läs de aktuella uppgifterna och försök igen."
 )
 _WHOLE_VALUE_MESSAGE = (
     "Uppgifterna hör ihop och sparas tillsammans. Den sparade versionen är ”{saved}”. Formuläret "
@@ -538,7 +538,7 @@ class EditForm(VersionForm):
                 if len(kept) <= _MAX_LABELS
                 else f"{len(kept)} fält"
             )
-            flash(f"Det som hade sparats sedan du öppnade sidan står kvar: {names}.", "info")
+            flash(f"Det som hade sparats sedan du öppnade sidan finns kvar: {names}.", "info")
 
     def rebase_on(self, stored: int) -> None:
         """After a save, make the current values and this version the base of the rendered page."""

@@ -11,8 +11,8 @@ from app.kernel.core.actor import is_office
 from app.kernel.core.limits import HOUR, MINUTE, Limit, network_of
 from app.kernel.http.authz import current_actor
 
-SEARCHES = Limit("search", 120, MINUTE, "Det har gjorts många sökningar härifrån.")
-SEAL_CHECKS = Limit("seal-check", 100, HOUR, "Många filer har kontrollerats härifrån.")
+SEARCHES = Limit("search", 120, MINUTE, "För många sökningar har gjorts från ditt nätverk.")
+SEAL_CHECKS = Limit("seal-check", 100, HOUR, "För många filer har kontrollerats från ditt nätverk.")
 
 _MAX_SENDERS = 5000  # the one that was seen longest ago is forgotten
 _lock = threading.Lock()

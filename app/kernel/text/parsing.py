@@ -63,7 +63,7 @@ def parse_date(text: str, *, year: int | None = None) -> date:
     )
     if match is None:
         lacks_day = _MONTH_AND_YEAR.fullmatch(date_text)
-        raise ParseError(f"Skriv vilken dag också. {_DATE_HINT}" if lacks_day else _DATE_HINT)
+        raise ParseError(f"Ange också dag. {_DATE_HINT}" if lacks_day else _DATE_HINT)
     parsed = _date_from_match(match, normalized, year)
     if weekday and _WEEKDAYS[parsed.weekday()][:3] != weekday[:3]:
         actual_weekday = _WEEKDAYS[parsed.weekday()]
@@ -228,7 +228,7 @@ def parse_ore(text: str) -> int:
     cells = [cell.strip() for cell in re.split(r"[\t\n]+", clean_text(text)) if cell.strip()]
     if len(cells) > 1:
         raise ParseError(
-            f"Det står flera belopp här: {' och '.join(cells)}. Skriv ett i varje ruta."
+            f"Fältet innehåller flera belopp: {' och '.join(cells)}. Skriv ett i varje ruta."
         )
     normalized = _normalize_number(text)
     parenthesized = re.fullmatch(r"\((.+)\)", normalized)  # accounting style for negatives
@@ -263,7 +263,7 @@ def _validate_amount(
             "1 500 000, eller skriv kr efter."
         )
     if amount != amount.to_integral_value():
-        raise ParseError("Beloppet har en del av ett öre. Skriv högst två decimaler.")
+        raise ParseError("Beloppet har för många decimaler. Skriv högst två decimaler.")
     if amount > _MAX_ORE:
         raise ParseError("Beloppet är för stort. Kontrollera det.")
 
@@ -276,7 +276,7 @@ def parse_euro(text: str) -> int:
     """Parse "12 500 €", "EUR 12.500" or "12 500" into whole euros."""
     normalized = _EURO.sub("", _normalize_number(text))
     if _KRONOR.search(normalized):
-        raise ParseError("Beloppet står i kronor. Räkna om det till euro.")
+        raise ParseError("Beloppet är angivet i kronor. Räkna om det till euro.")
     try:
         amount, cents = divmod(parse_ore(f"{normalized} kr"), 100)
     except ParseError:
@@ -299,7 +299,7 @@ def parse_email(text: str) -> str:
     ]
     addresses = list(dict.fromkeys(token for token in tokens if "@" in token))
     if len(addresses) > 1:
-        raise ParseError(f"Det står flera adresser här: {' och '.join(addresses)}. Skriv en.")
+        raise ParseError(f"Fältet innehåller flera adresser: {' och '.join(addresses)}. Skriv en.")
     if not addresses or not _EMAIL.fullmatch(addresses[0]):
         raise ParseError(_EMAIL_HINT)
     return addresses[0]

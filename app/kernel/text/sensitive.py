@@ -177,14 +177,14 @@ _EXPLANATIONS: Mapping[SensitiveKind, str] = {
     SensitiveKind.UNREAD: "Klubba kan inte se om något i den behöver prövas.",
 }
 _ADVICE: Mapping[SensitiveKind, str] = {
-    SensitiveKind.PERSONAL_NUMBER: "Ta bort det, eller skriv varför det får gå ut.",
-    SensitiveKind.SECRECY: "Pröva uppgiften, och skriv vad prövningen ledde till om den får gå ut.",
-    SensitiveKind.HIDDEN: "Be om en fil utan det, eller skriv varför det får gå ut.",
+    SensitiveKind.PERSONAL_NUMBER: "Ta bort det, eller ange skäl för att ändå skicka.",
+    SensitiveKind.SECRECY: "Pröva uppgiften, och ange resultatet av prövningen om den får skickas.",
+    SensitiveKind.HIDDEN: "Be om en fil utan det, eller ange skäl för att ändå skicka.",
     SensitiveKind.COMMENT: (
-        "Ta bort den och lägg till filen igen, eller skriv varför den får gå ut."
+        "Ta bort den och lägg till filen igen, eller ange skäl för att ändå skicka."
     ),
     SensitiveKind.TRACKED: (
-        "Godkänn ändringarna och lägg till filen igen, eller skriv varför de får gå ut."
+        "Godkänn ändringarna och lägg till filen igen, eller ange skäl för att ändå skicka."
     ),
     SensitiveKind.UNREAD: "Läs den själv.",
 }

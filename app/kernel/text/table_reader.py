@@ -76,7 +76,9 @@ def _read_zip(content: bytes) -> list[FileSheet]:
         raise ParseError("Filen är skadad och går inte att öppna. Spara den igen.") from error
     if names & {"word/document.xml", "content.xml"}:
         raise ParseError(f"Filen är ett dokument av annan typ. {_SAVE_AS_HINT}")
-    raise ParseError(f"Filen är packad eller ingen tabell. Packa upp den. {_SAVE_AS_HINT}")
+    raise ParseError(
+        f"Filen är ett zip-arkiv eller innehåller ingen tabell. Packa upp den. {_SAVE_AS_HINT}"
+    )
 
 
 def limit_rows(text: str, max_rows: int = MAX_ROWS) -> str:

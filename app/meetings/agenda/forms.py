@@ -117,8 +117,8 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
     has_independent_values = True  # the planned minutes have no bearing on the clauses
     heading = forms.TextField("Rubrik", "Fyll i ärendets rubrik.")
     kind = SelectField(
-        "Vad ärendet gäller",
-        [InputRequired("Välj vad ärendet gäller.")],
+        "Ärendetyp",
+        [InputRequired("Välj ärendetyp.")],
         choices={str(kind): word for kind, word in KIND_WORDS.items()},
         coerce=ItemKind,
         default=ItemKind.DECISION,

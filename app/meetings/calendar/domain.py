@@ -174,7 +174,7 @@ SENTENCES = {
         "Sammanträdet är redan planerat. Ändra dagen på sammanträdets egen sida."
     ),
     "plan.no_place": "Skriv var sammanträdet hålls.",
-    "duty.future": "Ange en dag som har varit. Det som inte är gjort kan inte bockas av.",
+    "duty.future": "Ange dagens datum eller ett tidigare.",
     "duty.no_reference": "Skriv var det beslutades eller lämnades, till exempel § 45.",
 }
 

@@ -160,7 +160,7 @@ def propose(year: int) -> ViewResponse:
     with db.transaction() as session:
         board = organisation.board(session)
         services.propose(session, actor=require_actor(), body_id=board.id, year=year)
-    words = "Förslaget är gjort. Gå igenom dagarna och ändra det som inte passar."
+    words = "Förslaget är skapat. Gå igenom datumen och ändra det som inte passar."
     return flash_and_redirect(words, "planning.year", year=year)
 
 

@@ -24,10 +24,10 @@ SENTENCES = {
     "correction.recused": "Du var jävig i paragrafen och kan inte rätta den. Rättelser görs av "
     "ordföranden eller förbundschefen.",
     "correction.no_was": "Skriv av det som är fel, så som det står i paragrafen.",
-    "correction.not_said": "Det står inte så i {label}. Skriv av texten ordagrant ur paragrafen "
+    "correction.not_said": "Texten finns inte i {label}. Skriv av texten ordagrant ur paragrafen "
     "här ovanför.",
     "correction.no_should_be": "Skriv vad det ska stå i stället.",
-    "correction.same": "Det är samma sak som redan står. Skriv vad det ska stå i stället.",
+    "correction.same": "Den nya lydelsen är samma som den nuvarande. Ange den rätta lydelsen.",
     "correction.too_long": "Det är för långt för ett skrivfel. Skriv högst {most} tecken, bara det "
     "som är fel. Något annat kräver ett nytt beslut.",
     "correction.in_ruling": (

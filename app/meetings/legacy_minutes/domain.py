@@ -13,7 +13,7 @@ from app.kernel.text.sensitive import mask_personal_numbers
 
 SENTENCES = {
     "earlier.number_twice": "§ {number} står två gånger i protokollet från {day}. Rätta numret.",
-    "earlier.not_held": "Dagen {day} har inte varit ännu. Ange dagen då sammanträdet hölls.",
+    "earlier.not_held": "Datumet {day} ligger i framtiden. Ange dagen då sammanträdet hölls.",
     "earlier.no_decision": "§ {number} saknar beslutstext. Skriv beslutet eller ta bort krysset.",
 }
 SEE_FILE = "Se filen"

@@ -83,7 +83,7 @@ def make(day: date) -> ViewResponse:
             services.ask(session, actor=require_actor(), meeting=meeting)
     except DomainError as error:
         return _page(meeting, format_error(error))
-    words = "Handlingspaketet är beställt. Du kan lämna sidan medan det görs."
+    words = "Handlingspaketet är beställt. Du kan lämna sidan medan det skapas."
     return flash_and_redirect(words, "packets.packet", day=day)
 
 

@@ -189,7 +189,7 @@ def to_remind(signer: WaitingSigner, dates: AttestationDates, today: date) -> bo
 SENTENCES = {
     "review.not_open": (
         "Den här lydelsen granskas inte längre. Den är justerad eller upplåst, och sidan visar nu "
-        "hur det ligger till."
+        "aktuell status."
     ),
     "review.not_draft": "Protokollet är låst, så utkastet kan inte längre kommenteras.",
     "review.no_chair": (

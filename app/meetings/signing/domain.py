@@ -350,7 +350,7 @@ def _besides(pages: Iterable[Page]) -> Iterator[str]:
         if words:
             yield f"På {where} står också: ”{_short(' '.join(words))}”"
         else:
-            yield f"På {where} är något ritat som inte fanns där."
+            yield f"På {where} har grafik lagts till."
 
 
 def _short(text: str) -> str:
@@ -372,10 +372,10 @@ SENTENCES = {
     "signing.returned_changed": "{where} är inte som i den fil som låstes. Kontrollera att "
     "den PDF som finns här var den som skickades till e-underskriftstjänsten.",
     "signing.replace_reason": "Skriv varför filen byts.",
-    "signing.last_on_paper": "De här underskrifterna är de sista som väntas, och {what} blir "
-    "slutligt av dem. Kontrollera sidorna, kryssa i rutan och välj filen igen.",
-    "signing.sent_to_service": "Protokollet ligger hos e-underskriftstjänsten för underskrift. "
-    "Underteckna där, eller återkalla begäran först.",
+    "signing.last_on_paper": "De här underskrifterna är de sista, och {what} blir slutligt när de "
+    "registreras. Kontrollera sidorna, kryssa i rutan och välj filen igen.",
+    "signing.sent_to_service": "Protokollet har skickats till e-underskriftstjänsten för "
+    "underskrift. Underteckna där, eller återkalla begäran först.",
     "signing.not_open": "Begäran om underskrift är redan avslutad.",
     "signing.not_offered": "Det här sättet att underteckna är inte påslaget.",
     "signing.already_open": "En begäran om underskrift är redan skickad. Underteckna hos tjänsten, "

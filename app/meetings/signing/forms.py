@@ -87,7 +87,7 @@ class PaperForm(_FileForm):
     checked = BooleanField(
         "Jag har kontrollerat att filen visar rätt underskrifter",
         description="Behövs när ingen annan underskrift väntas. Då blir det slutligt och kan inte "
-        "låsas upp, och anslaget går ut samma dag.",
+        "låsas upp, och anslaget skickas ut samma dag.",
     )
 
     def choose_from(self, version: MinutesVersion) -> Self:
@@ -121,7 +121,7 @@ class AcceptForm(PaperForm):
         "Jag har läst det som är tillagt, och det visar att de har undertecknat",
         [InputRequired("Läs filen och kryssa i rutan.")],
         description="När ingen annan underskrift väntas blir det slutligt och kan inte låsas upp, "
-        "och anslaget går ut samma dag.",
+        "och anslaget skickas ut samma dag.",
     )
 
 

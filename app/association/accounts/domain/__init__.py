@@ -64,7 +64,7 @@ SENTENCES = {
         "E-postadressen och lösenordet hör inte ihop. Kontrollera båda och försök igen."
     ),
     "accounts.too_many_failures": (
-        "Det har blivit för många misslyckade försök. Försök igen kl. {until}. "
+        "För många misslyckade inloggningsförsök har gjorts. Försök igen kl. {until}. "
         "Har du glömt lösenordet kan kansliet skicka en ny inbjudan."
     ),
     "accounts.wrong_password": (

@@ -76,7 +76,7 @@ SENTENCES = {
     "registry.content_missing": "Fyll i kort vad handlingen gäller.",
     "registry.record_erased": "Handlingen är gallrad och kan inte rättas.",
     "registry.dated_in_future": (
-        "Dagen {day} har inte varit ännu. Ange den dag då handlingen kom in, skickades "
+        "Datumet {day} ligger i framtiden. Ange den dag då handlingen kom in, skickades "
         "eller upprättades."
     ),
     "registry.provision_missing": (

@@ -96,7 +96,7 @@ class BudgetMatter(Matter):
             return ""
         return (
             f"Ändrar styrelsen ett belopp? Öppna Budget {self.year.year} under Ekonomi, välj "
-            "”Ta från dagordningen och ändra” och ändra beloppet. Spara sedan paragrafen igen."
+            "”Ta bort från dagordningen och ändra” och ändra beloppet. Spara sedan paragrafen igen."
         )
 
     def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:

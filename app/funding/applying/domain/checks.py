@@ -131,7 +131,7 @@ def _check_start(content: Content, today: date) -> Iterator[Lack]:
     """Point out a new initiative that has begun, as when last year's form is used again."""
     first = (content.get("initiative") or {}).get("starts_on")
     if first and first < today.isoformat():
-        text = f"Startdatumet {first} har redan varit. Se över insatsens tid och åren i budgeten."
+        text = f"Startdatumet {first} har passerat. Se över insatsens tid och åren i budgeten."
         yield warning("initiative", "starts_on", "start.passed", text)
 
 
@@ -323,12 +323,12 @@ SENTENCES = {
         "Ansökan skrivs av den sökande själv. Bara en ansökan på papper skickas in av kansliet."
     ),
     "application.received_in_future": (
-        "Dagen {day} har inte varit ännu. Ange den dag då ansökan kom in."
+        "Datumet {day} ligger i framtiden. Ange den dag då ansökan kom in."
     ),
     "application.received_missing": "Ange vilken dag ansökan kom in.",
     "application.scan_missing": "Välj den inskannade filen, så som ansökan kom in.",
     "application.reason_missing": "Skriv skälet. Det antecknas i ärendets logg.",
-    "application.reopen_past": "Dagen {day} har redan varit. Ange en dag från och med i dag.",
+    "application.reopen_past": "Datumet {day} har passerat. Ange en dag från och med i dag.",
     "application.only_drafts": (
         "Ansökan är redan inskickad. Be i stället om komplettering, så kan den sökande ändra."
     ),

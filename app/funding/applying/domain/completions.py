@@ -29,8 +29,8 @@ SENTENCES = {
     ),
     "completion.unknown_section": "Ansökan har ingen sådan del. Ladda om sidan och försök igen.",
     "completion.personal_number": (
-        "Texten innehåller {number}, som ser ut som ett personnummer, och går med vanlig e-post. "
-        "Ta bort numret, eller skriv vad det är i stället."
+        "Texten innehåller {number}, som ser ut som ett personnummer, och skickas med vanlig "
+        "e-post. Ta bort numret, eller skriv vad det är i stället."
     ),
     "completion.twice": "Skriv det som gäller samma del i en och samma punkt.",
     "completion.too_long": "En punkt får ha högst {most} tecken. Dela upp den eller korta den.",
@@ -56,7 +56,7 @@ SENTENCES = {
         "Till och med {day} är inte mer tid än ni har. Välj en senare dag, eller lämna tomt."
     ),
     "question.answered": "Frågan är redan besvarad. Ladda om sidan, så ser du svaret.",
-    "question.day_over": "Dagen {day} har redan varit. Ange en dag från och med i dag.",
+    "question.day_over": "Datumet {day} har passerat. Ange en dag från och med i dag.",
     "question.nothing_to_extend": (
         "Den sökande har ingen sista dag att hålla just nu. Lämna fältet tomt."
     ),

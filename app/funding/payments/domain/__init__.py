@@ -219,7 +219,7 @@ SENTENCES = {
         "Utbetalningen står på utbetalningslista {number}. Be ekonomibyrån ta bort den och kryssa "
         "i att det är gjort."
     ),
-    "payment.future": "Dagen har inte varit ännu. Ange dagen då beloppet betalades.",
+    "payment.future": "Datumet ligger i framtiden. Ange dagen då beloppet betalades.",
     "payment.before_approval": "Dagen ligger före attesten {day}. Ange en senare dag.",
     "payment.before_agreement": (
         "Överenskommelsen undertecknades {day}. Inget kan ha betalats före den dagen."

@@ -200,10 +200,10 @@ SENTENCES = {
         "Länken gäller inte. Öppna den i det senaste meddelandet om sammanträdet, eller logga in "
         "och svara där."
     ),
-    "reply.too_many": "Det har blivit för många försök. Vänta en kvart och öppna länken igen.",
+    "reply.too_many": "För många försök har gjorts. Vänta en kvart och öppna länken igen.",
     "summons.packet_secret": (
         "Handlingspaketet kan inte bifogas, eftersom något i handlingarna är sekretessmarkerat "
-        "eller behöver prövas innan det går med vanlig e-post."
+        "eller behöver prövas innan det skickas med vanlig e-post."
     ),
     "summons.packet_large": (
         "Handlingspaketet kan inte bifogas. Bilagorna är {size}, och gränsen är 10 MB."

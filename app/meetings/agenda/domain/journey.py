@@ -177,7 +177,9 @@ def awaits_record(state: MeetingState, last_day: date, today: date) -> bool:
 
 
 LEAD = NextStep(
-    "Öppna ordförandeläget", "minutes.lead", "Ärendet, yrkandena och orden att säga, ett i taget."
+    "Öppna ordförandeläget",
+    "minutes.lead",
+    "Ett ärende i taget, med yrkanden och förslag till ordalydelse.",
 )
 
 

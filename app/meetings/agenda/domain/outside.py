@@ -21,7 +21,7 @@ METHOD_WORDS = {
 METHOD_CHOICES = {str(method): words.capitalize() for method, words in METHOD_WORDS.items()}
 
 SENTENCES = {
-    "summons.outside_too_late": "Ange ett datum som har varit, senast {last_day}.",
+    "summons.outside_too_late": "Ange ett datum senast {last_day}.",
     "summons.outside_too_early": (
         "Den förra kallelsen skickades {first_day}. Ange det datumet eller ett senare."
     ),

@@ -35,7 +35,7 @@ from app.meetings.minutes.queries.frozen import signs_with_annex
 
 _AGENDA = "/<day:day>/dagordning"
 _ITEM = f"{_AGENDA}/<int:item_id>"
-_COPIED = "Ärendena är inlagda. Läs igenom dem."
+_COPIED = "Ärendena är kopierade. Läs igenom dem."
 _ANNEX = "/<day:day>/bilaga/<int:number>"
 
 

@@ -138,7 +138,7 @@ def reinstate(day: date) -> ViewResponse:
         gone = planning.reinstate_meeting(session, actor=require_actor(), meeting=meeting)
     words = "Sammanträdet hålls."
     if gone:
-        words += f" Det här har tagits upp på annat håll och är borttaget: {', '.join(gone)}."
+        words += f" Följande har redan tagits upp och har därför tagits bort: {', '.join(gone)}."
     return flash_and_redirect(words, "meetings.workspace", day=day)
 
 

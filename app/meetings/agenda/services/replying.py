@@ -242,7 +242,9 @@ class _Post:
         known = _KNOWN if row.answer is not None else ""
         link, other = self._line("Svara här", row), regular.person.name
         self._send(row, "Kan du tjänstgöra?", _ASKED, other=other, known=known, link=link)
-        self.queue_to_regular(regular, f"{row.person.name} har frågats om att tjänstgöra för dig.")
+        self.queue_to_regular(
+            regular, f"{row.person.name} har tillfrågats om att tjänstgöra för dig."
+        )
         self._log(f"frågade {row.person.name} om att tjänstgöra för {other}")
 
     def queue_to_regular(self, regular: Reply, found: str) -> None:

@@ -16,7 +16,7 @@ SENTENCES = {
     ),
     "minutes.shortcut_outdated": "{label} har ändrats sedan sidan visades. Läs den igen.",
     "decision.not_as_proposed": (
-        "Dina ändringar är sparade, men beslutet är då inte längre förslaget. Läs igenom det."
+        "Dina ändringar är sparade, men beslutet avviker nu från förslaget. Läs igenom det."
     ),
     "decision.no_verdict": "Välj vad som beslutas.",
     "decision.changed": "Beslutet har ändrats sedan du öppnade sidan. Läs det och bekräfta igen.",
@@ -32,15 +32,15 @@ SENTENCES = {
         "Yrkandet ingår i en proposition, en omröstning eller ett annat yrkande. Ta bort det först."
     ),
     "minutes.not_open": (
-        "Protokollet kan inte ändras nu. Det går från att sammanträdet öppnas tills protokollet "
-        "låses för justering."
+        "Protokollet kan inte ändras nu. Det kan ändras från det att sammanträdet öppnas tills "
+        "protokollet låses för justering."
     ),
     "minutes.closed_before_opened": (
         "Sammanträdet kan inte avslutas före kl. {opened}, då det öppnades. Ange ett senare "
         "klockslag."
     ),
     "minutes.closed_ahead": (
-        "Det klockslaget har inte kommit än. Nu är det {now}. Skriv när sammanträdet verkligen "
+        "Klockslaget ligger i framtiden. Nu är det {now}. Skriv när sammanträdet verkligen "
         "avslutades, eller vänta tills det är slut."
     ),
     "minutes.chair_attests": (
@@ -63,14 +63,16 @@ SENTENCES = {
         "Någon kommer, går eller tjänstgör vid den här paragrafen. Ändra det i närvaron först."
     ),
     "minutes.breaks_attendance": (
-        "Flytten gör att en närvaroändring slutar innan den börjar. Ändra närvaron först."
+        "Paragrafen kan inte flyttas dit, eftersom en närvaroändring då skulle sluta innan den "
+        "börjar. Ändra närvaron först."
     ),
     "minutes.no_agenda_paragraph": "Protokollet har ingen paragraf om dagordningen.",
     "minutes.no_additions": "Inget ärende har lagts till på sammanträdet.",
     "attendance.already_there": "{name} finns redan i närvaron.",
     "attendance.name_missing": "Välj en person eller skriv ett efternamn.",
     "attendance.only_outsiders": (
-        "Ledamöter och ersättare kommer från mandaten under Förbundet och kan inte läggas till här."
+        "Ledamöter och ersättare hämtas från uppdragen under Förbundet och kan inte läggas till "
+        "här."
     ),
     "attendance.cannot_remove": (
         "Bara gäster, föredragande, adjungerade och tjänstepersoner utan uppdrag kan tas bort. "
@@ -80,7 +82,7 @@ SENTENCES = {
     "attendance.replaces_whom": "Välj vilken ledamot som {name} tjänstgör för.",
     "attendance.still_serves": (
         "{name} leder, justerar, tjänstgör för någon eller har en ersättare vid sammanträdet. "
-        "Ändra det först, och rätta sedan listan."
+        "Ändra det först, och uppdatera sedan närvarolistan."
     ),
     "attendance.seat_taken": (
         "{other} tjänstgör redan för {regular}. Två ersättare kan inte ha samma plats."
@@ -106,13 +108,13 @@ SENTENCES = {
         "ändras."
     ),
     "attendance.substitute_busy": (
-        "{name} är inte ledig vid {span}. Välj en ersättare som är närvarande och inte tjänstgör "
-        "redan."
+        "{name} kan inte tjänstgöra vid {span}. Välj en ersättare som är närvarande och inte "
+        "tjänstgör redan."
     ),
     "attendance.nobody_to_replace": (
-        "{name} tjänstgör inte vid paragrafen, så ingen ersättare behövs. Välj ingen."
+        "{name} tjänstgör inte vid paragrafen, så ingen ersättare behövs. Välj Ingen ersättare."
     ),
-    "attendance.keeps_seat": ("{name} är inte jävig och tjänstgör själv. Välj ingen ersättare."),
+    "attendance.keeps_seat": ("{name} är inte jävig och tjänstgör själv. Välj Ingen ersättare."),
     "attendance.raised_recusal": (
         "{name} har väckt en fråga om jäv som står i protokollet och kan inte tas bort ur närvaron."
     ),
@@ -132,18 +134,18 @@ SENTENCES = {
     "immediate.no_quorum": (
         "{body} är inte beslutsför i ärendet. Paragrafen kan inte justeras omedelbart."
     ),
-    "break.backwards": "Sammanträdet återupptas efter att det har ajournerats. Byt klockslagen.",
+    "break.backwards": "Tiden för återupptagandet ligger före ajourneringen. Rätta klockslagen.",
     "break.before_opening": (
-        "Sammanträdet öppnades kl. {opened}. Ange ett klockslag som inte ligger före."
+        "Sammanträdet öppnades kl. {opened}. Ange samma klockslag eller ett senare."
     ),
     "break.after_closing": (
-        "Sammanträdet avslutades kl. {closed}. Ange ett klockslag som inte ligger efter."
+        "Sammanträdet avslutades kl. {closed}. Ange samma klockslag eller ett tidigare."
     ),
     "break.overlaps": "Sammanträdet är redan ajournerat under en del av den tiden.",
     "minutes.has_break": "Paragrafen har en ajournering. Ta bort den först.",
     "election.nobody": "Skriv namnet på den som utses.",
     "election.no_office": "Skriv vad personen utses till, till exempel vice ordförande.",
-    "election.backwards": "Tiden slutar innan den börjar. Byt plats på dagarna.",
+    "election.backwards": "Slutdatumet ligger före startdatumet. Rätta datumen.",
     "election.no_first": "Ange också från vilken dag.",
     "freeze.changed": "Någon har ändrat protokollet sedan du öppnade sidan. Läs igenom det igen "
     "och lås det sedan.",
@@ -166,7 +168,7 @@ SENTENCES = {
     "attest.twice": "{name} har redan justerat protokollet.",
     "attest.before_freezing": "Dagen ligger före den {day}, då protokollet låstes. Kontrollera "
     "datumet på den undertecknade sidan.",
-    "attest.in_future": "Dagen har inte varit ännu. Ange den dag då sidan undertecknades.",
+    "attest.in_future": "Datumet ligger i framtiden. Ange den dag då sidan undertecknades.",
     "attest.scan_kind": "Välj en skannad sida som PDF, JPEG eller PNG.",
     "extract.not_attested": "Utdrag kan göras när protokollet är justerat.",
     "extract.no_paragraphs": "Välj minst en paragraf.",
@@ -178,11 +180,11 @@ SENTENCES = {
     "först om något är fel.",
     "immediate.attested": "{label} är omedelbart justerad av alla och kan inte ändras eller låsas "
     "upp. Ett skrivfel rättas genom en rättelse.",
-    "immediate.would_change": "Ändringen gör att {what} blir en annan i {label}, som är låst för "
+    "immediate.would_change": "Ändringen påverkar {what} i {label}, som är låst för "
     "omedelbar justering. Begränsa ändringen till andra paragrafer, eller lås upp {label} först om "
     "alla inte har justerat den.",
     "immediate.not_frozen": "Paragrafen är inte låst för omedelbar justering.",
-    "extract.one_immediate": "Protokollet är inte justerat ännu. Ta utdrag av en omedelbart "
+    "extract.one_immediate": "Protokollet är inte justerat ännu. Skapa utdrag av en omedelbart "
     "justerad paragraf i taget.",
     "motion.mover_missing": "Välj vem eller vilka som yrkar.",
     "motion.mover_not_serving": (

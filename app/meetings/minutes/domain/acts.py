@@ -339,7 +339,7 @@ def _not_taking_part(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Probl
     for name in facts.names(set(one.deliberation.not_taking_part) - serving):
         yield one.problem(
             "not_taking_part_absent",
-            f"{name} står som den som inte deltar i beslutet men tjänstgör inte vid ärendet. "
+            f"{name} har markeringen Deltar inte i beslutet men tjänstgör inte vid ärendet. "
             "Rätta närvaron eller ta bort markeringen.",
         )
 

@@ -135,8 +135,8 @@ def _question_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
             voted.get(question, winner),
         }:
             sentence = (
-                "efter omröstningen finner ordföranden något annat än vad den gav. Rätta "
-                "propositionen, eller flytta den före omröstningen."
+                "efter omröstningen finner ordföranden något annat än omröstningens resultat. "
+                "Rätta propositionen, eller flytta den före omröstningen."
             )
             yield _at(paragraph, act, "ballot_against", sentence)
 
@@ -248,8 +248,10 @@ def _pending_problems(
         if questions.is_plain_approval(paragraph, question):
             continue
         sentence = (
-            "det står inte att ordföranden ställde proposition på "
-            f"{options.word_question(facts, paragraph, question)}. Skriv till det, eller ange att "
+            ""
+            f"det framgår inte att ordföranden ställde proposition på "
+            f"{options.word_question(facts, paragraph, question)}. Lägg till propositionen, eller "
+            "ange att "
             "yrkandet är återtaget."
         )
         report = paragraph.problem if paragraph.draft.ruling else paragraph.warning

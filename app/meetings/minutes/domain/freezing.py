@@ -259,7 +259,11 @@ def _unwritten(facts: MinutesFacts) -> Iterator[Problem]:
     untouched = [one.place for one in facts.paragraphs if is_unread(facts, one) and one.clauses]
     empty = [one.place for one in facts.paragraphs if _only_heading(one)]
     for code, places, words in (
-        ("untouched", untouched, "beslutet står som det föreslogs. Kontrollera att det blev så."),
+        (
+            "untouched",
+            untouched,
+            "beslutet är oförändrat från förslaget. Kontrollera att det stämmer.",
+        ),
         (
             "empty",
             empty,

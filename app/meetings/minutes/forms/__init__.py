@@ -93,7 +93,7 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
     dispatch_to = forms.LongTextField(
         "Expedieras till", limit=2000, description="En mottagare på varje rad."
     )
-    kind = forms.EnumRadioField("Vad paragrafen gäller", KIND_WORDS, "Välj vad paragrafen gäller.")
+    kind = forms.EnumRadioField("Ärendetyp", KIND_WORDS, "Välj ärendetyp.")
     paragraph = forms.WholeNumberField("Paragraf", widget=HiddenInput())
 
     @classmethod
@@ -142,9 +142,9 @@ class NewParagraphForm(forms.Form):
     prevent_double_submit = True
     heading = forms.TextField("Rubrik", "Skriv en rubrik för paragrafen.", id="ny-rubrik")
     kind = forms.EnumRadioField(
-        "Vad paragrafen gäller",
+        "Ärendetyp",
         KIND_WORDS,
-        "Välj vad paragrafen gäller.",
+        "Välj ärendetyp.",
         default=ItemKind.DECISION,
         id="ny-typ",
     )

@@ -140,7 +140,7 @@ def follow_seats(day: date) -> ViewResponse:
     meeting, _ = routes.being_written(day)
     form = Form()
     if form.run_on_submit(session_services.follow_seats, meeting=meeting):
-        flash("Listan följer nu uppdragen. Pricka av dem som har kommit till.")
+        flash("Närvarolistan är uppdaterad. Pricka av dem som har tillkommit.")
     form.flash_errors()
     return redirect_to("minutes.attendance", day=day)
 

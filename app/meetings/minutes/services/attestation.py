@@ -458,7 +458,7 @@ def _wrong_versions(
         kind = "Den omedelbart justerade paragrafen" if one.paragraph_id else "Protokollet"
         what = f"{kind} från {one.meeting.day.isoformat()}, version {one.number},"
         if one.file_version.sha256 != one.sha256:
-            yield Finding(place, f"{what} pekar på en annan fil än den som låstes.")
+            yield Finding(place, f"{what} avser en annan fil än den som låstes.")
         in_log = by_version.get(one.id, one.sha256)
         if one.paragraph_id and holds:  # a voided one may have come by file, without its log
             in_log = by_paragraph.get(one.paragraph_id, one.sha256)
@@ -506,7 +506,7 @@ def _wrong_signatures(
             yield Finding(f"attestation {one.id}", fault)
     for row in in_log.values():
         place = f"audit_entry {row.id}"
-        yield Finding(place, "Loggen säger att någon undertecknade, men underskriften finns inte.")
+        yield Finding(place, "Enligt loggen har någon undertecknat, men underskriften finns inte.")
 
 
 def _faults(
@@ -518,7 +518,7 @@ def _faults(
     if not name:
         yield f"{who}: personen är inte bland dem som ska underteckna."
     if one.sha256 != version.sha256:
-        yield f"{who} gäller andra byte än protokollets."
+        yield f"{who} gäller en annan fil än protokollet."
     if log is None:
         yield f"{who} finns inte i loggen."
     elif other := [str(log[key]) for key, value in given.items() if log.get(key, value) != value]:

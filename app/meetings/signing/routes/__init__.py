@@ -120,7 +120,7 @@ def _lead_to_the_review(meeting: Meeting) -> None:
     ):
         authorize(READ_SIGNING, before[0])
         if request.method == "POST":
-            flash("Inget är sparat, för protokollet har låsts upp.", "warning")
+            flash("Inget är sparat, eftersom protokollet har låsts upp.", "warning")
         abort(redirect_to("review.newest", day=meeting.day))
 
 

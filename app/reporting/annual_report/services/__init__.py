@@ -162,7 +162,7 @@ def _goals_lack(session: Session, found: YearDocument, *, whole: bool) -> str:
     if whole and found.state is DocumentState.DRAFTING and goal_queries.is_outdated(session, final):
         return (
             f"Underlaget för målen {found.year} har ändrats sedan de fastställdes, och dokumentet "
-            "har de gamla siffrorna. Öppna året igen under Mål om de nya ska komma med."
+            "har de gamla siffrorna. Lås upp uppföljningen under Mål om de nya ska komma med."
         )
     return ""
 

@@ -37,8 +37,8 @@ SENTENCES = {
     "social.begun": "Målen för {year} är redan påbörjade.",
     "social.no_start": "Välj vad året ska börja med.",
     "social.final": (
-        "Styrkortet och det sociala bokslutet för {year} är slutliga. Öppna året igen under Mål "
-        "om något behöver ändras."
+        "Styrkortet och det sociala bokslutet för {year} är slutliga. Lås upp uppföljningen under "
+        "Mål om något behöver ändras."
     ),
     "social.not_final": "Året är redan öppet för ändringar.",
     "social.lacks": "Det går inte ännu. {lacks}",

@@ -280,7 +280,7 @@ def test_a_record_needs_no_file(office, case):
     ("values", "words"),
     [
         ({"dated": "2017-06-31"}, "Datumet 2017-06-31 finns inte"),
-        ({"dated": "2017-02-16"}, "Dagen 2017-02-16 har inte varit ännu"),
+        ({"dated": "2017-02-16"}, "Datumet 2017-02-16 ligger i framtiden"),
         ({"counterpart": ""}, "vem handlingen kom från"),
         ({"content": ""}, "Fyll i kort vad handlingen gäller"),
         ({"content": "a\x07b"}, "osynliga styrtecken"),

@@ -56,7 +56,7 @@ def test_the_office_gives_an_application_to_a_group(client, sign_in, db_session,
 @pytest.mark.parametrize(
     ("values", "sentence"),
     [
-        ({"due_on": "2017-02-01"}, "Den dagen har redan varit."),
+        ({"due_on": "2017-02-01"}, "Datumet har passerat."),
         ({"due_on": "2017-02-25", "meets_on": "2017-02-24"}, "Be om yttranden senast den dagen."),
         ({"due_on": "2017-02-31"}, "Datumet 2017-02-31 finns inte."),
         ({"body_id": ""}, "Välj vilken grupp"),

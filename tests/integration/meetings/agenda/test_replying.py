@@ -174,7 +174,7 @@ class TestSubstitutes:
         assert "Kent Arvidsson kan inte komma till styrelsens sammanträde" in asked.body
         token = replying.token_for(summoned.id, substitute.person_id, summoned.held_on)
         assert link_of(token) in asked.body
-        assert "Hans Jonsered har frågats om att tjänstgöra för dig." in told.body
+        assert "Hans Jonsered har tillfrågats om att tjänstgöra för dig." in told.body
 
     def test_the_same_answer_twice_mails_nobody_again(self, world, say, outbox):
         say(world.board_users[2], NO)

@@ -295,7 +295,7 @@ def test_statements_and_who_takes_no_part(office: HtmlClient, opened: SeedMeetin
     opened.session.commit()
     assert office.get(f"{ONE}/deltar-inte").status_code == 200
     assert (
-        "står som den som inte deltar i beslutet men tjänstgör inte"
+        "har markeringen Deltar inte i beslutet men tjänstgör inte"
         in office.get(ONE, follow_redirects=True).words
     )
 

@@ -34,7 +34,7 @@ def test_autosave_keeps_their_text_until_the_page_writes_in_that_field_too(offic
 
 def test_a_save_by_hand_says_which_fields_were_kept(office, older):
     page = office.post(PAGE, data=older | {"notes": "Min"}, follow_redirects=True)
-    assert "sedan du öppnade sidan står kvar: ”Bakgrund” och ”Beslut”." in page.words
+    assert "sedan du öppnade sidan finns kvar: ”Bakgrund” och ”Beslut”." in page.words
 
 
 def test_taking_their_text_saves_the_rest_of_mine(office, opened, older):

@@ -64,7 +64,7 @@ def test_a_frozen_row_that_names_another_file_is_named(db_session, world):
 
     assert [f.sentence for f in _frozen(row)] == ["Kontrollsumman är en annan än den låsta filens."]
     assert [f.sentence for f in _wrong_versions(db_session, [row], row.attestations)] == [
-        "Protokollet från 2016-11-18, version 1, pekar på en annan fil än den som låstes."
+        "Protokollet från 2016-11-18, version 1, avser en annan fil än den som låstes."
     ]
 
 

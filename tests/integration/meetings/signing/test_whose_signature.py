@@ -25,7 +25,7 @@ def test_rule_unl_a_signer_whose_page_is_older_than_the_unlocking_is_told_why(
 
     assert (sent.status_code, sent.location) == (303, f"{DAY}/granskning")
     told = signer.get(sent.location).words
-    assert "Inget är sparat, för protokollet har låsts upp." in told
+    assert "Inget är sparat, eftersom protokollet har låsts upp." in told
     assert "Skäl: Fel belopp i § 5" in told
     assert signer.get(f"{DAY}/justering").location == f"{DAY}/granskning"
     assert other.get(f"{DAY}/justering").status_code == 404

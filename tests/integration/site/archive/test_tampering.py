@@ -130,7 +130,7 @@ ATTACKS = {
     ),
     "a signature's bytes": Attack(
         sql("attestation", f"UPDATE attestation SET sha256 = '{'0' * 64}'", Attestation),
-        "gäller andra byte än protokollets",
+        "gäller en annan fil än protokollet",
     ),
     "a signature taken away": Attack(
         signature_gone_with_its_log_row, "är justerat, men 1 underskrift saknas"

@@ -291,4 +291,4 @@ def test_an_amount_in_euro_is_whole(value, kept, faults):
 
 def test_an_address_that_cannot_be_read_says_why():
     _, (fault,) = read("organisation", {"email": "anna@x.example; bo@x.example"})
-    assert fault.text.startswith("Det står flera adresser här")
+    assert fault.text.startswith("Fältet innehåller flera adresser")

@@ -148,7 +148,7 @@ def test_days_are_read_however_they_are_written(text):
         ("27-02-24", "Året 27 kan inte stämma. Skriv det med fyra siffror: 2027."),
         ("24/2/17", "Skriv det med fyra siffror: 2017."),
         ("24 feb 85", "Året 85 kan inte stämma"),
-        ("februari 2017", "Skriv vilken dag också"),
+        ("februari 2017", "Ange också dag"),
         ("24/2", "Skriv året också"),
         ("2017-02-30", "finns inte"),
         ("torsdag 24 februari 2017", "är en fredag, inte en torsdag"),

@@ -46,7 +46,7 @@ def test_a_broken_or_missing_seal_and_a_drawing_are_to_be_looked_at():
     drawn = as_returned([Page(1, more=True)], ["x" * 30 + " y" * 400], [broken], {})
     bare = as_returned([Page(1)], [], [], {})
 
-    assert drawn.look[0] == "På sidan 1 är något ritat som inte fanns där."
+    assert drawn.look[0] == "På sidan 1 har grafik lagts till."
     assert drawn.look[1].endswith(" …”")
     assert "Sigillet från Bluff kunde inte bekräftas" in drawn.look[2]
     assert bare.look == ("Filen har inget sigill som visar att den är oförändrad.",)
