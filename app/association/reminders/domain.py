@@ -17,7 +17,7 @@ _LONGEST_WAIT = timedelta(minutes=40)
 
 SENTENCES = {
     "reminder.over": "Det har kommit in, eller väntas inte längre. Ingen påminnelse skickades.",
-    "reminder.sent_today": "En påminnelse har redan gått i dag. Vänta till i morgon.",
+    "reminder.sent_today": "En påminnelse har redan skickats i dag. Vänta till i morgon.",
     "reminder.no_address": "Ingen som kan påminnas har en e-postadress. Ring i stället.",
 }
 

@@ -61,7 +61,7 @@ def stop() -> ViewResponse:
     wanted = request.form.get("stoppad") == "ja"
     form = Form()
     if form.run_service(services.stop, actor=require_actor(), keys=_asked(), wanted=wanted):
-        told = "Inga fler påminnelser går av sig själva." if wanted else "Påminnelserna går igen."
+        told = "Inga fler påminnelser skickas automatiskt." if wanted else "Påminnelserna går igen."
         flash(told, "success")
     form.flash_errors()
     return redirect_to("reminders.index")

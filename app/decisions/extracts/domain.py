@@ -17,7 +17,7 @@ SENTENCES = {
     "dispatch.no_address": "Skriv e-postadressen till {name}, eller välj ett annat sätt.",
     "dispatch.not_email": "{why}",
     "dispatch.no_reason": "Skriv varför {name} inte behöver något utdrag.",
-    "dispatch.not_letter": "Utdraget har skickats med e-post. Det är inget brev att posta.",
+    "dispatch.not_letter": "Utdraget har skickats med e-post. Inget brev behöver postas.",
     "dispatch.already_posted": "Det är redan registrerat att brevet är postat.",
     "dispatch.posted_in_future": "Datumet ligger i framtiden. Ange den dag då brevet postades.",
     "dispatch.posted_too_early": (

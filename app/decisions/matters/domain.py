@@ -10,8 +10,8 @@ SENTENCES = {
         "eller ta bort den ur protokollet om ärendet utgick."
     ),
     "matter.not_open": (
-        "Paragrafen kan inte avgöra ärendet. Den är ett annat organs, eller så är ärendet avslutat "
-        "eller bereds på nytt."
+        "Paragrafen kan inte avgöra ärendet. Den hör till ett annat organ, eller så är ärendet "
+        "avslutat eller bereds på nytt."
     ),
     "matter.later_ruling": (
         "Ärendet har avgjorts igen i en senare paragraf. Det är det beslutet som gäller."

@@ -38,7 +38,7 @@ SENTENCES = {
         "Anslaget ska sitta uppe till och med den {day}. Det tas ned tidigast dagen efter."
     ),
     "posting.already_down": "Anslaget är redan nedtaget.",
-    "posting.is_digital": "Den digitala anslagstavlan tar ned anslaget av sig själv.",
+    "posting.is_digital": "Den digitala anslagstavlan tar ned anslaget automatiskt.",
     "posting.no_registrar": (
         "Registratorns e-postadress saknas för {board}. Ange den under Förbundet."
     ),

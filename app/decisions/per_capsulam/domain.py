@@ -84,7 +84,7 @@ SENTENCES = {
     "per_capsulam.no_reason": "Skriv varför frågan inte kan vänta till ett sammanträde.",
     "per_capsulam.no_clauses": "Skriv förslaget till beslut, minst en att-sats.",
     "per_capsulam.deadline_near": (
-        "Sista dag att svara ligger för nära. Ledamöterna behöver minst en dag på sig."
+        "Svarstiden är för kort. Ledamöterna behöver minst en dag på sig."
     ),
     "per_capsulam.not_quorate": (
         "Mer än hälften av de ordinarie platserna behöver vara tillsatta. Så är det inte i dag."
@@ -95,11 +95,11 @@ SENTENCES = {
     ),
     "per_capsulam.no_login": (
         "Alla ordinarie ledamöter behöver en e-postadress och ett konto för att svara. Det "
-        "saknas för {names}. Ordna det under Förbundet, Personer."
+        "saknas för {names}. Komplettera uppgifterna under Förbundet, Personer."
     ),
     "per_capsulam.recusal": (
         "Formen går bara att använda när ingen ordinarie ledamot är jävig. Kryssa i att det är "
-        "så, eller håll ett kort sammanträde på distans, där en ersättare tar plats."
+        "så, eller håll ett kort sammanträde på distans, där en ersättare tjänstgör."
     ),
     "per_capsulam.not_asked": "Frågan väntar inte på svar längre.",
     "per_capsulam.answered": "Du har redan svarat. Ett svar kan inte ändras.",
@@ -108,8 +108,8 @@ SENTENCES = {
     "per_capsulam.place_held": "Någon annan har redan fått frågan för det uppdraget.",
     "per_capsulam.no_substitute": "Välj en ersättare som inte redan svarar på frågan.",
     "per_capsulam.substitute_lacks": (
-        "{name} saknar {what} och kan inte svara. Ordna det under Förbundet, Personer, eller välj "
-        "någon annan."
+        "{name} saknar {what} och kan inte svara. Komplettera uppgifterna under Förbundet, "
+        "Personer, eller välj någon annan."
     ),
     "per_capsulam.no_matter": "Svara ja eller nej på förslaget.",
     "per_capsulam.frozen": "Frågan är skickad och kan inte ändras.",

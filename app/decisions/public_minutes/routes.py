@@ -278,7 +278,8 @@ def decide(day: date, mark: str) -> ViewResponse:
     finding = db.or_404({domain.mark_of(one.key): one for one in treatment.found}.get(mark))
     if finding not in treatment.left:
         flash(
-            f"Fyndet i {finding.where} är redan avgjort. Ångra beslutet för att ändra det.", "info"
+            f"Uppgiften i {finding.where} är redan prövad. Ångra beslutet för att ändra det.",
+            "info",
         )
         return redirect_to("disclosure.show", day=day)
     form = VerdictForm.about(finding, mark, sent=True)

@@ -461,7 +461,7 @@ def _faults(session: Session, one: PublishedVersion, logged: dict[int, str]) -> 
         yield "Texten är en annan än den som loggen säger publicerades."
     shown = {row.anchor: row.text for row in one.published_paragraphs}
     if shown != {row.anchor: row.text for row in _paragraphs(one.data)}:
-        yield "Det som sökningen letar i är något annat än det som publicerades."
+        yield "Sökindexet stämmer inte med den publicerade texten."
     if masking.numbers_left(one.data):
         ever = queries.decisions(session, one.minutes_version_id)
         stood = {row.key: row for row in ever if row.verdict is Verdict.STAND}

@@ -98,8 +98,8 @@ ALLOWED_TYPES_TEXT = (
 
 SENTENCES = {
     "documents.over_quota": (
-        "Filen får inte plats. Ett konto kan ladda upp högst {limit} MB på tolv månader. Ta bort "
-        "bilagor som inte är inskickade, välj en mindre fil eller skicka den till kansliet."
+        "Lagringsutrymmet räcker inte. Ett konto kan ladda upp högst {limit} MB på tolv månader. "
+        "Ta bort bilagor som inte är inskickade, välj en mindre fil eller skicka den till kansliet."
     ),
     "documents.too_many_uploads": (
         "Du har laddat upp {limit} filer det senaste dygnet. Försök igen i morgon."

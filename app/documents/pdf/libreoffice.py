@@ -309,7 +309,7 @@ def check_libreoffice() -> Iterator[CheckResult]:
     program = find_executable()
     missing = list_missing_components(program) if program else list(_COMPONENT_LABELS)
     packages = " ".join(f"libreoffice-{name}-nogui" for name in missing)
-    advice = f"Installera {packages}. Det som väntar görs sedan av sig själv."
+    advice = f"Installera {packages}. Det som väntar skapas sedan automatiskt."
     if program is None:
         message = "LibreOffice saknas: inga PDF:er kan göras."
         yield CheckResult(PROGRAM, HealthState.STOPPED, message, advice)

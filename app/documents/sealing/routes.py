@@ -101,8 +101,8 @@ def pdf_file(export_id: int) -> ViewResponse:
 @pages.route("/kontrollera", methods=GET_POST)
 @requires(PUBLIC)
 @too_large_message(
-    "Filen är för stor för att kontrolleras här. Dela eller ändra den inte, för då går sigillet "
-    "sönder. Hör av dig till förbundet, så kontrollerar kansliet den."
+    "Filen är för stor för att kontrolleras här. Dela eller ändra den inte, eftersom sigillet då "
+    "blir ogiltigt. Hör av dig till förbundet, så kontrollerar kansliet den."
 )
 def check() -> ViewResponse:
     """Let anyone verify that a PDF has the association's seal and is unchanged. Stores nothing."""

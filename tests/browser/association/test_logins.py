@@ -99,7 +99,7 @@ def test_a_login_that_lapses_while_one_writes_loses_nothing(
     office.fill("E-postadress", "helena@klubba.example")
     office.fill("Lösenord", "fel lösenord här")
     office.press("Logga in och fortsätt", "Logga in igen")
-    office.told("E-postadressen och lösenordet hör inte ihop.")
+    office.told("Fel e-postadress eller lösenord.")
     office.fill("E-postadress", "helena@klubba.example")
     office.fill("Lösenord", HELENAS)
     office.press("Logga in och fortsätt", "Du är inloggad igen")

@@ -18,7 +18,9 @@ SEEN_EVERY = timedelta(minutes=10)  # a session's last use is written at most th
 INVITATION_LIFE = timedelta(days=14)
 NEW_PASSWORD_LIFE = timedelta(hours=24)  # a link that anybody may ask for
 BETWEEN_LINKS = timedelta(minutes=10)  # nobody's mailbox is filled by somebody else
-RESETS_PER_NETWORK = Limit("reset", 20, HOUR, "Många nya lösenord har begärts härifrån.")
+RESETS_PER_NETWORK = Limit(
+    "reset", 20, HOUR, "För många nya lösenord har begärts från ditt nätverk."
+)
 RESETS_PER_LOGIN = Limit("reset-login", 10, DAY, "")  # never told, since the login may be unknown
 FAILURE_WINDOW = timedelta(minutes=15)
 FAILURES_PER_ACCOUNT = 5
@@ -60,9 +62,7 @@ class Purpose(StrEnum):
 
 
 SENTENCES = {
-    "accounts.wrong_login": (
-        "E-postadressen och lösenordet hör inte ihop. Kontrollera båda och försök igen."
-    ),
+    "accounts.wrong_login": ("Fel e-postadress eller lösenord. Kontrollera båda och försök igen."),
     "accounts.too_many_failures": (
         "För många misslyckade inloggningsförsök har gjorts. Försök igen kl. {until}. "
         "Har du glömt lösenordet kan kansliet skicka en ny inbjudan."
@@ -107,8 +107,8 @@ SENTENCES = {
     "accounts.name_missing": "Fyll i efternamnet.",
     "accounts.login_used": ("{name} har ett konto som har använts. Stäng kontot i stället."),
     "accounts.referred_to": (
-        "{name} har ett uppdrag eller står i något som är sparat. Ta först bort uppdraget om det "
-        "också är ett misstag. Annars finns personen kvar."
+        "{name} har ett uppdrag eller förekommer i sparade uppgifter. Ta först bort uppdraget om "
+        "det också är ett misstag. Annars finns personen kvar."
     ),
     "accounts.cannot_close_own": (
         "Du kan inte stänga ditt eget konto. Be någon annan på kansliet."
@@ -130,7 +130,7 @@ SENTENCES = {
         "Koden har redan använts. Vänta tills autentiseringsappen visar nästa kod och skriv den."
     ),
     "accounts.recovery_only_login": (
-        "En reservkod går bara att logga in med. Skriv de sex siffrorna från "
+        "En reservkod kan bara användas för att logga in. Skriv de sex siffrorna från "
         "autentiseringsappen, eller använd din passnyckel."
     ),
     "accounts.wrong_passkey": (
@@ -138,7 +138,7 @@ SENTENCES = {
         "autentiseringsappen."
     ),
     "accounts.passkey_lapsed": (
-        "Det gick för lång tid, eller så hade frågan till passnyckeln redan besvarats. Försök en "
+        "Tidsgränsen passerades, eller så var bekräftelsen med passnyckeln redan använd. Försök en "
         "gång till."
     ),
     "accounts.passkey_taken": "Passnyckeln är redan tillagd.",
@@ -161,7 +161,7 @@ SENTENCES = {
         "be någon annan på kansliet."
     ),
     "accounts.nothing_to_reset": "Personen har ingen tvåstegsinloggning att återställa.",
-    "accounts.pending_lapsed": "Det gick för lång tid. Logga in från början igen.",
+    "accounts.pending_lapsed": "Tidsgränsen för inloggningen passerades. Logga in på nytt.",
 }
 
 

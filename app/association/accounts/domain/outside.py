@@ -14,7 +14,9 @@ from app.kernel.core.limits import HOUR, Limit
 
 ATTEMPT_LIFE = timedelta(minutes=10)
 CLOCK_SKEW = timedelta(minutes=2)
-ATTEMPTS_PER_NETWORK = Limit("outside", 300, HOUR, "Många inloggningar har påbörjats härifrån.")
+ATTEMPTS_PER_NETWORK = Limit(
+    "outside", 300, HOUR, "För många inloggningar har påbörjats från ditt nätverk."
+)
 
 _PERSONAL_NUMBER = re.compile(r"(?<![0-9a-z])(19|20)?\d{6}[-+]?\d{4}(?![0-9a-z])", re.IGNORECASE)
 _UUID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)

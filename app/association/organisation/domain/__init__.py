@@ -387,7 +387,7 @@ SENTENCES = {
     "association.left_before_joining": "Sista dagen ligger före den första. Rätta en av dem.",
     "association.body_exists": "Det finns redan ett organ som heter {name}.",
     "association.one_board": "Förbundet har redan en styrelse. Ändra den i stället.",
-    "association.board_kept": "Styrelsen kan inte bli något annat eller upphöra.",
+    "association.board_kept": "Styrelsen kan inte byta typ av organ eller upphöra.",
     "association.notice_board_used": (
         "Tavlan har haft anslag, så det går inte att ändra var de visas. Ange en sista dag för "
         "tavlan och lägg till en ny."
@@ -432,7 +432,7 @@ SENTENCES = {
     ),
     "association.out_of_range": "Skriv ett tal från {low} till {high}.",
     "association.reminder_after_deadline": (
-        "Påminnelsen kommer efter sista dagen. Skriv högst {high} dagar."
+        "Påminnelsen skulle skickas efter sista dagen. Skriv högst {high} dagar."
     ),
     "association.pattern_needs": "Mönstret ska innehålla {needed}, där numret skrivs.",
     "association.pattern_unreadable": (

@@ -84,7 +84,7 @@ class SettingsForm(InlineConflictForm):
         _called("appeal_court"),
         limit=_ADDRESS,
         description=(
-            "Namn och postadress, en rad för varje del. Står i allt som säger hur man överklagar."
+            "Namn och postadress, en rad för varje del. Anges i alla överklagandehänvisningar."
         ),
     )
     decisions_by_mail = BooleanField(
@@ -104,11 +104,12 @@ class SettingsForm(InlineConflictForm):
     )
     arrivals_by_mail = BooleanField(
         _called("arrivals_by_mail"),
-        description="Det som kommer tätt står i samma meddelande. Meddelandena går på vardagar.",
+        description="Det som kommer in inom kort tid samlas i ett meddelande. Meddelandena "
+        "skickas på vardagar.",
     )
     report_days_before = _count(
         "report_days_before",
-        "Räknat från rapportens sista dag. En påminnelse går också på den dagen.",
+        "Räknat från rapportens sista dag. En påminnelse skickas också på den dagen.",
     )
     report_days_after = _count("report_days_after")
     smallest_group = _count(
@@ -145,13 +146,14 @@ class SettingsForm(InlineConflictForm):
     )
     published_months = _count(
         "published_months",
-        "Sedan avpubliceras de av sig själva. 0 betyder tills vidare.",
+        "Sedan avpubliceras de automatiskt. 0 betyder tills vidare.",
         "Skriv ett antal månader, eller 0.",
     )
     data_protection_contact = LongTextField(
         _called("data_protection_contact"),
         limit=_ADDRESS,
-        description="Vem man frågar, och hur. Lämnas det tomt gäller förbundets egna uppgifter.",
+        description="Kontaktperson och kontaktuppgifter. Lämnas det tomt gäller förbundets egna "
+        "uppgifter.",
     )
     data_protection_officer = LongTextField(
         _called("data_protection_officer"),

@@ -96,7 +96,7 @@ def _missing(
             court = f"{url_for('association.settings')}#appeal_court"
             lines.append(("Förvaltningsrätten som beslut överklagas till saknas.", court))
         if not has_boards:
-            lines.append(("Ingen anslagstavla är inlagd.", "#anslagstavlor"))
+            lines.append(("Ingen anslagstavla är registrerad.", "#anslagstavlor"))
         lines += _board_gaps(members)
     return [PanelLink(text, href, kind="warning") for text, href in lines]
 

@@ -21,7 +21,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redi
 _PAGE = "/forbundet/brevpapper"
 _ONE = f"{_PAGE}/<document>"
 _WORDS = {LOGOTYPE: "Logotypen", LETTERHEAD: "Brevmallen"}
-_FROM_NOW = "Dokument som redan är gjorda ändras inte."
+_FROM_NOW = "Dokument som redan har skapats ändras inte."
 
 
 @pages.route(_PAGE, methods=GET_POST)

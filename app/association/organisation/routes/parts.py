@@ -79,7 +79,7 @@ def new_body() -> ViewResponse:
     if form.validate_on_submit() and (
         made := form.run_for_result(services.add_body, actor=require_actor(), **form.service_kwargs)
     ):
-        told = f"{made.name} finns nu. Lägg till dem som sitter där."
+        told = f"{made.name} har lagts till. Lägg till dem som ingår i organet."
         return flash_and_redirect(told, "association.body", body_id=made.id)
     return form.render("association/organisation/body_form.html", stored=None)
 

@@ -65,7 +65,7 @@ def _check_effect(matter: Matter, signed: DecisionRecorded) -> Iterator[Violatio
         yield Violation("I1", "Det beslut som gäller är ett annat än det som justerades.", *where)
     if not matter.is_decided_by(signed.body_id):
         sentence = (
-            f"Beslutet vilar på en paragraf från {signed.body_name}, som bara bereder ärendet."
+            f"Beslutet grundas på en paragraf från {signed.body_name}, som bara bereder ärendet."
         )
         yield Violation("I3", sentence, *where)
     if lifecycle.has_later_ruling(matter, signed):
@@ -125,7 +125,10 @@ def check_minutes(session: Session, facts: MinutesFacts) -> Iterator[Violation]:
         if keys - {row.clause_key for row in rows} and not is_imported:
             yield Violation("I7", "Beslutet ger ett uppdrag som inte är registrerat.", *where)
         if not is_imported and not _waits_once(session, facts, paragraph):
-            sentence = "Det som bordlades eller återremitterades väntar inte exakt en gång."
+            sentence = (
+                "Det bordlagda eller återremitterade ärendet saknas bland de väntande "
+                "ärendena eller finns där flera gånger."
+            )
             yield Violation("I6", sentence, *where)
 
 

@@ -131,7 +131,7 @@ def _check_paragraph(matter: Matter, effect: Effect, signed: DecisionRecorded) -
         sentence = f"Rättelse {row.number} ändrar paragrafen, men inte det beslut som gäller."
         yield Doubt(FindingKind.CORRECTION, "I1", sentence, *where, row.id)
     if not matter.is_decided_by(signed.body_id):
-        sentence = f"Beslutet vilar på en paragraf från {signed.body_name}, som bara bereder."
+        sentence = f"Beslutet grundas på en paragraf från {signed.body_name}, som bara bereder."
         yield Doubt(FindingKind.OTHER_BODY, "I3", sentence, *where)
 
 

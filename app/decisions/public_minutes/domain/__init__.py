@@ -67,7 +67,7 @@ MASK = re.compile(r"\[maskat: ([^\[\]]+)\]")
 
 SENTENCES: Mapping[str, str] = {
     "disclosure.not_attested": "Protokollet kan publiceras när alla har justerat det.",
-    "disclosure.unknown": "Det som skulle avgöras finns inte längre. Läs sidan på nytt.",
+    "disclosure.unknown": "Uppgiften som skulle prövas finns inte längre. Ladda om sidan.",
     "disclosure.no_other_number": "Ett personnummer får inte publiceras. Skriv vad det är i "
     "stället, till exempel en period, eller maska det.",
     "disclosure.no_reason": "Skriv varför uppgiften kan stå kvar.",
@@ -83,7 +83,7 @@ SENTENCES: Mapping[str, str] = {
     "disclosure.number_left": "Protokollet kan inte publiceras: det som skulle visas innehåller "
     "fortfarande ett personnummer, i {places}.",
     "disclosure.changed": "Något har ändrats sedan du förhandsgranskade. Läs igenom på nytt.",
-    "disclosure.same": "Protokollet är redan publicerat, precis så här.",
+    "disclosure.same": "Protokollet är redan publicerat i den här lydelsen.",
     "disclosure.withdrawn": "Protokollet har avpublicerats sedan du öppnade sidan. Läs skälet "
     "på sidan Publicering innan du publicerar det igen.",
     "disclosure.not_published": "Protokollet är inte publicerat.",

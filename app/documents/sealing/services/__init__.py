@@ -235,11 +235,11 @@ def _faults(pdf: queries.FinishedPdf) -> Iterator[str]:
         yield f"Filen {name} har ändrats sedan den sparades."
         return
     if pdf.sealed and not (check := check_seal(content)).valid:
-        yield f"Sigillet på {name} håller inte. {check.fault}"
+        yield f"Sigillet på {name} är ogiltigt. {check.fault}"
     if (pdf.stored.data or {}).get("source_sha256") != pdf.source.sha256:
         yield f"Filen {name} är inte gjord av det dokument som den hör till."
     elif not is_generated_from(content, pdf.source.sha256):
-        yield f"Filen {name} säger själv att den är gjord av ett annat dokument."
+        yield f"Filen {name} anger ett annat dokument som källa."
 
 
 def is_generated_from(content: bytes, source_sha256: str) -> bool:

@@ -197,7 +197,7 @@ def _verify_signature(
     if any(signature.pkcs7_content[peek(signature.pkcs7_content) :]):
         return verdict("Något har lagts till i sigillet efter att filen förseglades.")
     if sealed_at is None:
-        return verdict("Sigillet säger inte när filen förseglades.")
+        return verdict("Sigillet anger inte när filen förseglades.")
     try:
         status = _validate_signature(signature, roots, sealed_at)
     except (SignatureValidationError, ValueError):
@@ -247,5 +247,5 @@ def _describe_fault(status: PdfSignatureStatus, *, covers_file: bool, is_own_sea
     if not status.trusted or not is_own_seal:
         return "Sigillet är gjort av någon annan än förbundet, eller gällde inte då."
     if not status.bottom_line:
-        return "Sigillets tidsstämpel kommer från någon som inte är känd här."
+        return "Sigillets tidsstämpel kommer från en okänd utfärdare."
     return ""

@@ -53,7 +53,7 @@ def test_what_the_rules_find_missing_stands_beside_the_facts(
     seat.valid_to = None
     words = client.get("/forbundet").words
     assert "Bland medlemmarna saknas Försäkringskassan." in words
-    assert "Ingen anslagstavla är inlagd." in words
+    assert "Ingen anslagstavla är registrerad." in words
     assert "Mandatperioden för Bo Almqvist går ut 2019-03-31" in words
     assert "Utträdde 2017-01-31" in words
 

@@ -108,7 +108,7 @@ def test_rule_o4_a_file_changed_together_with_its_row_is_named_by_the_seal(app, 
     sealed(change=lambda content: content.replace(b"/Type /Page", b"/type /Page", 1))
 
     (told,) = found(db_session)
-    assert "Sigillet på Bevis.pdf håller inte. Filen har ändrats" in told
+    assert "Sigillet på Bevis.pdf är ogiltigt. Filen har ändrats" in told
 
 
 def test_rule_o4_a_pdf_of_another_document_is_named(app, db_session, sealed):
@@ -120,8 +120,7 @@ def test_rule_o4_a_pdf_of_another_document_is_named(app, db_session, sealed):
         f"pdf_export {other.id}: Filen Bevis.pdf är inte gjord av det dokument som den hör till."
     )
     assert named == (
-        f"pdf_export {strange.id}: Filen Bevis.pdf säger själv att den är gjord av ett annat "
-        "dokument."
+        f"pdf_export {strange.id}: Filen Bevis.pdf anger ett annat dokument som källa."
     )
     assert not is_generated_from(b"%PDF-trasig", "a" * 64)
 

@@ -82,7 +82,7 @@ def test_the_office_sends_one_itself_and_sees_what_was_sent(browser, make, ask, 
     assert "Till Fatima Hadad. Skickad av" in page
     assert [one.recipient for one in outbox()] == ["fatima@medlefors.example"] * 2
 
-    assert "En påminnelse har redan gått i dag" in post(browser, "skicka", om=about)
+    assert "En påminnelse har redan skickats i dag" in post(browser, "skicka", om=about)
     assert len(outbox()) == 2
 
 
