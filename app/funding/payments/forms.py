@@ -184,7 +184,7 @@ class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
     )
     signatory = TextField(
         "Behörig företrädare",
-        "Skriv vem som står för rekvisitionen.",
+        "Ange vem som intygar rekvisitionen.",
         limit=200,
         description="Den som får rekvirera medel för insatsägaren.",
     )

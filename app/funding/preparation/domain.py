@@ -93,14 +93,14 @@ SENTENCES = {
     ),
     "preparation.nobody_to_ask": "Ingen som ska yttra sig har en e-postadress.",
     "opinion.changed": "Yttrandet har ändrats sedan du läste det. Öppna det och läs det igen.",
-    "opinion.stance_missing": "Välj vad er organisation säger om ansökan.",
+    "opinion.stance_missing": "Välj er organisations ställningstagande.",
     "opinion.amount_missing": "Fyll i det belopp som ni tillstyrker.",
     "opinion.amount_not_part": (
         "Ansökan gäller {applied}. Vid delvis tillstyrkan är beloppet större än noll och mindre "
         "än det."
     ),
     "opinion.text_missing": "Skriv skälen, så att sökanden och styrelsen förstår er bedömning.",
-    "opinion.ground_missing": "Välj vad jävet beror på.",
+    "opinion.ground_missing": "Välj jävsgrund.",
     "opinion.ground_alone": "Välj att ni anmäler jäv och avstår, eller Inget jäv här.",
     "opinion.amount_alone": "Välj att ni tillstyrker delvis, eller ta bort beloppet.",
     "opinion.personal_number": (

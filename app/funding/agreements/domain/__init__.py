@@ -78,7 +78,9 @@ CANCELLING_TERMS = (
 SENTENCES = {
     "agreement.not_granted": "En överenskommelse skrivs när styrelsen har beviljat medel.",
     "agreement.exists": "Det finns redan en överenskommelse om den här ansökan.",
-    "agreement.not_draft": ("Överenskommelsen är redan erbjuden. Återkalla den om den ska ändras."),
+    "agreement.not_draft": (
+        "Överenskommelsen är redan skickad för underskrift. Återkalla den om den ska ändras."
+    ),
     "agreement.budget_year": (
         "Budgeten för {year} är {sum} men {granted} är beviljat. Ändra raderna så att de stämmer."
     ),
@@ -88,9 +90,9 @@ SENTENCES = {
     "agreement.condition_missing": (
         "Styrelsens villkor ska stå ordagrant bland villkoren: ”{condition}”."
     ),
-    "agreement.no_reports": "Skriv minst en dag för rapport.",
+    "agreement.no_reports": "Ange minst ett rapportdatum.",
     "agreement.no_final_report": "Markera vilken rapport som är slutrapporten.",
-    "agreement.report_twice": "Samma dag står två gånger bland rapporterna.",
+    "agreement.report_twice": "Två rapporter har samma datum.",
     "agreement.report_early": "En rapport kan inte lämnas innan insatsen börjar den {day}.",
     "agreement.payments": (
         "Utbetalningarna är {sum} men {granted} är beviljat. Ändra planen så att den stämmer."

@@ -65,8 +65,8 @@ TOPIC_HELP = {
     Topic.YEARS: "Samma belopp används andra år, till exempel när starten skjuts upp.",
     Topic.LINES: "Medel flyttas från en kostnad till en annan inom samma år.",
     Topic.OWNER: "En annan organisation tar över insatsen och det som återstår av medlen.",
-    Topic.END: "Insatsen slutar tidigare. Det som inte behövs går tillbaka till förbundet.",
-    Topic.CANCEL: "Insatsen börjar aldrig. Hela beloppet går tillbaka till förbundet.",
+    Topic.END: "Insatsen slutar tidigare. Det som inte behövs återförs till förbundet.",
+    Topic.CANCEL: "Insatsen börjar aldrig. Hela beloppet återförs till förbundet.",
 }
 _LONGER = frozenset({Topic.TIME, Topic.MONEY, Topic.YEARS})
 _SAME_SUM = frozenset({Topic.TIME, Topic.YEARS, Topic.LINES})
@@ -431,13 +431,13 @@ def _amount_lacks(
 ) -> Iterator[Lack]:
     written = [one for one in _written(change, answers) if one[2]]
     for row in dict.fromkeys(row for row, (text, _), _ in written if not text):
-        yield error(AMOUNTS, f"text_{row}", "change.unnamed", "Skriv vad den nya kostnaden är.")
+        yield error(AMOUNTS, f"text_{row}", "change.unnamed", "Beskriv den nya kostnaden.")
     loose = {line: max(0, ore - paid.get(line, 0)) for line, ore in after.lines}
     for year, ore in by_year(loose).items():
         if year not in after.years:
             text = (
-                f"{format_kronor(ore)} ligger på {year}, "
-                f"men insatsen ska pågå {after.starts_on} till "
+                f"{format_kronor(ore)} är budgeterat för {year}, men insatsen ska pågå "
+                f"{after.starts_on} till "
                 f"{after.ends_on}. Ändra beloppen för {year}."
             )
             yield error(AMOUNTS, AMOUNTS, "change.year_outside", text)

@@ -9,7 +9,7 @@ from app.kernel.core.errors import DomainError
 SENTENCES = {
     "application.already_collaborator": "{name} arbetar redan med ansökan.",
     "application.last_to_submit": (
-        "Någon måste kunna skicka in ansökan. Ge först en kollega den uppgiften, eller be kansliet "
+        "Någon måste kunna skicka in ansökan. Ge först en kollega den rollen, eller be kansliet "
         "byta kontakt."
     ),
     "application.replaced_by_same": "{name} är den som ska ersättas. Ange någon annan.",
@@ -18,7 +18,7 @@ SENTENCES = {
         "Kontot för den här adressen är stängt. Kontakta kansliet, som kan öppna det."
     ),
     "application.incomplete": (
-        "Ansökan är inte komplett. Kontrollsidan visar vad som fattas i varje del."
+        "Ansökan är inte komplett. Kontrollsidan visar vad som saknas i varje del."
     ),
     "application.after_last_day": (
         "Sista ansökningsdagen har passerat. Kontakta kansliet, som kan öppna ansökan igen."
@@ -63,7 +63,7 @@ SENTENCES = {
     "application.personal_number": (
         "Texten innehåller {number}, som ser ut som ett personnummer. Ansökan är en offentlig "
         "handling och får inte innehålla uppgifter om enskilda deltagare. Ta bort numret, eller "
-        "spara och säg att det är något annat."
+        "spara och ange att det är ett annat nummer."
     ),
     "application.file_personal_number": (
         "Filens namn innehåller {number}, som ser ut som ett personnummer. Ansökan är en offentlig "
@@ -84,7 +84,7 @@ SENTENCES = {
     ),
     "application.unknown_field": "Formuläret har ingen fråga som heter {name}.",
     "application.ends_before_start": "Slutdatumet ligger före startdatumet. Rätta ett av dem.",
-    "application.age_order": "Åldern till är lägre än åldern från. Rätta en av dem.",
+    "application.age_order": "Den övre åldersgränsen är lägre än den nedre. Rätta en av dem.",
     "application.no_category": "Välj vad kostnaden gäller.",
     "application.no_financier": "Skriv vem som betalar.",
     "application.no_financing_form": "Välj hur finansiären bidrar.",

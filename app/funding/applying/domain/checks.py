@@ -171,7 +171,7 @@ def _check_target_group(content: Content, _today: date) -> Iterator[Lack]:
     ages = [answers.get("age_from"), answers.get("age_to")]
     if any(age is not None and not _LOWEST <= age <= _HIGHEST for age in ages):
         text = (
-            "Åldern går utanför 16–64 år, som förbundets insatser riktar sig till. "
+            "Åldern ligger utanför 16–64 år, som förbundets insatser riktar sig till. "
             "Förklara varför i beskrivningen av målgruppen."
         )
         yield warning("target_group", "age_from", "ages.outside", text)

@@ -17,7 +17,7 @@ _LONGEST = 2_000  # characters of one point
 SENTENCES = {
     "completion.not_now": (
         "Ansökan kan inte kompletteras med den status den har. Det går från att den är inskickad "
-        "tills den ligger på styrelsens dagordning."
+        "tills den finns på styrelsens dagordning."
     ),
     "completion.already_open": (
         "En begäran om komplettering väntar redan på svar. Återkalla den först, om du vill "
@@ -53,13 +53,11 @@ SENTENCES = {
     "completion.not_answered": "Kompletteringen har inte kommit ännu.",
     "question.empty": "Skriv något innan du skickar.",
     "question.no_more_time": (
-        "Till och med {day} är inte mer tid än ni har. Välj en senare dag, eller lämna tomt."
+        "Datumet {day} innebär ingen förlängning. Välj en senare dag, eller lämna tomt."
     ),
     "question.answered": "Frågan är redan besvarad. Ladda om sidan, så ser du svaret.",
     "question.day_over": "Datumet {day} har passerat. Ange en dag från och med i dag.",
-    "question.nothing_to_extend": (
-        "Den sökande har ingen sista dag att hålla just nu. Lämna fältet tomt."
-    ),
+    "question.nothing_to_extend": ("Den sökande har ingen tidsfrist just nu. Lämna fältet tomt."),
 }
 
 

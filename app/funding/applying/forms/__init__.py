@@ -107,7 +107,7 @@ class SubmitForm(VersionForm):
         """Ask whether it is meant."""
         if not field.data:
             raise ValidationError(
-                "Ansökan säger samma sak som den som redan är beviljad. Ändra det som ska bli "
+                "Ansökan är identisk med den som redan är beviljad. Ändra det som ska bli "
                 "annorlunda, eller kryssa i rutan."
             )
 
@@ -165,7 +165,7 @@ class AttachmentForm(NumbersForm):
     title = TextField(
         "Titel",
         limit=200,
-        description="Vad filen är. Lämnas den tom används filens namn, och väljer du flera står "
+        description="Beskriv filen. Lämnas den tom används filens namn, och väljer du flera står "
         "titeln före namnen.",
     )
 

@@ -56,7 +56,10 @@ def start() -> ViewResponse:
     ):
         told = "Ansökan är påbörjad. Allt sparas medan du skriver."
         if made.organisation and earlier is None:
-            told += " Organisation och kontakter kommer från er förra ansökan. Se att de stämmer."
+            told += (
+                " Organisation och kontakter kommer från er förra ansökan. Kontrollera att de "
+                "stämmer."
+            )
         return routes.see_page("applications.workspace", made.id, told)
     return form.render(
         "funding/applying/start.html",

@@ -44,7 +44,7 @@ def mail_invited(
     """Mail somebody that she or he has been invited; ``page`` is the application's address."""
     name = f"ansökan {application.name}" if application.name else "en ansökan om medfinansiering"
     invited = f"{actor.name} har bjudit in dig" if actor else "Du är inbjuden"
-    what = f"{invited} att arbeta med {name}. Din uppgift: {PART_WORDS[colleague.part]}."
+    what = f"{invited} att arbeta med {name}. Din roll: {PART_WORDS[colleague.part]}."
     heading, text = queries.INVITED, f"{what}\n\nHär är ansökan: {page}"
     if application.moved_in:
         heading = f"Du är kontakt för insatsen {application.name}"

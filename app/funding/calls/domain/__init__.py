@@ -9,7 +9,9 @@ SIGN_UP_LIFE = timedelta(days=7)
 SIGN_UP_WINDOW = timedelta(hours=1)
 SIGN_UPS_PER_EMAIL = 3
 SIGN_UPS_PER_ADDRESS = 10
-SIGN_UPS_PER_NETWORK_A_DAY = Limit("sign-up", 40, DAY, "Många länkar har begärts härifrån i dag.")
+SIGN_UPS_PER_NETWORK_A_DAY = Limit(
+    "sign-up", 40, DAY, "För många länkar har begärts från ditt nätverk i dag."
+)
 SIGN_UPS_IN_ALL = Limit("sign-ups", 300, DAY, "Ovanligt många länkar har begärts i dag.")
 SIGN_UPS_PER_EMAIL_A_DAY = Limit("sign-up-email", 10, DAY, "")  # never told
 SIGN_UP_KEPT = timedelta(days=30)
@@ -26,7 +28,7 @@ SENTENCES = {
         "eller kontakta kansliet."
     ),
     "application.too_many_sign_ups": (
-        "Det har kommit många frågor om länkar härifrån. Vänta en timme och försök igen, "
+        "För många länkar har begärts från ditt nätverk. Vänta en timme och försök igen, "
         "eller kontakta kansliet."
     ),
     "application.sign_up_unknown": (

@@ -204,8 +204,8 @@ SENTENCES = {
         "eller återtagen."
     ),
     "payment.changed": (
-        "Uppgifterna har ändrats sedan du öppnade sidan, så inget gjordes nu. Se vad som gäller "
-        "innan du försöker igen."
+        "Uppgifterna har ändrats sedan du öppnade sidan, så åtgärden utfördes inte. Läs de "
+        "aktuella uppgifterna innan du försöker igen."
     ),
     "payment.other_giro": "Du har skrivit {said} men valt {kind}. Ändra det ena.",
     "payment.personal_number": (
@@ -225,7 +225,7 @@ SENTENCES = {
         "Överenskommelsen undertecknades {day}. Inget kan ha betalats före den dagen."
     ),
     "payment.before_paid": (
-        "Till och med {day} var {paid} utbetalt, så beloppet kan inte ha kommit tillbaka då. "
+        "Till och med {day} var {paid} utbetalt, så beloppet kan inte ha återbetalats då. "
         "Kontrollera dagen."
     ),
     "payment.none_to_list": "Det finns inga attesterade utbetalningar att sätta upp på en lista.",
@@ -241,8 +241,8 @@ SENTENCES = {
         "bli {moved}. Mer beslutas av styrelsen: ansök om en ändring."
     ),
     "payment.agreement_out": (
-        "En ny överenskommelse är ute för underskrift, och dess budget står fast. Vänta tills den "
-        "är undertecknad, eller återkalla den först."
+        "En ny överenskommelse är skickad för underskrift, och dess budget är låst. Vänta tills "
+        "den är undertecknad, eller återkalla den först."
     ),
     "payment.same_striker": "Du har begärt makuleringen. En annan person bekräftar den.",
     "payment.needed": "Posten kan inte makuleras: senare poster för {line} bygger på den.",
@@ -254,11 +254,12 @@ SENTENCES = {
         "först."
     ),
     "payment.earlier_unknown": (
-        "Det är inte registrerat vad insatsen har fått tidigare. Inget attesteras förrän kansliet "
-        "har registrerat utbetalningarna eller valt Inget har betalats ut."
+        "Tidigare utbetalningar till insatsen är inte registrerade. Inget attesteras förrän "
+        "kansliet har registrerat utbetalningarna eller valt Inget har betalats ut."
     ),
     "payment.vat": "Momsen ska vara mellan 0 kr och {most}, som är 25 % av beloppet utan moms.",
-    "payment.unknown": "Registrera först vad insatsen har fått. Sedan går den att slutreglera.",
+    "payment.unknown": "Registrera först tidigare utbetalningar. Därefter kan insatsen "
+    "slutregleras.",
     "payment.not_final": "Insatsen slutregleras en gång, när slutrapporten är godkänd.",
 }
 

@@ -199,9 +199,9 @@ SENTENCES = {
     "report.in_order": "Rapporterna bygger på varandra. Den förra behöver bli klar först.",
     "report.not_begun": "Rapporten går att skriva när perioden har börjat.",
     "report.changed": "Rapporten har ändrats sedan du öppnade sidan. Läs den igen.",
-    "report.later_begun": "Nästa rapport har redan tagit över den här perioden.",
+    "report.later_begun": "Perioden ingår redan i nästa rapport.",
     "report.extension_day": "Välj en dag från {earliest} till {latest}.",
-    "report.no_reason": "Skriv varför, med en mening eller två.",
+    "report.no_reason": "Ange skälet kortfattat.",
     "report.personal_number": (
         "Texten innehåller något som ser ut som ett personnummer ({number}). Ta bort det: "
         "förbundet tar inte emot uppgifter om enskilda deltagare."
@@ -211,12 +211,14 @@ SENTENCES = {
     "report.nobody": "Fyll i antalet nya deltagare. Skriv 0 om ingen har börjat.",
     "report.flow": "{who}: {ended} har avslutats, men bara {there} har deltagit under perioden.",
     "report.flow_later": (
-        "{who}: senare rapporter avslutar {lacking} fler än som då finns kvar. Rätta dem först."
+        "{who}: senare rapporter redovisar {lacking} fler avslutade än antalet pågående. Rätta "
+        "dem först."
     ),
     "report.own_total": "Tabellen ger {counted} deltagare under perioden, men er lista har {own}.",
     "report.own_ongoing": "Tabellen ger {counted} pågående vid slutet, men er lista har {own}.",
-    "report.reasons": "{who}: avslutade är {whole}, men orsakerna blir {parts}. {advice}",
-    "report.referrers": "Nya deltagare är {whole}, men de remitterade blir {parts}. {advice}",
+    "report.reasons": "{who}: avslutade är {whole}, men summan av orsakerna är {parts}. {advice}",
+    "report.referrers": "Nya deltagare är {whole}, men summan av de remitterade är {parts}. "
+    "{advice}",
     "report.forecast": "Prognosen för {year} är lägre än de {used} som redan är använda.",
     "goal.no_result": "Mål {number}: skriv resultatet.",
     "goal.no_verdict": "Mål {number}: välj om det är uppnått.",

@@ -341,7 +341,7 @@ def _flow(sheet: Sheet) -> Iterator[DomainError]:
 
 def _apart(whole: int, parts: int) -> dict[str, str]:
     advice = (
-        f"Det fattas {whole - parts}. Använd Okänd om ni inte vet."
+        f"Det saknas {whole - parts}. Använd Okänd om ni inte vet."
         if parts < whole
         else f"Det är {parts - whole} för många."
     )

@@ -145,7 +145,7 @@ def write(initiative_id: int, number: int) -> ViewResponse:
     }
     if row and wants_json():
         told = live_texts(replace(sheet, answers=row.answers), unread)
-        others = "Någon annan har också skrivit. Ladda om sidan."
+        others = "Någon annan har ändrat rapporten. Ladda om sidan."
         told["others-wrong"] = others if form.is_page_outdated else ""
         return autosave_ok(form, version=row.version_id, told=told)
     if row and request.form.get("do") == "check":

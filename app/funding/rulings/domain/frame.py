@@ -10,7 +10,7 @@ SENTENCES = {
         "version under Budget."
     ),
     "frame.negative": "Ramen kan inte vara mindre än noll.",
-    "frame.no_amount": "Skriv hur stor ramen är.",
+    "frame.no_amount": "Ange ramens belopp.",
 }
 
 YEARS_SHOWN = 4  # this one and the next three

@@ -163,7 +163,7 @@ def agenda_notices(
     written = meetings_ahead(session)
     standing = [one for one in standing_on(session, application) if one in written]
     if standing and not placed:
-        done += " Dagordningen har det tidigare förslaget, tills du skriver om ärendet där."
+        done += " Dagordningen har det tidigare förslaget, tills du uppdaterar ärendet där."
     notices = [(done, "success")]
     if any(one.summoned for one in standing):
         sentence = (

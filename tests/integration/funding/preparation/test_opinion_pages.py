@@ -246,7 +246,7 @@ def test_two_colleagues_at_once_meet_both_texts(
         ({"stance": "Tillstyrker", "ground": "represents"}, "eller Inget jäv här"),
         ({"stance": "Tillstyrker", "ore": "100 000"}, "eller ta bort beloppet"),
         ({"stance": "Kanske"}, "Välj ett av alternativen i listan."),
-        ({"stance": "Jäv"}, "Välj vad jävet beror på."),
+        ({"stance": "Jäv"}, "Välj jävsgrund."),
         ({"text": "Anna 850709-9805"}, "ser ut som ett personnummer"),
         ({"ore": "mycket"}, "Skriv beloppet i kronor"),
     ],

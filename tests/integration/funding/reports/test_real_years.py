@@ -78,11 +78,11 @@ FAULTS = {
     "2021-031: referrers are 87 %": (row(100, 0, 0, 100, (50, 0, 0, 0, 37)), "Det fattas 13."),
     "2024-023: 67 referred of 69": (
         row(69, 37, 32, 0, (12, 33, 10, 12)),
-        "är 69, men de remitterade blir 67",
+        "är 69, men summan av de remitterade är 67",
     ),
     "2024-024: 50 referred of 71": (
         row(71, 39, 32, 0, (26, 11, 8, 5)),
-        "är 71, men de remitterade blir 50",
+        "är 71, men summan av de remitterade är 50",
     ),
 }
 

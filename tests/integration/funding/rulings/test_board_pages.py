@@ -78,7 +78,7 @@ def test_after_the_summons_it_is_said_what_the_others_read(office, db_session, w
     meeting = board.placed(db_session, world, application)
     send_summons(db_session, world, meeting)
     db_session.commit()
-    earlier = "Dagordningen har det tidigare förslaget, tills du skriver om ärendet där."
+    earlier = "Dagordningen har det tidigare förslaget, tills du uppdaterar ärendet där."
     others = "Andra läser kallelsen som den skickades, tills du skickar en reviderad kallelse."
 
     proposal, agenda = (
@@ -180,7 +180,7 @@ def test_one_click_puts_it_on_the_agenda_with_brief_and_application(
     )
     assert re.findall(r"Bilaga (\d+)", item) == ["1", "2"]
     again = office.get(address, follow_redirects=True).text
-    assert "Redigera ärendet på dagordningen" in again
+    assert "Uppdatera ärendet på dagordningen" in again
     office.post(f"{address}/ta-av")
     db_session.refresh(application)
     assert application.state is ApplicationState.READY_FOR_BOARD
@@ -342,7 +342,7 @@ def test_rule_frame_the_room_is_shown_and_warned_about(office, db_session, appli
     page = office.get("/ansokningar/ram").text
     assert "100\xa0000\xa0kr" in page
     proposal = office.get(f"/ansokningar/{application.id}/forslag").text
-    assert "2017: 50\xa0000\xa0kr fattas om allt på dagordningen och det här beviljas." in proposal
+    assert "2017: 50\xa0000\xa0kr saknas om allt på dagordningen och det här beviljas." in proposal
     assert office.post("/ansokningar/ram", data={"year": "1900", "ore": "1"}).status_code == 422
     assert office.post("/ansokningar/ram", data={"year": "2017", "ore": "-1"}).status_code == 422
     assert office.post("/ansokningar/ram", data={"year": "2017", "ore": ""}).status_code == 422

@@ -44,7 +44,7 @@ def lacks(topic, paid=None, **typed) -> list[str]:
         ("time", {"ore_2018_1": 60_000}, "Sänk med 100 kr"),
         ("time", {"ore_2018_1": 40_000}, "Fördela 100 kr till"),
         ("money", {}, "Höj de belopp"),
-        ("money", {"ore_2018_3": 100}, "Skriv vad den nya kostnaden är"),
+        ("money", {"ore_2018_3": 100}, "Beskriv den nya kostnaden"),
         ("money", {"ore_2019_1": 100}, "1 kr ligger på 2019"),
         ("years", {}, "Inget är flyttat mellan åren"),
         ("lines", {}, "Inget belopp är ändrat"),
