@@ -216,7 +216,7 @@ class KeyForm(InlineConflictForm):
 
     total = MoneyField(
         "Bidragen sammanlagt",
-        [InputRequired("Skriv vad medlemmarna bidrar med sammanlagt.")],
+        [InputRequired("Ange medlemmarnas sammanlagda bidrag.")],
         description="Från alla medlemmar för hela året, alltså dubbelt så mycket som statens del.",
     )
     basis = RadioField(

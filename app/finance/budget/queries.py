@@ -41,7 +41,7 @@ R = TypeVar("R")
 def known_year(year: int) -> int:
     """Return a year that can have a budget; raises NotFound."""
     if not FIRST_YEAR <= year <= clock.today().year + YEARS_AHEAD:
-        raise NotFound("Det året kan inte ha någon budget.")
+        raise NotFound("Det går inte att skapa en budget för det året.")
     return year
 
 

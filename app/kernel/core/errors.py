@@ -60,7 +60,7 @@ _sentences: dict[str, str] = {
     "gälla.",
     "limit.reached": "{what} Försök igen {when}, eller kontakta förbundets kansli.",
     "transition.not_allowed": (
-        "Det går inte med nuvarande status. Ladda om sidan och se vad som gäller."
+        "Det går inte med nuvarande status. Ladda om sidan för att se aktuella uppgifter."
     ),
     "transition.blocked": "Åtgärden kan inte utföras ännu: {reasons}",
 }

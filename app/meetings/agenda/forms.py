@@ -341,7 +341,7 @@ class SendForm(forms.ConfirmForm):
     with_packet = BooleanField(
         "Bifoga hela handlingspaketet som PDF",
         description=(
-            "Högst 10 MB. Meddelandena går till alla när paketet är klart, oftast inom några "
+            "Högst 10 MB. Meddelandena skickas till alla när paketet är klart, oftast inom några "
             "minuter. Blir det större, eller tar det mer än en kvart, går de utan."
         ),
     )

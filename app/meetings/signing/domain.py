@@ -46,9 +46,9 @@ _GROUP = 8  # letters of a SHA-256 that are read together
 
 # What each way is, for the one who chooses; nothing is called more than it is.
 METHOD_EXPLAINED = {
-    AttestationMethod.IN_TOOL: "Justeringen visar att du har loggat in och på nytt visat vem du "
-    "är. Klubba sparar kontrollsumman, tiden och sättet. Det är inte en avancerad elektronisk "
-    "underskrift av dig som person.",
+    AttestationMethod.IN_TOOL: "Justeringen visar att du har loggat in och bekräftat din "
+    "identitet på nytt. Klubba sparar kontrollsumman, tiden och sättet. Det är inte en avancerad "
+    "elektronisk underskrift av dig som person.",
     AttestationMethod.ON_PAPER: "Originalet undertecknas för hand och förvaras hos förbundet. "
     "Klubba sparar en skannad bild av det.",
     AttestationMethod.REMOTE: "E-underskriftstjänsten legitimerar dig och undertecknar "
@@ -377,7 +377,7 @@ SENTENCES = {
     "signing.sent_to_service": "Protokollet har skickats till e-underskriftstjänsten för "
     "underskrift. Underteckna där, eller återkalla begäran först.",
     "signing.not_open": "Begäran om underskrift är redan avslutad.",
-    "signing.not_offered": "Det här sättet att underteckna är inte påslaget.",
+    "signing.not_offered": "Det här sättet att underteckna är inte aktiverat.",
     "signing.already_open": "En begäran om underskrift är redan skickad. Underteckna hos tjänsten, "
     "eller återkalla begäran och försök igen.",
     "signing.unreadable": "Svaret från {service} går inte att läsa. Försök igen.",

@@ -201,7 +201,9 @@ class SendForm(forms.ConfirmForm):
 
 def _needed_when_ticked(form: SendForm, field: BooleanField) -> None:
     if field.data and not form[field.name.replace("to_", "address_")].data:
-        raise ValidationError(f"Skriv en e-postadress till {field.label.text}, eller kryssa ur.")
+        raise ValidationError(
+            f"Skriv en e-postadress till {field.label.text}, eller ta bort krysset."
+        )
 
 
 def send_form(offered: Mapping[str, Recipient], ticked: Iterable[str], version: int) -> SendForm:

@@ -163,7 +163,7 @@ class MeasureForm(EditForm):
 class ReopenForm(Form):
     """Why a final year is opened."""
 
-    reason = TextField("Skäl för upplåsningen", "Skriv varför året öppnas igen.", limit=200)
+    reason = TextField("Skäl för upplåsningen", "Ange varför uppföljningen låses upp.", limit=200)
 
 
 class ExampleForm(EditForm):
@@ -194,7 +194,8 @@ class AnswerForm(VersionForm):
     remark = LongTextField(
         "Kommentar",
         limit=1000,
-        description="Behövs när du svarar ja, och när du svarar nej fast Klubba pekar ut ord.",
+        description="Behövs när du svarar ja, och när du svarar nej trots att Klubba har markerat "
+        "ord.",
     )
 
 

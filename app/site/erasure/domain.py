@@ -67,8 +67,8 @@ class Protection(Enum):
     BOOKKEEPING = "Räkenskapsinformation bevaras till och med det sjunde året efter räkenskapsåret."
     MEETING_AHEAD = "En kallelse kan gallras först efter sammanträdet."
     REQUESTED = (
-        "En begäran om allmän handling väntar på den, eller har fått ett skriftligt beslut för "
-        "mindre än ett år sedan. Se Diarium, Utlämnande."
+        "Handlingen ingår i en begäran om utlämnande som inte är besvarad eller har fått ett "
+        "skriftligt beslut för mindre än ett år sedan. Se Diarium, Utlämnande."
     )
     IN_USE = "Dokumentet är skapat av uppgifter som ärendet bygger på, och bevaras med dem."
 

@@ -17,14 +17,17 @@ ASKING_LASTS = timedelta(days=3)
 """How long the link in the first letter can be used; then the address is forgotten."""
 ASKING_WINDOW = timedelta(hours=1)
 ASKED_PER_PLACE = 10
-FOLLOWS_PER_NETWORK = Limit("follow", 40, DAY, "Många adresser har anmälts härifrån i dag.")
+FOLLOWS_PER_NETWORK = Limit(
+    "follow", 40, DAY, "För många adresser har anmälts från ditt nätverk i dag."
+)
 FOLLOWS_IN_ALL = Limit("follows", 300, DAY, "Ovanligt många adresser har anmälts i dag.")
 FOLLOWS_PER_EMAIL = Limit("follow-email", 5, DAY, "")  # never told
 
 SENTENCES: Mapping[str, str] = {
     "decisions.by_mail_off": "Förbundet skickar inte beslut med e-post.",
     "decisions.asked_too_often": (
-        "Många adresser har anmälts härifrån den senaste timmen. Försök igen om en stund."
+        "För många adresser har anmälts från ditt nätverk den senaste timmen. Försök igen om en "
+        "stund."
     ),
 }
 

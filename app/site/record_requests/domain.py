@@ -69,7 +69,7 @@ COURTS = tuple(
 )
 
 SENTENCES = {
-    "record_request.in_future": "Datumet {day} har inte varit ännu.",
+    "record_request.in_future": "Datumet {day} ligger i framtiden.",
     "record_request.too_early": "Datumet kan inte vara före {day}.",
     "record_request.provision_missing": (
         "Ange bestämmelsen som gör att allt inte lämnas ut, till exempel 28 kap. 1 § "
@@ -98,8 +98,8 @@ SENTENCES = {
         "Lämna ut dem med brev eller på plats."
     ),
     "record_request.unapproved": (
-        "Det här behöver prövas innan det skickas med vanlig e-post: {findings}. Skriv varför det "
-        "får gå ut, eller lämna ut det på annat sätt."
+        "Det här behöver prövas innan det skickas med vanlig e-post: {findings}. Ange skäl för "
+        "att ändå skicka, eller lämna ut det på annat sätt."
     ),
     "record_request.nothing_withheld": (
         "Ett skriftligt beslut behövs bara när begäran har besvarats och allt inte lämnades ut."

@@ -70,7 +70,7 @@ _ASK_FOR_SIE = "Be den som bokför om en SIE-fil av typ 4 eller en saldolista i 
 SENTENCES = {
     "books.empty": f"Filen är tom. {_ASK_AGAIN}",
     "books.too_large": (
-        "Filen är större än 25 MB, och så stor är inget förbunds bokföring. Be om en SIE-fil för "
+        "Filen är större än 25 MB. Be om en SIE-fil för "
         "ett enda år, eller om typ 3, som saknar verifikationer."
     ),
     "books.too_many": (
@@ -100,8 +100,8 @@ SENTENCES = {
     ),
     "books.record": f"Rad {{row}} i filen går inte att läsa: ”{{text}}”. {_ASK_AGAIN}",
     "books.decimals": f"Beloppet {{text}} på rad {{row}} har fler än två decimaler. {_ASK_AGAIN}",
-    "books.two_files": f"På rad {{row}} börjar en SIE-fil till i samma fil. {_ASK_AGAIN}",
-    "books.cut_off": f"Filen är avklippt: den slutar {{where}}. {_ASK_AGAIN}",
+    "books.two_files": f"På rad {{row}} börjar ytterligare en SIE-fil. {_ASK_AGAIN}",
+    "books.cut_off": f"Filen är ofullständig: den slutar {{where}}. {_ASK_AGAIN}",
     "books.checksum": (
         "Filen har ändrats eller skadats sedan den skrevs: kontrollsumman ska vara {stated} men är "
         f"{{computed}}. {_ASK_AGAIN}"
@@ -111,8 +111,8 @@ SENTENCES = {
     ),
     "books.no_balances": f"Filen innehåller inga saldon för året. {_ASK_FOR_SIE}",
     "books.half": (
-        "Filen har inga {missing}, och då fattas {difference}. Be om en fil med både balans- och "
-        "resultatkonton."
+        "Filen har inga {missing}, och därför saknas {difference}. Be om en fil med både balans- "
+        "och resultatkonton."
     ),
     "books.unbalanced": (
         "Bokföringen går inte ihop: det skiljer {difference}. Balanskontona är tillsammans "
@@ -124,7 +124,7 @@ SENTENCES = {
         "Kontrollera att det är förbundets fil."
     ),
     "books.day_outside": "Filen gäller {starts_on}–{ends_on}. Skriv en dag under den tiden.",
-    "books.day_ahead": "Dagen har inte varit än. Skriv den sista dag som är bokförd.",
+    "books.day_ahead": "Datumet ligger i framtiden. Skriv den sista dag som är bokförd.",
     "books.day_early": "Samordningsförbund finns sedan {year}. Kontrollera året.",
     "books.result_apart": (
         "Intäkter minus kostnader är {left}, så det skiljer {difference}. Kontrollera beloppen, "
@@ -133,11 +133,12 @@ SENTENCES = {
     "books.typed_thousands": (
         "Menas tusental kronor? Skriv då tkr efter varje belopp, till exempel {typed} tkr."
     ),
-    "books.unconfirmed": "Svara först på vilket år bokföringen gäller.",
+    "books.unconfirmed": "Ange först vilket år bokföringen gäller.",
     "books.unplaced": "Alla konton med belopp måste ha en rad innan bokföringen kan användas.",
     "books.needs_line": "Konto {key} måste ha en rad, eftersom bokföringen används.",
-    "books.wrong_line": "{key} kan inte stå på den raden. Välj en av raderna i listan.",
-    "books.changed": "Bokföringen har ändrats under tiden. Ladda om sidan och se vad som gäller.",
+    "books.wrong_line": "{key} kan inte kopplas till den raden. Välj en av raderna i listan.",
+    "books.changed": "Bokföringen har ändrats under tiden. Ladda om sidan för att se aktuella "
+    "uppgifter.",
     "books.under_document": (
         "{title} är låst och bygger på den här bokföringen. Läs in en rättad fil, så ersätter den "
         "denna. Annars behöver dokumentet först låsas upp eller rättas."

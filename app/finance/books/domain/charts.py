@@ -258,7 +258,9 @@ class BetterPlace(NamedTuple):
     @property
     def words(self) -> str:
         """Return it as a sentence."""
-        return f"{self.label} står på ”{self.current.name}”. Förslag: ”{self.suggested.name}”."
+        return (
+            f"{self.label} är kopplat till ”{self.current.name}”. Förslag: ”{self.suggested.name}”."
+        )
 
 
 def find_better_places(

@@ -90,7 +90,7 @@ def checked(parsed: ParsedFile) -> ParsedFile:
 
 def _remarks(own: Balances, before: Balances | None) -> Iterator[str]:
     if all(map(is_balance, own.amounts)):
-        yield "Filen har varken intäkter eller kostnader. Kontrollera att den är hel."
+        yield "Filen har varken intäkter eller kostnader. Kontrollera att den är fullständig."
     if standing(own) is YearBalance.UNMOVED:
         yield (
             f"Ett tidigare års resultat, {format_kronor(own.sums[0])}, "

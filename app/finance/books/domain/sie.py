@@ -136,7 +136,7 @@ def read(content: bytes) -> ParsedFile:
             raise
     if re.match("(?i)#PSALDO|#OUB", lines[-1]):  # the balances cannot tell that such a line is cut
         reader.parsed.remarks.append(
-            f"Filen slutar utan radslut på rad {len(lines)} och kan vara avklippt. Kontrollera "
+            f"Filen slutar utan radslut på rad {len(lines)} och kan vara ofullständig. Kontrollera "
             "beloppen per projekt, eller be om filen igen."
         )
     return reader.finished()
@@ -313,7 +313,7 @@ class _Reader:
 
     def _remarks(self) -> Iterator[str]:
         if self.destroyed:
-            yield "Bokstäverna å, ä och ö är förstörda i filen. Beloppen påverkas inte."
+            yield "Bokstäverna å, ä och ö är felkodade i filen. Beloppen påverkas inte."
         results = self.years[0].results
         apart = [account for account, ore in results.items() if ore != self.booked[account]]
         given = set(map(dimension_of, self.parts["#PSALDO", 0] | self.parts["#OUB", 0]))

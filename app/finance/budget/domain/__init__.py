@@ -11,8 +11,9 @@ YEARS_AHEAD = 3
 
 
 SENTENCES = {
-    "budget.changed": "Något har ändrats sedan sidan visades. Se vad som gäller och försök igen.",
-    "budget.open": "Det finns redan ett utkast eller förslag för {year}. Fortsätt med den.",
+    "budget.changed": "Något har ändrats sedan sidan visades. Läs de aktuella uppgifterna och "
+    "försök igen.",
+    "budget.open": "Det finns redan ett utkast eller förslag för {year}. Fortsätt med det.",
     "budget.locked": "Versionen är inte längre ett utkast, så den kan inte ändras.",
     "budget.empty": "Budgeten har inga belopp för {year}. Fyll i dem först.",
     "budget.negative": "Skriv beloppet för {row} utan minustecken, också när det är en kostnad.",
@@ -23,7 +24,7 @@ SENTENCES = {
         "Versionen ingår i Verksamhetsplan och budget, som är låst. Lås upp dokumentet först."
     ),
     "budget.no_meeting": "Välj ett sammanträde vars dagordning är öppen.",
-    "budget.future": "Ange en dag som har varit.",
+    "budget.future": "Ange dagens datum eller ett tidigare.",
     "budget.before": "Den förra versionen fastställdes {day}. Ange den dagen eller en senare.",
     "budget.no_reference": "Skriv var budgeten beslutades, till exempel § 45.",
     "budget.stands": (
@@ -76,8 +77,8 @@ SENTENCES = {
     ),
     "consultation.no_text": "Skriv medlemmens synpunkter, eller välj ett annat svar.",
     "consultation.changed": (
-        "Svaret har ändrats sedan sidan visades. Se vad som gäller nu, och skicka igen om du vill "
-        "ersätta det."
+        "Svaret har ändrats sedan sidan visades. Läs det aktuella svaret, och skicka igen om du "
+        "vill ersätta det."
     ),
     "consultation.early": "Förslaget skickades ut {day}. Ange den dagen eller en senare.",
     "consultation.answered": "En medlem har redan svarat, så samrådet kan inte återkallas.",

@@ -72,7 +72,8 @@ def changes(sent: BudgetPlan, now: BudgetPlan) -> str:
     ]
     what = f"har ändrats: {join_words(results)}" if results else "är detsamma"
     return (
-        "Budgeten har ändrats sedan förslaget gick ut, och svaren gäller förslaget som det var då. "
+        "Budgeten har ändrats sedan förslaget skickades ut, och svaren gäller förslaget som det "
+        "var då. "
         f"Resultatet {what}."
     )
 

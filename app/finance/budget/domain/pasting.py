@@ -388,7 +388,8 @@ def apart(stated: str, budget: BudgetPlan) -> str:
         return ""
     return (
         f"Tabellen från Excel hade resultatet {format_kronor(int(stated))} för {budget.year}, men "
-        f"budgeten ger {format_kronor(budget.result())}. Se efter att varje rad hör till rätt sida."
+        f"budgeten ger {format_kronor(budget.result())}. Kontrollera att varje rad är rätt "
+        "angiven som intäkt eller kostnad."
     )
 
 

@@ -25,8 +25,8 @@ def shortfalls(plan: BudgetPlan, granted: Amounts) -> Iterator[tuple[int, str]]:
         return
     awaited = (one for one in plan.amounts if one.is_planned and one.name not in plan.reserved)
     if names := join_words(one.name for one in awaited):
-        how = "Det som ingen ska söka för kryssas i under Ändra beloppen."
-        yield plan.year, f"Medlen till {names} räknas som fria att söka. {how}"
+        how = "Insatser utan ansökan kryssas i under Ändra beloppen."
+        yield plan.year, f"Medlen till {names} räknas som tillgängliga för ansökningar. {how}"
     for item, (ore, *_) in granted.items():
         has = sum(years[0] for one, years in plan.amounts.items() if one.is_same(item))
         if has < ore:

@@ -399,8 +399,8 @@ def unbooked(compared: Reconciliation) -> Iterator[FailedCheck]:
     expected = sum(row.expected or 0 for row in rows)
     if expected and not any(row.booked for row in rows if row.activity.is_funded):
         text = (
-            f"Insatserna har förbrukat eller fått {rounded(expected)} för {year}, men i "
-            "bokföringen står ingenting på någon av dem. Det kan därför inte stämmas av."
+            f"Insatserna har förbrukat eller fått {rounded(expected)} för {year}, men inget är "
+            "bokfört på någon av dem. Det kan därför inte stämmas av."
         )
         yield FailedCheck(f"PAID:all:{expected}", "PAID", text, f"/bokforing/{year}")
         return
@@ -445,7 +445,7 @@ def unsplit(tables: Iterable[Table], year: int) -> Iterator[FailedCheck]:
     rows = (row for row in cells.tables["costs"].rows if row.key != "unnamed")
     if bare := [row.label for row in rows if row.cells[budget].value and not row.cells[0].value]:
         text = (
-            f"{rounded(rest)} av kostnaderna för insatser står inte på någon insats, och på "
+            f"{rounded(rest)} av kostnaderna för insatser är inte bokfört på någon insats, och på "
             f"{join_words(bare)} är ingenting bokfört. Kostnad per insats kan därför ge fel bild."
         )
         yield FailedCheck(f"PAID:unnamed:{rest}", "PAID", text, f"/bokforing/{year}")
@@ -471,7 +471,7 @@ def wrong_side(booked: BookOutcome) -> Iterator[FailedCheck]:
         if (ore := booked.total(section)) < -_HALF_A_KRONA:
             text = (
                 f"”{SECTION_WORDS[section]}” är {rounded(ore)}, alltså med omvänt tecken. "
-                "Kontrollera att kontona står på rätt rad."
+                "Kontrollera att kontona är kopplade till rätt rad."
             )
             href = f"/bokforing/{booked.year}/rader/{section}"
             yield FailedCheck(f"PLACE:{section}:{ore}", "PLACE", text, href)
@@ -488,7 +488,7 @@ def unplaced(accounts: Sequence[str], href: str) -> FailedCheck:
 
 def misplaced(called: str, href: str, places: Sequence[BetterPlace]) -> FailedCheck:
     """Return a warning about accounts that a newer line may suit better (rule PLACE)."""
-    text = f"Se över kontonas rader i {called}. {' '.join(place.words for place in places)}"
+    text = f"Se över kontonas koppling i {called}. {' '.join(place.words for place in places)}"
     key = f"PLACE:{href}:{','.join(place.account for place in places)}"
     return FailedCheck(key, "PLACE", text, href)
 

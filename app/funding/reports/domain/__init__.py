@@ -195,7 +195,8 @@ def closed(period: Period, every: Sequence[Period], today: date) -> str:
 
 
 SENTENCES = {
-    "report.closed": "Rapporten går inte att ändra nu. Öppna den igen och se vad som gäller.",
+    "report.closed": "Rapporten går inte att ändra nu. Öppna den igen för att se aktuella "
+    "uppgifter.",
     "report.in_order": "Rapporterna bygger på varandra. Den förra behöver bli klar först.",
     "report.not_begun": "Rapporten går att skriva när perioden har börjat.",
     "report.changed": "Rapporten har ändrats sedan du öppnade sidan. Läs den igen.",

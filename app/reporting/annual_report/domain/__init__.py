@@ -217,7 +217,7 @@ SENTENCES = {
     "year_document.has_case": "Dokumentet har varit låst och finns i diariet. Det tas inte bort.",
     "year_document.no_heading": "Skriv en rubrik.",
     "year_document.usual_section": (
-        "Avsnittet hör till dokumentets form och tas inte bort. Utan text och tabeller skrivs det "
+        "Avsnittet är obligatoriskt och kan inte tas bort. Utan text och tabeller skrivs det "
         "inte ut."
     ),
     "year_document.other_order": "Listan har ändrats under tiden. Ladda om sidan.",
@@ -238,7 +238,7 @@ SENTENCES = {
         "Texten innehåller något som ser ut som ett personnummer. Ta bort det, eller skriv varför "
         "det får stå kvar."
     ),
-    "year_document.not_proposed": "Det går bara medan dokumentet är ett låst förslag.",
+    "year_document.not_proposed": "Åtgärden kan bara utföras medan dokumentet är ett låst förslag.",
     "year_document.not_adopted": "Dokumentet är inte fastställt, så det kan ändras som det är.",
     "year_document.answered": (
         "En medlem har redan prövat ansvarsfriheten. Rätta felet i nästa års årsredovisning."
@@ -248,7 +248,7 @@ SENTENCES = {
     "year_document.no_meeting": "Välj ett av styrelsens kommande sammanträden.",
     "year_document.no_paragraph": "Ingen justerad paragraf väntar på att läsas.",
     "year_document.not_awaited": (
-        "Underskriften väntas inte. Den är redan lämnad, eller så är årsredovisningen inte "
+        "Underskriften kan inte lämnas. Den är redan lämnad, eller så är årsredovisningen inte "
         "fastställd eller redan färdig."
     ),
     "year_document.other_bytes": "Sidan visade en annan fil än den fastställda. Ladda om den.",
@@ -256,7 +256,8 @@ SENTENCES = {
     "year_document.no_reason": "Skriv varför ledamoten inte undertecknar.",
     "year_document.nobody_signs": "Minst en ledamot måste underteckna.",
     "year_document.signature_stays": (
-        "Underskriften står kvar: ledamoten har lämnat den själv, eller så har alla undertecknat."
+        "Underskriften kan inte tas bort: ledamoten har lämnat den själv, eller så har alla "
+        "undertecknat."
     ),
     "year_document.day_outside": "Ange en dag från och med den {first} till och med i dag.",
     "year_document.not_final": (

@@ -431,7 +431,7 @@ class Draft:
         if not section.text and usual(self.computed.kind, section.key).required:
             found.append(prose.Remark("Texten saknas."))
         if section.from_year:
-            told = f"Texten är från {section.from_year}. Läs att den stämmer."
+            told = f"Texten är från {section.from_year}. Kontrollera att den stämmer."
             found.append(prose.Remark(told, stops=False))
         return found
 
@@ -457,7 +457,7 @@ class Draft:
         unread = [page.facts for page in self.pages if page.needs_review]
         text = (
             f"Insatsägarens text om {join_words(facts.name for facts in unread)} är inte granskad. "
-            "Dokumentet blir offentligt, så läs att ingen deltagare kan kännas igen."
+            "Dokumentet blir offentligt, så kontrollera att ingen deltagare kan kännas igen."
         )
         return [Flaw(text, stops=False, initiative_id=unread[0].id)] if unread else []
 

@@ -26,7 +26,7 @@ from app.reporting.annual_report.services import adopting, sending, signing, wri
 from app.reporting.annual_report.services.sending import Recipient
 
 _RENEWED = (
-    " Bilagan på dagordningen är utbytt. Har kallelsen gått får styrelsen ett e-postmeddelande "
+    " Bilagan på dagordningen är utbytt. Har kallelsen skickats får styrelsen ett e-postmeddelande "
     "om det."
 )
 

@@ -147,7 +147,7 @@ def period(year: int, name: str) -> ViewResponse:
     """Choose which part of the year a delårsrapport is about."""
     found, until = load_draft(year, name), request.form.get("until", "")
     routes.act(writing.choose_period, found, until=until)
-    return done("Perioden är ändrad. Läs att texten stämmer med de nya siffrorna.", found)
+    return done("Perioden är ändrad. Kontrollera att texten stämmer med de nya siffrorna.", found)
 
 
 @pages.post(f"{ONE}/enhet")

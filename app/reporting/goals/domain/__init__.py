@@ -40,8 +40,8 @@ SENTENCES = {
         "Styrkortet och det sociala bokslutet för {year} är slutliga. Lås upp uppföljningen under "
         "Mål om något behöver ändras."
     ),
-    "social.not_final": "Året är redan öppet för ändringar.",
-    "social.lacks": "Det går inte ännu. {lacks}",
+    "social.not_final": "Uppföljningen är redan upplåst.",
+    "social.lacks": "Uppföljningen kan inte låsas ännu. {lacks}",
     "social.twice": "Det finns redan något i årets lista som heter så.",
     "social.area_in_use": "Målområdet har mål. Flytta dem eller ta bort dem först.",
     "social.no_target": "Skriv målvärdet som ett heltal, noll eller större.",
@@ -63,7 +63,8 @@ SENTENCES = {
     ),
     "example.changed": "Exemplet har ändrats sedan du öppnade det. Läs det igen.",
     "example.say_what": "Skriv vad som gör att någon kan kännas igen.",
-    "example.say_why": "Klubba pekar ut ord i exemplet. Skriv varför ingen kan kännas igen ändå.",
+    "example.say_why": "Exemplet innehåller ord som kan peka ut någon. Skriv varför ingen kan "
+    "kännas igen ändå.",
     "equivalents.no_table": (
         "Klubba hittar ingen tabell med månader i filen. Spara SCB:s tabell över "
         "helårsekvivalenter per månad som Excel eller csv, med både kod och text."

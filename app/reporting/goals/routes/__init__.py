@@ -290,5 +290,5 @@ def reopen(year: int) -> ViewResponse:
     """Open a final year again."""
     plan, form = begun(year), forms.ReopenForm()
     if form.run_on_submit(services.reopen, plan=plan):
-        return flash_and_redirect("Året är öppet för ändringar.", ".year", year=year)
+        return flash_and_redirect("Uppföljningen är upplåst.", ".year", year=year)
     return form.render("reporting/goals/reopen.html", year=year)

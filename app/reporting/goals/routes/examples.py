@@ -72,7 +72,7 @@ def example(year: int, example_id: int) -> ViewResponse:
         services.answer, example=row, recognisable=form.recognisable.data == "ja"
     ):
         passed = row.state is ExampleState.PASSED
-        said = "Exemplet är godkänt." if passed else "Exemplet har gått tillbaka till kansliet."
+        said = "Exemplet är godkänt." if passed else "Exemplet är återsänt till kansliet."
         return flash_and_redirect(said, ".index", year=year)
     form.version.data = row.version_id  # of the text that is shown now
     return form.render(

@@ -134,7 +134,7 @@ def _faults(entry: FigureEntry, source: Source) -> Iterator[str]:
         everybody, women, men = (
             entry.words(source, one) or "0" for one in (Gender.ALL, Gender.WOMEN, Gender.MEN)
         )
-        yield f"Kvinnor ({women}) och män ({men}) ryms inte i alla ({everybody})."
+        yield f"Kvinnor ({women}) och män ({men}) är tillsammans fler än alla ({everybody})."
 
 
 def outside(everybody: int, women: int | None, men: int | None) -> str:

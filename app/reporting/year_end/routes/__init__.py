@@ -106,7 +106,7 @@ def show(year: int) -> ViewResponse:
 
 def _wants(found: Year, facts: Facts, stage: Stage) -> Iterator[Want]:
     if stage is Stage.BUDGET and found.budgets and found.budgets[0].heard:
-        text = "Paragrafen om budgeten är justerad, men säger något annat än förslaget."
+        text = "Paragrafen om budgeten är justerad, men avviker från förslaget."
         yield Want(text, f"/budget/{facts.year}", "Ange vad styrelsen beslutade")
     in_books = stage in {Stage.INTERIM, Stage.CLOSING} and not facts.is_booked
     waiting = books.waiting(db.session(), facts.year) if in_books else None

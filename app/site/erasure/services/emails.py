@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 _STOPPED = (
     "Meddelandet stoppades eftersom en bilaga eller text i det har gallrats. Om du skickar det "
-    "igen går det utan det gallrade."
+    "igen utelämnas det som har gallrats."
 )
 
 

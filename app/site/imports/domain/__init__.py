@@ -18,7 +18,7 @@ SENTENCES = {
     "moving_in.no_rows": "{name} går inte att läsa som {what}. Det här väntas: {hint}",
     "moving_in.unanswered": "Ingenting har sparats. Välj vad {texts} betyder i {name}.",
     "moving_in.unconfirmed": "Ingenting har sparats. Kontrollera summorna per år och bekräfta dem.",
-    "moving_in.packed": "{name} är en packad mapp. Packa upp den och välj mappen eller filerna.",
+    "moving_in.packed": "{name} är ett zip-arkiv. Packa upp den och välj mappen eller filerna.",
     "moving_in.too_many": "Importera högst {most} filer åt gången.",
     "moving_in.no_draft": "Importen är redan sparad och kan inte ändras.",
     "moving_in.rows_refused": (

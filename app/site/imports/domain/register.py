@@ -423,7 +423,7 @@ def _record(head: Head, line: SourceLine, heading: str, mapper: Mapper) -> Impor
     }
     values["content"] = content or heading
     if isinstance(values["dated"], date) and values["dated"] > today():
-        doubts["dated"] = "Dagen har inte varit ännu."
+        doubts["dated"] = "Datumet ligger i framtiden."
     return ImportRow("record", values, line.text, head.table.where(line), doubts)
 
 

@@ -36,7 +36,7 @@ def test_members_answer_once_each_and_the_board_gets_the_views_as_an_annex(
     (mail,) = outbox()
     link = link_in(mail)
     desk.fill("/budget/2018/1/andra", {"individual-0": "1"})
-    assert "har ändrats sedan förslaget gick ut" in desk.client.get(HOME).words
+    assert "har ändrats sedan förslaget skickades ut" in desk.client.get(HOME).words
     assert "utskickad på samråd" in desk.press("ta-bort").words
 
     assert "5 000 000" in " ".join(member.get(link).words.split())
@@ -106,7 +106,7 @@ def test_the_whole_verksamhetsplan_goes_out_once_nothing_stops_it(desk, outbox):
             writing.write(desk.session, actor=desk.actor, document_id=found.id, text=text, **own)
 
     write("Om 19121212-1212.")
-    assert "Bara budgeten går ut" in desk.client.get(HOME).words
+    assert "Bara budgeten skickas ut" in desk.client.get(HOME).words
     write("Förbundet fortsätter som förut.")
     desk.fill(HOME, {f"email-{desk.ids[0]}": "af@example.se"})
 

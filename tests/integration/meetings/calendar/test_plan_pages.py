@@ -70,7 +70,7 @@ def test_a_duty_is_noted_and_taken_back_on_its_page(office, world):
     assert "Årsredovisning för 2016" in office.get(PLAN).words
     form = office.get(DUTY).form()
     wrong = office.post(DUTY, data=form | {"done_on": "2017-02-16", "reference": "§ 12"})
-    assert "Ange en dag som har varit." in wrong.words
+    assert "Ange dagens datum eller ett tidigare." in wrong.words
 
     page = office.get(
         office.post(DUTY, data=form | {"done_on": "2017-02-10", "reference": "§ 12"}).location

@@ -211,7 +211,9 @@ def test_plan_years_that_only_grants_have_filled_are_no_plan():
 
     assert draft.planned_years == [2026]
     assert rules.rolled(draft, 2027)[BudgetItem("rent")] == (70_00, 70_00, 70_00)
-    assert "Lotsen räknas som fria att söka" in next(weighing.shortfalls(draft, {}))[1]
+    assert (
+        "Lotsen räknas som tillgängliga för ansökningar" in next(weighing.shortfalls(draft, {}))[1]
+    )
 
 
 def test_a_groups_own_row_is_not_counted_beside_its_parts():
