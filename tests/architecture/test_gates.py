@@ -64,6 +64,17 @@ BAD_PAGES = {
     "anchor": (GOOD.format('<a href="#b">x</a>'), "points at '#b'"),
     "label target": (GOOD.format('<label for="b">x</label>'), "points at 'b'"),
     "nesting": (GOOD.format("<p><div></p>"), "html5lib"),
+    "retired button": (GOOD.format("<button>Ta tillbaka</button>"), "'Ta tillbaka' is retired"),
+    "retired heading": (GOOD.format("<h2>Pengar</h2>"), "'Pengar' is retired"),
+    "retired column": (
+        GOOD.format('<table><caption>Ärenden</caption><tr><th scope="col">Läge</th></tr></table>'),
+        "'Läge' is retired: write Status",
+    ),
+    "retired label": (GOOD.format("<label>Huvudman <input></label>"), "'Huvudman' is retired"),
+    "retired menu item": (
+        GOOD.format('<nav><ul><li><a href="/finns">Flytta in</a></li></ul></nav>'),
+        "'Flytta in' is retired",
+    ),
 }
 
 
@@ -81,6 +92,11 @@ def run(*command: str, text: str = "", cwd: Path = shape.ROOT) -> subprocess.Com
 def test_a_good_page_passes():
     field = '<label for="n">Namn</label><input id="n" name="n" value="Åsa">'
     assert read(GOOD.format(f'<form method="get" action="/finns">{field}</form>')) == []
+
+
+def test_the_page_lint_leaves_retired_words_in_users_text_alone():
+    text = '<div class="prose"><h2>Pengar</h2></div><p>Läge</p><a href="/finns">Huvudman</a>'
+    assert read(GOOD.format(f"{text}<h2>Pengar till föreningar</h2>")) == []
 
 
 @pytest.mark.parametrize("name", BAD_PAGES)

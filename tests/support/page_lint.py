@@ -23,6 +23,22 @@ _ENGLISH = re.compile(
 _NONE = re.compile(r"\bNone\b")
 _SOFT_HYPHEN = "\u00ad"  # where a long heading may break; a title never does
 _NOT_READ = {"script", "style", "template"}
+_RETIRED_LABELS = {
+    "Beslutsdag": "Beslutsdatum",
+    "Flytta in": "Importera",
+    "Huvudman": "Insatsägare",
+    "Inskickning": "Version",
+    "Kassera": "Ta bort",
+    "Kodapp": "Autentiseringsapp",
+    "Läge": "Status",
+    "Mejl": "E-post",
+    "Pengar": "Medel or Ekonomi",
+    "Skriv under": "Underteckna or Justera",
+    "Ta tillbaka": "Återkalla, Ångra or Avpublicera",
+    "Ärendenummer": "Diarienummer",
+}
+_LABEL_TAGS = {"button", "caption", "dt", "h1", "h2", "h3", "label", "legend", "summary"}
+_USERS_TEXT_CLASSES = {"document", "prose"}
 
 Resolves = Callable[[str, str], bool]
 
@@ -55,6 +71,7 @@ def problems(html: str, *, resolves: Resolves, foreign_words: bool = False) -> l
     found += _inline(root)
     found += _media(root)
     found += _words(root, foreign_words=foreign_words)
+    found += _find_retired_labels(root)
     return found
 
 
@@ -178,6 +195,22 @@ def _words(root: Element, *, foreign_words: bool) -> Iterator[str]:
             yield f"the text {text!r} shows an empty value as None"
         if not foreign_words and text not in translated and (english := _ENGLISH.search(text)):
             yield f"the text {text!r} holds the English {english[0]!r}"
+
+
+def _find_retired_labels(element: Element, *, in_menu: bool = False) -> Iterator[str]:
+    """Compare whole labels only, and skip documents and running text, which users write."""
+    classes = set(element.get("class", "").split())
+    if not isinstance(element.tag, str) or classes & _USERS_TEXT_CLASSES:
+        return
+    is_label = (
+        element.tag in _LABEL_TAGS
+        or (element.tag == "th" and element.get("scope") == "col")
+        or (element.tag == "a" and (in_menu or "button" in classes))
+    )
+    if is_label and (label := text_of(element).replace(_SOFT_HYPHEN, "")) in _RETIRED_LABELS:
+        yield f"the label {label!r} is retired: write {_RETIRED_LABELS[label]}"
+    for child in element:
+        yield from _find_retired_labels(child, in_menu=in_menu or element.tag == "nav")
 
 
 def _visible(root: Element) -> Iterator[str]:
