@@ -288,7 +288,7 @@ class Cases(_Keyed):
     def validate(self, document: Json) -> Iterator[JsonProblem]:
         """Report numbers that stand there twice."""
         numbers = [case["number"] for case in document[self.name]]
-        yield from twice("$.cases[{}].number", numbers, "ärendenumret")
+        yield from twice("$.cases[{}].number", numbers, "diarienumret")
 
 
 _CONTENT: Json = {"type": "string", "contentEncoding": "base64", "minLength": 4}

@@ -191,8 +191,8 @@ def _outside(version: MinutesVersion, *, office: bool) -> dict[str, Any]:
         "explained": {method.value: words for method, words in domain.METHOD_EXPLAINED.items()},
         "offered": offered,
         "names": {
-            "remote": remote.name if remote else "underskriftstjänsten",
-            "uploaded": upload.name if upload else "signeringstjänsten",
+            "remote": remote.name if remote else "e-underskriftstjänsten",
+            "uploaded": upload.name if upload else "e-underskriftstjänsten",
         },
         "for_all": next((one for one in open_ if one.person_id is None), None),
         "mine": next((one for one in open_ if one.person_id == person), None),

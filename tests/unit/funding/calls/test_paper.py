@@ -179,3 +179,16 @@ def test_the_answers_are_what_word_shows_and_the_rest_is_listed():
     assert list(filter(None, answers.values())) == ["Gäller 40 personer.", "Stödet är splittrat."]
     quotes = [text.split("”")[1] for text in left]
     assert quotes == ["Enligt SCB", "Vi söker 900 000 kr.", "60", "Stödet är splittrat."]
+
+
+def test_a_form_with_the_former_wording_is_read_whole():
+    content, left = read(
+        "Organisation",
+        "Den organisation som söker och som svarar för pengarna.",
+        "Samverkande parter",
+        [["Huvudman för insatsen", "Älvby kommun"]],
+        [["Slag", "Organisation", "Vad parten bidrar med"], ["Kommun", "Älvby kommun", "Lokal"]],
+    )
+    assert left == []
+    assert content["parties"]["owner"] == "Älvby kommun"
+    assert [row["party_type"] for row in content["parties"]["parties"]] == ["municipality"]
