@@ -121,7 +121,7 @@ class BudgetMatter(Matter):
     @property
     def remedy(self) -> str:
         return (
-            "Beslutade styrelsen andra belopp? Gör då först en ny version av budgeten med de "
+            "Beslutade styrelsen andra belopp? Skapa då först en ny version av budgeten med de "
             "beloppen, och ange sedan att paragrafen fastställer den."
         )
 

@@ -422,7 +422,7 @@ def _wrong_days(change: Change, after: Grant) -> str:
         return f"Ange ett slutdatum efter {now}, som gäller nu."
     first, last = change.years[0], change.years[-1]
     if after.starts_on.year < first or after.ends_on.year > last:
-        return f"Insatsens tid ska ligga inom åren {first}–{last}. Gör annars en ny ansökan."
+        return f"Insatsens tid ska ligga inom åren {first}–{last}. Skapa annars en ny ansökan."
     return ""
 
 

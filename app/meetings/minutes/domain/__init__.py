@@ -207,7 +207,7 @@ SENTENCES = {
         "Ordföranden kan inte avstå när röstetalet är lika. Ange ordförandens röst."
     ),
     "ballot.majority_not_in_charter": (
-        "Kvalificerad majoritet gäller bara där förbundsordningen säger det. Skriv först in vilka "
+        "Kvalificerad majoritet gäller bara där förbundsordningen säger det. Ange först vilka "
         "beslut det är bland förbundets inställningar."
     ),
     "ballot.candidate_missing": "Skriv minst en kandidat.",
