@@ -55,8 +55,8 @@ def test_rule_flow_a_correction_leaves_enough_for_each_later_report():
 def test_rule_ends_reasons_add_up_for_each_gender():
     assert wrong(sheet({**women(5, 2), "ended-women": 3, "why-work-men": 1})) == [
         (
-            "Kvinnor: avslutade är 3, men summan av orsakerna är 2. Det saknas 1. Använd Okänd om ni "
-            "inte vet."
+            "Kvinnor: avslutade är 3, men summan av orsakerna är 2. Det saknas 1. Använd Okänd "
+            "om ni inte vet."
         ),
         "Män: avslutade är 0, men summan av orsakerna är 1. Det är 1 för många.",
     ]
