@@ -52,6 +52,6 @@ def test_the_office_corrects_an_address_and_sends_the_letter_again(
     office.fill("E-postadress", "ny.adress@alvbygden.example")
     office.press("Spara")
     office.goto("/oversikt")
-    office.link("Skicka om 2 brev som inte kom fram", "E-post som inte kom fram")
+    office.link("Skicka om 2 meddelanden som inte kom fram", "E-post som inte kom fram")
     office.press("Skicka igen till ny.adress@alvbygden.example", "E-post som inte kom fram")
     expect(office.page.get_by_text("Meddelandet skickas igen till ny.adress")).to_be_visible()

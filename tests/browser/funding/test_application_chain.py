@@ -261,7 +261,7 @@ def propose_and_place(helena):
     helena.come_back("helena")
     workspace(helena)
     helena.link("Skriv förslag till beslut", "Förslag till beslut")
-    pick(helena, "Bevilja till en del")
+    pick(helena, "Bevilja delvis")
     amounts(helena)
     helena.press("Spara förslaget", "")
     workspace(helena)

@@ -15,7 +15,7 @@ from tests.factories import moving, people
 from tests.factories.moving import DATA
 
 ADDRESS = "tuva@bjorkadalen.example"
-REVIEW, SAVED = "Granska importen", "Inflyttningen är sparad"
+REVIEW, SAVED = "Granska importen", "Importen är sparad"
 
 
 def count_clicks(visitor) -> list[None]:
@@ -111,7 +111,7 @@ def move_in(tuva, folder):
     tuva.press("Spara allt", SAVED)
     results = tuva.page.locator("td[data-label=Resultat]")
     expect(results).to_contain_text(["9 nya.", "5 nya.", "1 ny.", "1 ny."])
-    expect(results.get_by_role("link", name="Ta tillbaka")).to_have_count(4)
+    expect(results.get_by_role("link", name="Ångra")).to_have_count(4)
     tuva.link("Bjud in alla", "Bjud in alla")
     tuva.press("Bjud in de markerade", "Lämna länkarna vidare")
     expect(tuva.page.get_by_label("Länk till")).to_have_count(9)
@@ -194,6 +194,6 @@ def test_a_list_is_corrected_saved_and_taken_back(open_house, clock, tmp_path, s
     tuva.told("Ek, Anna Karin")
 
     tuva.page.go_back()
-    tuva.link("Ta tillbaka importen", "Ångra importen?")
-    tuva.press("Ta tillbaka importen", "Importera")
-    tuva.told("Tillbakatagen")
+    tuva.link("Ångra importen", "Ångra importen?")
+    tuva.press("Ångra importen", "Importera")
+    tuva.told("Ångrad")

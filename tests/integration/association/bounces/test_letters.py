@@ -49,7 +49,7 @@ def test_the_address_is_corrected_in_the_register_and_the_letter_follows(
     siv = person_at(db_session, WRONG)
     letter = refused()
     refused("bo@example.se", heading="Protokollet", why=UNCERTAIN_NOTE)
-    assert "Skicka om 2 brev som inte kom fram" in office.get("/oversikt").words
+    assert "Skicka om 2 meddelanden som inte kom fram" in office.get("/oversikt").words
     page = office.get("/brev")
     assert f"Kallelse Till {siv.name}, {WRONG} Kom inte fram" in page.words
     assert "Mottagarens server känner inte adressen." in page.words

@@ -233,7 +233,7 @@ def test_the_charts_show_five_years_and_as_many_as_one_asks_for(
     assert "<caption>Kronor per kalenderår" in five
     assert '<th scope="row">2019</th>' not in five
     assert '<th scope="row">2020</th>' in five
-    assert "Per slag" not in five
+    assert "Per typ" not in five
     assert '<th scope="row">2017</th>' in ten
     assert "Kronor per typ bland ansökningar som kom in 2015 eller senare" in ten
     assert "<caption>Kronor per typ</caption>" in every

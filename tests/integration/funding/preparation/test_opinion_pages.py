@@ -291,7 +291,7 @@ def test_rule_k12_recusal_is_suggested_and_declared(client, sign_in, db_session,
     sign_in(client, world.group_users[3])
     address = page_of(made, "/yttrande")
     page = client.get(address)
-    assert "Älvby kommun är huvudman för insatsen" in page.words
+    assert "Älvby kommun är insatsägare" in page.words
     assert "Du arbetar hos Medlefors folkhögskola" in page.words
 
     values = page.form() | {"stance": "Jäv", "ground": "represents", "do": "send"}

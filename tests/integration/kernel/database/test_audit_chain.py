@@ -54,16 +54,16 @@ def test_rule_o4_an_untouched_log_has_no_findings(db_session, entries):
     report = audit_chain.verify(db_session)
 
     assert report.findings == ()
-    assert report.looked[:2] == ("2 förseglingar", "6 rader med kontrollsumma i 1 tabell")
+    assert report.looked[:2] == ("2 kontrollsummor", "6 rader med kontrollsumma i 1 tabell")
     assert "0 rader som ännu inte har någon kontrollsumma" in report.looked
     assert report.head == audit_chain.get_head(db_session)
 
 
 CHANGES = {
-    "a word": ("UPDATE audit_entry SET sentence = 'annat' WHERE id = :id", "är ändrad sedan den"),
+    "a word": ("UPDATE audit_entry SET sentence = 'annat' WHERE id = :id", "är ändrad sedan"),
     "a detail": ("""UPDATE audit_entry SET details = '{"å": [1]}' WHERE id = :id""", "är ändrad"),
     "a moment": ("UPDATE audit_entry SET at = '2001-01-01 00:00:00' WHERE id = :id", "är ändrad"),
-    "who": ("UPDATE audit_entry SET actor_name = 'Någon' WHERE id = :id", "är ändrad sedan den"),
+    "who": ("UPDATE audit_entry SET actor_name = 'Någon' WHERE id = :id", "är ändrad sedan"),
     "removed": (
         "DELETE FROM audit_entry WHERE id = :id",
         "är borttagen sedan kontrollsumman beräknades",

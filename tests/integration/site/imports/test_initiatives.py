@@ -59,7 +59,7 @@ def test_they_count_at_once_raise_nothing_and_can_be_taken_back(
     assert office.get(f"/ansokningar/{road.application_id}/overenskommelse").status_code == 404
     assert new_client().get(f"/beviljade-insatser/{road.id}").status_code == 404
     assert "Inget är beviljat" not in new_client().get("/beviljade-insatser").words
-    assert "inflyttade insatser är inte med" in office.get("/ansokningar/statistik").words
+    assert "importerade insatser är inte med" in office.get("/ansokningar/statistik").words
     assert "2024: 1 100 000 kr" in office.get("/ansokningar/ram").words
     assert "kom tidigare: Öppen ingång." in office.get("/rapporter/laget?ar=2025").words
     assert door not in payments.payments_missing(db_session)

@@ -62,7 +62,7 @@ def test_a_file_is_understood_and_saved_once(app, db_session, office, kind, path
     assert rows(db_session) == before
 
     done = press(office, review)
-    assert done.heading == "Inflyttningen är sparad", done.words[:600]
+    assert done.heading == "Importen är sparad", done.words[:600]
     assert "fanns redan" not in done.words
     saved = rows(db_session)
     db_session.commit()

@@ -196,7 +196,7 @@ def test_what_builds_on_an_import_is_named_and_keeps_it(db_session, office):
     first = press(office, bring(office, text=HEAD + ASA + BO)).request.path
     later = "Namn;Uppdrag;Organ\nÅsa Ek;Ordförande;Presidiet\n"
     second = press(office, bring(office, ("presidiet.csv", later.encode()))).request.path
-    assert "Inflyttningen av presidiet.csv bygger på" in office.get(f"{first}/ta-tillbaka").words
+    assert "Importen av presidiet.csv bygger på" in office.get(f"{first}/ta-tillbaka").words
     office.post(f"{second}/ta-tillbaka")
     assert office.get(f"{first}/ta-tillbaka").heading == "Ångra importen?"
 
@@ -217,7 +217,7 @@ def test_the_next_person_does_not_inherit_the_events_of_one_who_was_taken_back(d
     press(office, bring(office, text=HEAD + BO))
 
     assert "Åsa" not in office.get(f"/forbundet/personer/{accounts.people(db_session)[0].id}").words
-    assert "Tillbakatagen" in office.get(START).words
+    assert "Ångrad" in office.get(START).words
 
 
 def test_the_command_tells_what_is_wrong_and_saves_nothing(app, db_session, office):
@@ -353,7 +353,7 @@ def test_a_paragraph_that_was_missed_is_added_in_the_review(db_session, office):
     longer = press(office, review, f"add:paragraph:{place}")
     done = press(office, longer, **{"0-3.number": "§ 2", "0-3.heading": "Val av justerare"})
 
-    assert done.heading == "Inflyttningen är sparad"
+    assert done.heading == "Importen är sparad"
     saved = db_session.scalars(select(EarlierMinutes)).one()
     assert [one.heading for one in saved.paragraphs] == [
         "Öppnande",
@@ -494,7 +494,7 @@ def test_one_file_is_taken_back_while_the_others_stand(db_session, office):
 
     assert "presidiet.csv bygger på" in office.post(board).words
     assert "Protokoll 2025-02-14.docx tas bort" in office.get(of_minutes).words
-    assert "är tillbakatagen" in office.post(of_minutes, follow_redirects=True).words
+    assert "är ångrad" in office.post(of_minutes, follow_redirects=True).words
     assert office.post(of_minutes).location == done.request.path
     assert (db_session.scalar(select(EarlierMinutes)), len(names(db_session))) == (None, 1)
 

@@ -48,7 +48,7 @@ def test_rule_k12_a_contact_is_found_by_name_or_address(person):
 def test_rule_k12_who_works_for_the_applicant_or_a_financier_is_found():
     assert reasons(Sitting("Bo Ek", organisation="Medlefors Folkhögskola"), ABOUT) == (
         "arbetar hos Medlefors folkhögskola, som är sökande",
-        "arbetar hos Medlefors folkhögskola, som är huvudman för insatsen",
+        "arbetar hos Medlefors folkhögskola, som är insatsägare",
     )
     assert reasons(Sitting("Bo Ek", organisation="Skellefteå kommun, socialkontoret"), ABOUT) == (
         "arbetar hos Skellefteå kommun, som är medfinansiär",
