@@ -67,7 +67,7 @@ def restored(
         done = run(app, "restore", copy, "--verify")
         # A release's SECRET_KEY is not kept, so its authenticator apps are the one thing lost.
         marked = re.findall(r"^(STOPP|VARNING|FEL) +(\w+)", done.output, re.MULTILINE)
-        assert (done.exit_code, marked) == (0, [("STOPP", "Autentiseringsappar")]), done.output
+        assert (done.exit_code, marked) == (0, [("STOPP", "Kodappar")]), done.output
         assert done.output.strip().endswith("Allt annat är som det lämnades.")  # also the seal
         manifest = backup.read_manifest(copy)
         with clock.frozen_at(datetime.fromisoformat(manifest.taken_at)):

@@ -336,7 +336,7 @@ def _by_code(session: Session, user: User, code: str, purpose: domain.Purpose) -
     raise DomainError("accounts.wrong_code", field="code")
 
 
-PART = "Autentiseringsappar"
+PART = "Kodappar"  # a value in `check --json` and the metrics, so it keeps its wording
 _ADVICE = (
     "Sätt tillbaka den förra SECRET_KEY, eller filen secret i KLUBBA_HOME, och starta om. Är den "
     "borta: återställ tvåstegsinloggningen för var och en under Förbundet, Personer."
