@@ -120,7 +120,7 @@ export function start(editor) {
     const passedOver = [...(phased?.sums ?? []), ...sums];
     told.textContent = [
       wanted.length === 1 ? "En rad är inklistrad." : `${wanted.length} rader är inklistrade.`,
-      wanted.length < rows.length ? "Rubriker och summor är inte med, för sidan har egna." : "",
+      wanted.length < rows.length ? "Rubriker och summor är inte med, eftersom sidan har egna." : "",
       passedOver.length ? `Summor som inte är med: ${passedOver.join(", ")}.` : "",
       phased?.left.length ? `Det här står utanför periodernas kostnader och är inte med: ${[...new Set(phased.left)].join(", ")}.` : "",
       over.length ? `Ingen plats fanns för ${[...new Set(over)].join(", ")}. ${budget ? "Lägg till det som saknas och klistra in igen." : "Skriv in det där det hör hemma."}` : "",

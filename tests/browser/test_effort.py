@@ -295,7 +295,7 @@ def write_agenda(director, counter):
             with agenda.changing(director):
                 counter.choose_file(director.page.locator("#file"), name, one_page_pdf(name))
     agenda.open_item(director, REPORT)
-    director.select("Vad ärendet gäller", "Rapport från beredande grupp")
+    director.select("Ärendetyp", "Rapport från beredande grupp")
     director.press(re.compile(f"^Lägg till.*{INITIATIVE}"))
     director.press("Bifoga")
     assert len(agenda.headings(director)) == 13

@@ -125,7 +125,7 @@ def draft(fatima):
     fatima.menu("Ansökningar", "Mina ansökningar")
     fatima.link("Påbörja ansökan", "Påbörja ansökan")
     fatima.choose("Ny insats")
-    fatima.press("Börja skriva", "")
+    fatima.press("Påbörja ansökan", "")
     first = section(TailoredForm(1), "organisation")
     if fatima.page.get_by_role("heading", level=1).inner_text() != first.title:
         fatima.link(first.title, first.title)

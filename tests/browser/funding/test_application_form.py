@@ -165,7 +165,7 @@ def test_cells_from_a_spreadsheet_are_spread_over_the_rows(writing: Any, app: An
     expect(page.locator("#costs [data-row]")).to_have_count(8)
     told = page.locator("#costs").get_by_text("2 rader är inklistrade.")
     expect(told).to_have_text(
-        "2 rader är inklistrade. Rubriker och summor är inte med, för sidan har egna. "
+        "2 rader är inklistrade. Rubriker och summor är inte med, eftersom sidan har egna. "
         "Summor som inte är med: Summa (60 000; 601 500; 661 500)."
     )
     paste("#applied-0-year", "2017\t150 000\n2018\t60 000")

@@ -84,7 +84,7 @@ def apply(fatima):
     open_the_initiative(fatima)
     fatima.link("Ansök om förlängning eller ändring", "Förläng eller ändra")
     chain.pick(fatima, ASKED)
-    fatima.press("Börja skriva", "Ändringen")
+    fatima.press("Påbörja ansökan", "Ändringen")
     fatima.fill("Nytt slutdatum", "2019-06-30")
     fatima.fill("Skäl för ändringen", "Den sista gruppen behöver en termin till.")
     fatima.press("Spara och fortsätt", "Medlen")

@@ -56,7 +56,7 @@ def test_an_applicant_answers_a_short_form(open_house, clock, tmp_path):
     fatima = house.visitor("fatima")
     fatima.goto("/ansokningar/ny", "Påbörja ansökan")
     fatima.choose("Ny insats")
-    fatima.press("Börja skriva")
+    fatima.press("Påbörja ansökan")
     draft = fatima.page.url
     fatima.link("Läs in en ifylld blankett", "Läs in en ifylld blankett")
     fatima.field("Ifylld blankett").set_input_files(file)

@@ -98,7 +98,7 @@ def write_item(helena, item):
         helena.page.get_by_role("textbox", name=f"Att-sats {len(item.clauses) + 1}").focus()
         acts.remove_clause(helena, len(item.clauses) + 1)
     else:  # what only informs has no proposal
-        helena.select("Vad ärendet gäller", "Information")
+        helena.select("Ärendetyp", "Information")
     if item.presenter or item.counterpart:
         agenda.open_more(helena)
         helena.fill("Föredragande", item.presenter)

@@ -99,7 +99,7 @@ def test_the_office_sends_in_what_came_on_paper(open_house, clock, scripts):
     helena.fill("Kom in", "2017-02-13")
     helena.press("Skicka in ansökan", "Skicka in ansökan")
     helena.told("Välj den inskannade filen")
-    helena.page.get_by_label("Ansökan så som den kom in").set_input_files(
+    helena.page.get_by_label("Inkommen ansökan").set_input_files(
         {"name": "ansokan.pdf", "mimeType": "application/pdf", "buffer": one_page_pdf("Ansökan")}
     )
     helena.press("Skicka in ansökan", "Kvitto på ansökan")

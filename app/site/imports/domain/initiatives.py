@@ -54,7 +54,7 @@ SENTENCES = {
     "moving_in.amount_year": "{name} har ett belopp för år {year}. Skriv året med fyra siffror.",
     "moving_in.amount_below_zero": "Beloppet för {year} är mindre än noll. Skriv det som gäller.",
     "moving_in.ends_before_start": "Insatsen slutar innan den börjar. Kontrollera dagarna.",
-    "moving_in.decided_later": "Beslutsdagen har inte varit ännu. Kontrollera dagen.",
+    "moving_in.decided_later": "Beslutsdatumet ligger i framtiden. Kontrollera det.",
 }
 
 _YEARS = range(2000, 2100)

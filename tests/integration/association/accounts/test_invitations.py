@@ -48,7 +48,7 @@ def test_an_invitation_is_a_mail_and_without_a_mail_server_a_link_shown_once(
     assert link.rpartition("/")[2] not in {
         i.token_hash for i in db_session.scalars(select(Invitation))
     }
-    assert "En inbjudan är gjord" in client.get(f"{REGISTER}/{bo.id}").words
+    assert "En inbjudan är skapad" in client.get(f"{REGISTER}/{bo.id}").words
 
 
 def test_with_a_mail_server_the_link_is_in_the_mail_only(make_app: Callable[..., Flask]) -> None:

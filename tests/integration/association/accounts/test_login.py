@@ -64,7 +64,7 @@ def test_a_wrong_password_is_counted_keeps_the_address_and_says_what_to_do(
 ) -> None:
     page = log_in(client, "fel lösenord här")
     assert page.status_code == 422
-    assert "hör inte ihop" in page.words
+    assert "Fel e-postadress eller lösenord" in page.words
     assert page.value("email") == "asa@alvbygden.example"
     assert page.value("password") == ""
     # The try is counted though its transaction is rolled back.
@@ -112,7 +112,7 @@ def test_a_closed_login_and_one_without_a_password_open_nothing(
         asa.closed_at = kernel_clock.now()
     else:
         asa.password_hash = None
-    assert "hör inte ihop" in log_in(client).words
+    assert "Fel e-postadress eller lösenord" in log_in(client).words
 
 
 def test_a_broken_hash_opens_nothing(client: HtmlClient, asa: User) -> None:

@@ -206,7 +206,7 @@ class TestLoggingIn:
         clock.move(minutes=10)
         late = client.post(self.SECOND, data={"code": code_for(db_session, asa)})
         assert late.location == "/logga-in"
-        assert "Logga in från början igen." in client.get("/logga-in").words
+        assert "Logga in på nytt." in client.get("/logga-in").words
         refused(
             "accounts.pending_lapsed",
             lambda: sessions.begin_second_step(db_session, token="okänd"),

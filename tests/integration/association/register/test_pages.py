@@ -339,7 +339,7 @@ def test_rule_o3_a_case_and_a_record_are_marked_and_the_mark_is_taken_off(office
     [
         ({"provision": ""}, "Ange vilken bestämmelse"),
         ({"authority": ""}, "Ange vilken myndighet"),
-        ({"marked_on": "2017-02-16"}, "har inte varit ännu"),
+        ({"marked_on": "2017-02-16"}, "ligger i framtiden"),
     ],
 )
 def test_rule_o3_half_a_mark_is_refused(office, case, values, words):

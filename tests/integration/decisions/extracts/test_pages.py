@@ -81,7 +81,7 @@ def test_a_letter_is_noted_as_posted_and_a_mail_is_asked_about_before_it_goes_ag
     mail, letter = db_session.scalars(select(Dispatch).order_by(Dispatch.id))
     post = f"{PAGE}/{letter.id}/postat"
     wrong = office.post(post, data={"posted_on": "2031-01-01"})
-    assert (wrong.status_code, "Dagen har inte varit ännu." in wrong.words) == (422, True)
+    assert (wrong.status_code, "Datumet ligger i framtiden." in wrong.words) == (422, True)
     office.post(post, data=office.get(post).form())
     assert "Postat mån 21 nov 2016" in office.get(PAGE).words
     assert office.get(post).status_code == 404

@@ -58,7 +58,10 @@ def test_rule_pc_from_the_draft_to_the_question_that_is_sent(office, db_session,
     assert office.post(f"{own}/andra", data=FORM | {"heading": ""}).status_code == 422
     read = office.get(f"{own}/skicka").form() | {"nobody_recused": "y"}
     assert office.post(f"{own}/andra", data=FORM | {"background": "Oläst"}).location == own
-    assert "Inget är gjort" in office.post(f"{own}/skicka", data=read, follow_redirects=True).words
+    assert (
+        "Åtgärden utfördes inte"
+        in office.post(f"{own}/skicka", data=read, follow_redirects=True).words
+    )
     assert "Gå vidare och skicka frågan" in office.get(own).words
     assert "Ersättare svarar inte" in office.get(f"{own}/skicka").words
     refused = office.post(f"{own}/skicka", data={})

@@ -150,7 +150,7 @@ def test_a_changed_hash_a_changed_search_and_a_lost_version_are_named(db_session
     db_session.execute(update(PublishedParagraph).values(text="annat"))
     db_session.expire_all()
     (searched,) = services.verify_published(db_session)[0].findings
-    assert "sökningen letar i" in searched.sentence
+    assert "Sökindexet stämmer inte" in searched.sentence
 
     lost = made.id
     db_session.execute(delete(PublishedParagraph))

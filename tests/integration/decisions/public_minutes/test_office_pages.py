@@ -72,8 +72,8 @@ def test_what_may_stand_needs_its_reason_beside_the_field(browser, minutes):
     kept = browser.post(address, data={"verdict": "stand", f"f{mark}-reason": "Kansliets växel"})
     assert kept.status_code == 303
     page = browser.post(address, data={"verdict": "mask"}, follow_redirects=True)  # an older page
-    assert "är redan avgjort" in page.words
-    assert "Står kvar" in page.words
+    assert "är redan prövad" in page.words
+    assert "Omaskat" in page.words
     assert "Kansliets växel" in page.words
     assert browser.post(first(page, "/angra/")).status_code == 303
     assert "1 av 1 fynd är kvar" in browser.get(PAGE).words

@@ -54,7 +54,7 @@ class TestMaking:
     def test_from_the_queue_to_the_file(self, office, member, db_session, export, reader):
         here = f"/pdf/{export.id}"
         page = office.get(here)
-        assert "Köad" in page.words
+        assert "I kö" in page.words
         assert "Visa status" in page.words
         assert member.get(f"{here}/fil.pdf").status_code == 404
         db_session.commit()

@@ -283,4 +283,4 @@ def test_a_seal_without_a_time_or_with_broken_insides_is_told(own, tagged, monke
     monkeypatch.setattr(pades, "_validate_signature", broken)
     assert pades.verify(sealed, roots=own.others).fault == "Sigillet är skadat."
     monkeypatch.setattr(pades, "_signing_time", lambda _: None)
-    assert "säger inte när" in pades.verify(sealed, roots=own.others).fault
+    assert "anger inte när" in pades.verify(sealed, roots=own.others).fault

@@ -221,7 +221,7 @@ def test_parts_of_a_year_stand_beside_each_other_and_the_latest_is_booked(office
         in office.send(office.bring(sie()), ends_on="2017-01-01").words
     )
     assert "finns sedan 2004" in office.send(office.bring(sie(year=1999))).words
-    assert "Dagen har inte varit än" in office.send(office.bring(sie(year=2019))).words
+    assert "Datumet ligger i framtiden" in office.send(office.bring(sie(year=2019))).words
 
     office.use(sie(), "30/4 2016")
     year = office.use(sie(OPEN.replace("700", "600").replace("400", "500")), "2016-08-31")

@@ -64,7 +64,7 @@ def test_what_does_not_fit_is_refused_with_its_cause(desk):
     assert "Skriv högst det" in desk.fill(home, ore="200 001").words
     assert "över noll" in desk.fill(home, ore="0").words
     assert "Kontrollera årtalet" in desk.fill(home, day="2015-02-14").words
-    assert "som har varit" in desk.fill(home, day="2017-02-16").words
+    assert "dagens datum eller ett tidigare" in desk.fill(home, day="2017-02-16").words
     assert "varför det avviker" in desk.fill(f"{home}/beslut", decided="150 000").words
     assert "hela kronor" in desk.fill(f"{home}/beslut", decided="-5").words
     desk.fill(home)

@@ -107,7 +107,7 @@ def test_versions_are_entered_revised_and_taken_back_with_their_frames(desk):
     assert "inga belopp" in desk.enter().words
     assert "redan ett utkast" in desk.send("/budget/2018", {}).words
     desk.fill(WRITE, {"individual-0": "500", "structural-0": "100", "individual-1": "700"})
-    assert "som har varit" in desk.enter(day="2017-02-16").words
+    assert "dagens datum eller ett tidigare" in desk.enter(day="2017-02-16").words
     desk.enter()
     assert (desk.frames(), desk.duties()) == ({2018: 600, 2019: 700}, {"budget": "§ 4"})
     assert "har ändrats" in desk.enter().words

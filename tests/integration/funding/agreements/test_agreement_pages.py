@@ -88,7 +88,7 @@ def test_rule_agr_the_agreement_from_draft_to_initiative(
     before = len(outbox())
     offer = office.get(address).form(f"{address}/steg")
     unread = office.post(f"{address}/steg", data=offer | {"version": "1"}, follow_redirects=True)
-    assert "Inget är gjort" in unread.words
+    assert "Åtgärden utfördes inte" in unread.words
     office.post(f"{address}/steg", data=offer)
     late = office.post(address, data={"version": "1", "terms": "Ett sent villkor"})
     assert (late.status_code, late.tree.find(".//textarea").text.strip()) == (
@@ -102,7 +102,7 @@ def test_rule_agr_the_agreement_from_draft_to_initiative(
     signing = f"{address}/underskrift"
     refused = office.post(signing, data={"signed_on": "2017-02-24", "signed_by": "on_paper"})
     assert "Lägg till den undertecknade överenskommelsen" in refused.text
-    for wrong, said in (("2017-02-15", "före beslutet"), ("2017-03-01", "inte varit ännu")):
+    for wrong, said in (("2017-02-15", "före beslutet"), ("2017-03-01", "ligger i framtiden")):
         assert said in office.post(signing, data=_signed(wrong)).text
     word = {**_signed("2017-02-27"), "file": (io.BytesIO(b"text"), "namn.txt")}
     assert "pdf" in office.post(signing, data=word).text

@@ -143,7 +143,7 @@ def test_a_day_that_does_not_exist_and_a_number_in_words_are_kept_as_typed(clien
     answer = post(client, draft, "target_group", women="många", age_from="30", age_to="20")
     assert answer.value("women") == "många"
     assert "Skriv ett heltal" in answer.words
-    assert "Åldern till är lägre" in answer.words
+    assert "Den övre åldersgränsen är lägre" in answer.words
 
 
 def goals(number):

@@ -59,7 +59,7 @@ class TestCheckAndPreview:
         need = client.get(f"{home}/del/need").form(f"{home}/del/need")
         client.post(f"{home}/del/need", data=need | {"need": "Något annat"})
         anew = client.post(f"{home}/skicka-in", data=read, follow_redirects=True)
-        assert "Inget är gjort" in anew.words
+        assert "Åtgärden utfördes inte" in anew.words
         sent = client.post(f"{home}/skicka-in", data=anew.form() | {"confirmed": "y"})
         assert "skicka-in" not in sent.location
 
@@ -262,5 +262,5 @@ def test_a_change_that_changes_nothing_is_asked_about(client, db_session, fatima
 
     asked = client.post(address, data={"confirmed": "y"})
     assert asked.status_code == 422
-    assert "samma sak som den som redan är beviljad" in asked.words
+    assert "identisk med den som redan är beviljad" in asked.words
     assert client.post(address, data={"confirmed": "y", "unchanged": "y"}).status_code == 303

@@ -243,7 +243,7 @@ def test_before_the_first_application_the_pages_say_what_to_do(world, sign_in, c
     sign_in(client, Role.DIRECTOR)
 
     assert "Inga ansökningar ännu" in client.get("/ansokningar").text
-    assert "inget att räkna ännu" in client.get("/ansokningar/statistik").text
+    assert "Ingen statistik ännu" in client.get("/ansokningar/statistik").text
 
 
 @pytest.mark.parametrize("count", [3, 60])

@@ -346,7 +346,7 @@ def test_a_change_that_is_refused_or_declined_leaves_all_as_it_was(story, outbox
     assert clause.startswith("avslå ansökan från Medlefors folkhögskola om ändring av insatsen")
     letters.send_letter(story.session, actor=story.actor, application_id=cancel.id)
     words = story.owner.get(f"/ansokningar/{cancel.id}").words
-    assert "söktes men genomförs inte" in words
+    assert "Sökt men genomförs inte" in words
     assert "Överenskommelsen gäller oförändrad" in words
 
     more = story.send(story.write("money", {"ore_2018_1": "200 000"}))

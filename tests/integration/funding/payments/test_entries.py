@@ -51,7 +51,7 @@ def test_rule_move_small_moves_add_up_to_the_limit(desk):
 
 def test_rule_back_unused_money_is_claimed_and_the_frame_gets_its_room(desk, outbox):
     assert "undertecknades 2017-03-10" in desk.enter("tidigare", staff="1", day="2017-03-09")
-    assert "har inte varit" in desk.enter("tidigare", staff="1", day="2017-04-04")
+    assert "ligger i framtiden" in desk.enter("tidigare", staff="1", day="2017-04-04")
     desk.enter("tidigare", staff="70 000", rent="10 000", day=TODAY)
     finished(desk, 60_000, 10_000)
     assert "Slutreglera Vägen vidare" in desk.clerk.get(desk.home).words

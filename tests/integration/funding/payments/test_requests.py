@@ -75,7 +75,7 @@ def test_rule_pay_two_persons_make_a_payment_that_leads_to_its_paragraph(
     assert "Det finns inga attesterade" in desk.make_list().words
     (listed,) = sheet(desk.clerk.get(f"{LIST}/lista.xlsx"))
     assert (listed["Att betala, kr"], listed["Referens"]) == (50_000, "=1+1")
-    assert "har inte varit" in desk.fill(desk.clerk, LIST, day="2017-04-04").words
+    assert "ligger i framtiden" in desk.fill(desk.clerk, LIST, day="2017-04-04").words
     assert "före attesten" in desk.fill(desk.clerk, LIST, day="2017-04-02").words
     desk.fill(desk.clerk, LIST, day="2017-04-03")
     assert "är utbetald" in outbox()[-1].heading

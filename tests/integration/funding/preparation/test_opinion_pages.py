@@ -230,7 +230,7 @@ def test_two_colleagues_at_once_meet_both_texts(
     read = other.get(send).form()
     client.post(address, data=client.get(address).form() | {"text": "Oläst"})
     anew = other.post(send, data=read, follow_redirects=True)
-    assert "Inget är gjort" in anew.words
+    assert "Åtgärden utfördes inte" in anew.words
     assert "Oläst" in anew.words
     other.post(send, data=anew.form())
     late = client.post(address, data=mine | {"text": "För sent"})

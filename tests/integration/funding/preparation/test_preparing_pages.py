@@ -102,7 +102,7 @@ def test_the_office_writes_the_position_and_ends_the_preparation(
     answer(db_session, world, application, 1)
     sign_in(client, world.director)
     page = client.get(page_of(application, "/stallningstagande"))
-    assert "Förslaget är det som de flesta" in page.words
+    assert "Förslaget följer majoriteten" in page.words
     values = page.form()
     assert values["stance"] == "Tillstyrker"
     answered = client.post(page_of(application, "/stallningstagande"), data=values)

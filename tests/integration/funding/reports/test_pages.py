@@ -223,7 +223,7 @@ def test_the_office_does_without_a_report(first, as_):
     )
     assert "2017-01-01 – 2017-12-31" in clerk.get(f"{second}/skriv").words
     submit(clerk, second, waive)
-    assert "redan tagit över" in submit(clerk, first).words
+    assert "ingår redan i nästa rapport" in submit(clerk, first).words
     assert "väntas igen" in submit(clerk, second).words
 
 
@@ -311,7 +311,7 @@ def test_two_write_in_different_fields_and_are_asked_about_the_same(first, owner
     computer = owner.get(write).form() | {"ahead": "Ny grupp."}
     submit(owner, write, {"obstacles": "Lokalen."})
     answer = owner.post(write, data=computer, headers=JSON).json
-    assert "Någon annan har också skrivit" in answer["told"]["others-wrong"]
+    assert "Någon annan har ändrat rapporten" in answer["told"]["others-wrong"]
     computer |= {"version": answer["version"], "ahead": "Två grupper."}
     page = owner.post(write, data=computer, follow_redirects=True)
     assert (page.value("obstacles"), page.value("ahead")) == ("Lokalen.", "Två grupper.")

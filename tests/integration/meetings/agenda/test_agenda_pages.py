@@ -285,7 +285,7 @@ class TestAnnexes:
         asked = office.get(f"{DAY}/bilaga/2/ta-bort").form()
         for page, sent in (("2/andra", form), ("1/ta-bort", asked)):  # about what is not there now
             answer = office.post(f"{DAY}/bilaga/{page}", data=sent, follow_redirects=True)
-            assert "Inget är gjort" in answer.words
+            assert "Åtgärden utfördes inte" in answer.words
         office.post(f"{DAY}/bilaga/1/andra", data=form)
         office.post(f"{DAY}/bilaga/2/ta-bort", data=asked)
         words = open_item(office, path).words

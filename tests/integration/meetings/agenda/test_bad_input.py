@@ -60,7 +60,7 @@ def test_a_meeting_cannot_be_moved_to_before_its_own_start(office, meeting):
     [
         ({"heading": " "}, "Fyll i ärendets rubrik."),
         ({"heading": "x" * 301}, "Texten är för lång."),
-        ({"kind": "dinner"}, "Vad ärendet gäller"),
+        ({"kind": "dinner"}, "Ärendetyp"),
         ({"background": "Text\x00"}, "osynliga styrtecken"),
         ({"clauses-0": "x" * 4001}, "Texten är för lång."),
         ({"case_id": "999"}, "Ärende i diariet"),

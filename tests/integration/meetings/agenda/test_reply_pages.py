@@ -172,7 +172,7 @@ class TestSignedIn:
         assert "Kent Arvidsson kan inte komma" in substitute.get(DAY).words
         substitute.post(f"{DAY}/svar", data={"answer": "attends"})
         assert "Du tjänstgör för Kent Arvidsson." in substitute.get(DAY).words
-        assert "Frågad" not in regular.get(DAY).words
+        assert "Tillfrågad" not in regular.get(DAY).words
 
     def test_an_auditor_who_is_not_asked_sees_no_question(self, as_user, world, summoned):
         auditor = as_user(world.auditor)

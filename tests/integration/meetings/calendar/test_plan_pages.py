@@ -29,7 +29,7 @@ def test_the_office_proposes_adds_to_and_adopts_a_plan(office, earlier):
     assert "Ingen plan för 2017" in page.words
     assert "Föreslå en plan efter 2016" in page.words
     page = office.get(office.post(f"{PLAN}/forslag").location)
-    assert "Förslaget är gjort" in page.words
+    assert "Förslaget är skapat" in page.words
 
     form = office.get(f"{PLAN}/nytt").form()
     assert (form["starts_at"], form["place"]) == ("09.00", "Folkets hus, Älvby")

@@ -54,7 +54,7 @@ def test_rule_unl_the_chair_writes_reviews_and_signs_a_rattelse(
     assert TYPED["was"] in form.text
     wrong = chair.post(page, data={**TYPED, "was": "något annat"})
     assert wrong.status_code == 422
-    assert "Det står inte så i" in wrong.text
+    assert "Texten finns inte i" in wrong.text
     review = chair.post(page, data=TYPED)
     assert "ska rätteligen vara" in review.text
 

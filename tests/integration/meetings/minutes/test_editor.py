@@ -300,5 +300,5 @@ def test_frozen_minutes_are_not_written(
     answer = client.post(f"{WRITE}/6", data=data, headers=JSON)
     assert answer.status_code == 422
     assert "Protokollet kan inte ändras nu" in answer.json["sentences"][0]
-    page = client.post(f"{WRITE}/6", data=data | {"background": "det jag skrev"})
-    assert page.value("background") == "det jag skrev"
+    page = client.post(f"{WRITE}/6", data=data | {"background": "Skicka formuläret igen"})
+    assert page.value("background") == "Skicka formuläret igen"

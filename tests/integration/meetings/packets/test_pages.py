@@ -55,7 +55,7 @@ class TestMaking:
         assert "gammalt" not in page.words
         words = member.get(f"{DAY}/kallelse").words
         assert "3 sidor" in words
-        assert "Gammalt" not in words
+        assert "Inaktuellt" not in words
         answer = member.get(f"{PACKET}.pdf")
         assert answer.data.startswith(b"%PDF-1.7")
         assert answer.headers["Content-Type"] == "application/pdf"
@@ -65,7 +65,7 @@ class TestMaking:
         assert "Handlingarna har ändrats" not in office.get(PACKET).words, "it is what others read"
         make.send_summons(db_session, world, meeting)
         assert "Handlingarna har ändrats" in office.get(PACKET).words
-        assert "Gammalt" in office.get(f"{DAY}/kallelse").words
+        assert "Inaktuellt" in office.get(f"{DAY}/kallelse").words
         assert "Läs de senaste handlingarna" in member.get(PACKET).words
 
     def test_rule_o5_a_packet_of_a_draft_is_the_offices(

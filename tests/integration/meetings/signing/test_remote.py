@@ -245,4 +245,4 @@ def test_a_page_from_before_an_upgrade_leads_to_the_ways_that_there_are(
     done = signer.post(f"{DAY}/justering/{way}")
 
     assert (done.status_code, done.location) == (303, f"{DAY}/justering")
-    assert "inte påslaget" in signer.get(done.location).words
+    assert "inte aktiverat" in signer.get(done.location).words

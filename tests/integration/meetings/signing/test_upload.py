@@ -323,7 +323,7 @@ def test_when_the_service_is_no_longer_offered_what_waits_there_fails(
     db_session, upload, offering, sent, clock
 ):
     offering("")
-    assert "inte påslaget" in failed(db_session, clock, sent[2])
+    assert "inte aktiverat" in failed(db_session, clock, sent[2])
 
 
 def test_a_signer_finds_the_link_and_the_office_can_take_it_back(

@@ -152,7 +152,7 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     assert "ansvarsfrihet inte beviljad den 15 februari 2017" in late.words
     assert late.value("version") == office.get(late.request.path).value("version").split()[0]
     unread = office.post(late.request.path, data={"do": "remove", "version": "1"})
-    assert "Inget är gjort" in office.get(unread.location).words
+    assert "Åtgärden utfördes inte" in office.get(unread.location).words
     db_session.expire_all()
     waiting = notifications.awaited(db_session, TODAY)
     assert [one.who for one in waiting] == [one.name for one in world.members[1:]]

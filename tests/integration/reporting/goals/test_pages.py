@@ -94,7 +94,7 @@ def test_rule_goal_a_year_goes_from_its_goals_to_the_public_page(
     assert anybody.get("/resultat/2016/styrkort.docx").status_code == 404
 
     send(f"{YEAR}/oppna", reason="Fel siffra")
-    assert "redan öppet" in send(f"{YEAR}/oppna", reason="Igen").words
+    assert "redan upplåst" in send(f"{YEAR}/oppna", reason="Igen").words
     assert anybody.get(public).status_code == 404
     send(f"{YEAR}/gor-slutligt")
     assert queries.final_year(db_session, 2016)

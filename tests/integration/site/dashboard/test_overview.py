@@ -129,7 +129,7 @@ def test_rule_f11_terms_that_end_soon_and_what_is_missing_are_things_to_do(
     for seat in seats[1:]:
         seat.valid_to = date(2019, 1, 14)
     words = client.get("/oversikt").words
-    assert "Låt utse någon efter" in words
+    assert "Begär att en efterträdare till" in words
     assert "saker saknas bland medlemmar och uppdrag i styrelsen" in words
     sign_in(client, world.auditor)
     assert "saknas bland medlemmar" not in client.get("/oversikt").words

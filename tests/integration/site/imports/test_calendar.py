@@ -25,8 +25,10 @@ def test_the_days_come_once_and_go_again_until_the_plan_is_adopted(db_session, o
     assert (count(db_session, PlannedMeeting), count(db_session, MeetingPlan)) == (0, 0)
 
     done = press(office, bring(office, FOLDER / "Sammanträdesplan 2026.docx"))
-    assert "Fastställ årsplanen för" not in office.get("/oversikt").words
-    (way,) = (one for one in done.tree.iter("a") if "fastställ årsplanen" in (one.text or ""))
+    assert "Fastställ sammanträdesplanen för" not in office.get("/oversikt").words
+    (way,) = (
+        one for one in done.tree.iter("a") if "fastställ sammanträdesplanen" in (one.text or "")
+    )
     plan = office.get(way.get("href"), follow_redirects=True)
     assert "Tallviks kommunhus" in plan.words
     office.post(f"{plan.request.path}/faststall")
@@ -51,7 +53,7 @@ def test_another_day_may_be_a_meeting_after_all(db_session, office):
 def test_a_plan_that_waits_is_a_task_when_its_first_day_draws_near(office):
     press(office, bring(office, text="Styrelsemöte 2025-12-12 kl 9–12, Kansliet", kind="calendar"))
 
-    assert "Fastställ årsplanen för 2025" in office.get("/oversikt").words
+    assert "Fastställ sammanträdesplanen för 2025" in office.get("/oversikt").words
 
 
 def test_the_first_agenda_begins_with_the_headings_of_the_minutes_that_were_moved_in(office):

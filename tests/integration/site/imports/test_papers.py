@@ -176,7 +176,7 @@ def test_a_scan_is_kept_with_four_facts_and_an_answer_about_secrecy(
 
     for typed, refusal in (
         ({"0.first_number": "8", "0.withheld": answer}, "§§ 8–7 kan inte stämma"),
-        ({"0.first_number": "1", "0.held_on": "2026-02-14"}, "har inte varit ännu"),
+        ({"0.first_number": "1", "0.held_on": "2026-02-14"}, "ligger i framtiden"),
         ({"0.body": "Nämnden"}, "Organet Nämnden finns inte"),
     ):
         review = press(office, review, **typed)

@@ -109,7 +109,7 @@ def test_a_notice_put_up_anew_is_told_of_with_its_new_last_day(
 
 
 def test_who_leaves_is_forgotten_with_the_letters(client, db_session, following, outbox):
-    assert "Sluta få besluten" in client.get(following).heading
+    assert "Avsluta prenumerationen på beslut" in client.get(following).heading
 
     left = press(client, following)
 

@@ -75,7 +75,7 @@ def test_amounts_are_read_as_ore(text, kronor):
         ("480 000 kr per år", "utan ”per år”"),
         ("1,5", "Menas 1,5 miljoner eller 1,5 kr?"),
         ("60 000\t600 000", "flera belopp här: 60 000 och 600 000"),
-        ("0,0005 kr", "en del av ett öre"),
+        ("0,0005 kr", "för många decimaler"),
         ("900 000 000 000", "för stort"),
     ],
 )
@@ -93,7 +93,7 @@ def test_an_amount_in_euro_is_read_with_its_sign(text):
 
 @pytest.mark.parametrize(
     ("text", "why"),
-    [("12 500 kr", "står i kronor"), ("12 500,50 €", "hela euro"), ("12,500", "med siffror")],
+    [("12 500 kr", "angivet i kronor"), ("12 500,50 €", "hela euro"), ("12,500", "med siffror")],
 )
 def test_another_currency_and_parts_of_a_euro_are_told(text, why):
     assert why in told(parsing.parse_euro, text)

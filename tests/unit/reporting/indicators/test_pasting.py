@@ -130,7 +130,7 @@ def test_own_counts(text, entry):
         (COUNTS + "80 %", OWN, "av hur många"),
         (COUNTS + "80 %;500", OWN, "flera antal"),
         (COUNTS + "20;25,5", OWN, "inget antal"),
-        (COUNTS + "20;25;13 av 14;9 av 11", OWN, "ryms inte i alla"),
+        (COUNTS + "20;25;13 av 14;9 av 11", OWN, "tillsammans fler än alla"),
         ("Grupp;Fråga;Positiva;Svar\nPågående;7;20;25", OWN, "på blanketten är inte indikator 7"),
         (
             "Kod;Riket\n1.ongoing;50\nhär står en lång mening utan någon fråga;50",

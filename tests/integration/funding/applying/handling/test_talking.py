@@ -101,7 +101,7 @@ def test_more_time_moves_the_last_day_of_the_completion(
     made = ask(found)
     page = f"{page_of(found)}/fragor"
     early = post(applicant, page, text="Vi hinner inte.", wanted_until="2017-03-01")
-    assert "är inte mer tid än ni har" in early
+    assert "innebär ingen förlängning" in early
 
     post(applicant, page, text="Ekonomen är sjuk.", wanted_until="2017-03-15")
     form = browser.get(f"{page}/1").form()

@@ -223,7 +223,7 @@ class TestActs:
         assert f"{page_of(found)}/parter" in applicant.get(check).words
         office.post(f"{page_of(found)}/parter", data={"reason": "Förstudie."})
         words = applicant.get(check).words
-        assert "Bara ett slags part" not in words
+        assert "Uppfylls inte partskravet" not in words
         assert "Ansökan är komplett" in words
 
     def test_rule_f5_on_paper_the_office_goes_there_at_once(self, office, make):
