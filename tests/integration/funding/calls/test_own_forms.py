@@ -245,9 +245,9 @@ def test_what_came_by_mail_is_the_application_itself(office, db_session, world):
     sent = {**form, "received_on": "2017-02-14", "confirmed": "y", "scan": scan}
     answered = office.post(f"{one}/skicka-in", data=sent, content_type="multipart/form-data")
     assert answered.status_code == 303, answered.words
-    assert "Inkommen ansökan" in office.get(one).words
+    assert "Ansökan så som den kom in" in office.get(one).words
     _cover, itself = application_paper(db_session, application)
-    assert itself.title.startswith("Inkommen ansökan")
+    assert itself.title.startswith("Ansökan så som den kom in")
 
 
 def test_a_form_of_ones_own_goes_along_in_the_json_file(client, office, db_session, fatima):

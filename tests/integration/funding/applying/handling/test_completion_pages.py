@@ -193,7 +193,7 @@ class TestCompletion:
         assert "<ins>77</ins>" in page.text
         assert "Antal män" in page.words
         assert "Antal kvinnor" not in page.words
-        assert "Kompletteringen är granskad" not in applicant.get(address).words
+        assert "Markera som granskad" not in applicant.get(address).words
 
         office.post(f"{page_of(found)}/komplettering/1/granskad")
         assert "Granska kompletteringen" not in office.get(page_of(found)).words
