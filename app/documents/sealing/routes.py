@@ -129,7 +129,8 @@ def sealing_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     blocked = [export for export in exports if export.state is state_machine.JobState.QUEUED]
     failed_tasks = [
         Task(
-            text=f"Gör om PDF:en av {export.source.document.title}, som misslyckades",
+            text=f"Skapa PDF:en av {export.source.document.title} på nytt: det förra försöket "
+            "misslyckades",
             href=url_for("sealing.pdf", export_id=export.id),
         )
         for export in exports

@@ -161,7 +161,7 @@ class SigningForm(forms.ConfirmForm):
 
     signed_on = forms.DateField("Undertecknad den", "Ange dagen då den sista undertecknade.")
     signed_by = RadioField(
-        "Så undertecknade parterna",
+        "Sätt att underteckna",
         [InputRequired("Välj hur överenskommelsen undertecknades.")],
         choices={str(how): word for how, word in SIGNED_WORDS.items()},
         coerce=SignedBy,

@@ -257,7 +257,7 @@ def post_on_the_wall(helena):
     helena.press("Registrera anslaget på alla tavlor", "Anslag av protokollet")
     helena.link("Läs beviset om anslag", "Bevis om anslag")
     helena.goto(f"/sammantraden/{DAY}", MEETING)
-    helena.link("Se anslaget", "Anslag av protokollet")
+    helena.link("Visa anslaget", "Anslag av protokollet")
 
 
 def the_public_reads_the_notice(house):

@@ -76,7 +76,7 @@ def open_document(helena, title):
 
 def begin(helena, title):
     open_document(helena, title)
-    helena.press("Börja skriva", title)
+    helena.press("Skapa utkast", title)
 
 
 def write_with_a_field(helena):

@@ -148,7 +148,7 @@ _WRITE = NextStep(
     "Ansökan kom på papper. Registrera svaren del för del, och skicka in den när allt är med.",
 )
 _WAIT = NextStep(
-    "Se begäran om komplettering",
+    "Visa begäran om komplettering",
     "applications.completion",
     "Ärendet väntar på den sökandes svar och går inte vidare förrän det har kommit.",
 )
@@ -193,7 +193,7 @@ _OFFICE: Mapping[domain.ApplicationState, tuple[NextStep, ...]] = {
     _S.REGISTERED: (_PREPARE, _ASK),
 }
 _BEFORE_THE_MEETING = NextStep(
-    "Se dagordningen",
+    "Visa dagordningen",
     "applications.put_on_agenda",
     "Styrelsen tar upp ärendet på sammanträdet. Sedan anger du vad den beslutade.",
 )
@@ -203,7 +203,7 @@ _STATE = NextStep(
     "Beslutet gäller för ansökan först när paragrafen är justerad.",
 )
 _STATED = NextStep(
-    "Se det angivna beslutet",
+    "Visa det angivna beslutet",
     "applications.decision",
     "Beslutet är angivet. Det gäller för ansökan när paragrafen är justerad.",
 )

@@ -61,7 +61,7 @@ def _to_send(session: Session, actor: Actor, every: Iterable[Schedule], today: d
     own = [one for one in every if _writes(session, actor, one.initiative)]
     corrections = [
         Task(
-            f"Gör klart rättelsen av {period.title.lower()} om {one.initiative.name}",
+            f"Slutför rättelsen av {period.title.lower()} om {one.initiative.name}",
             url_for("reports.report", initiative_id=one.initiative.id, number=period.number),
         )
         for one in own

@@ -95,7 +95,7 @@ class NextStep:
 
 
 _SEE_POSTING = NextStep(
-    "Se anslaget", "publication.board", "Anslaget sitter uppe tills överklagandetiden är slut."
+    "Visa anslaget", "publication.board", "Anslaget sitter uppe tills överklagandetiden är slut."
 )
 _OFFICE_NEXT = {
     _S.PLANNED: NextStep(

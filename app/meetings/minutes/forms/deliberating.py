@@ -283,9 +283,9 @@ class StatementForm(ActForm):
     """A särskilt yttrande or a note for the minutes."""
 
     kind = EnumRadioField(
-        "Vad det är",
+        "Typ av anteckning",
         acts.STATEMENT_WORDS,
-        "Välj vad det är.",
+        "Välj typ av anteckning.",
         default=terms.StatementKind.PARTICULAR,
     )
     person = SelectField("Av", [Optional()], coerce=forms.coerce_id)

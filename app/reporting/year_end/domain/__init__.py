@@ -265,7 +265,7 @@ def wants(facts: Facts, stage: Stage) -> Iterator[Want]:
     year = facts.year
     if stage is Stage.PLAN and not facts.has_budget:
         text = f"Det finns inget förslag till budget för {year}."
-        yield Want(text, f"/budget/{year}", "Börja med budgeten")
+        yield Want(text, f"/budget/{year}", "Påbörja budgeten")
     if stage is Stage.CONSULTATION:
         text, label = (
             ("Samrådet pågår. Avsluta det när medlemmarna har svarat.", "Följ samrådet")

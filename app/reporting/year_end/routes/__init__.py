@@ -112,7 +112,7 @@ def _wants(found: Year, facts: Facts, stage: Stage) -> Iterator[Want]:
     waiting = books.waiting(db.session(), facts.year) if in_books else None
     if waiting:
         text = f"En fil för {facts.year} är inläst, men den används inte ännu."
-        yield Want(text, waiting.place, "Gör klart bokföringen")
+        yield Want(text, waiting.place, "Slutför bokföringen")
     yield from (
         one for one in domain.wants(facts, stage) if not (waiting and one.href == "/bokforing")
     )

@@ -62,7 +62,7 @@ def test_rule_pc_from_the_draft_to_the_question_that_is_sent(office, db_session,
         "Åtgärden utfördes inte"
         in office.post(f"{own}/skicka", data=read, follow_redirects=True).words
     )
-    assert "Gå vidare och skicka frågan" in office.get(own).words
+    assert "Granska och skicka frågan" in office.get(own).words
     assert "Ersättare svarar inte" in office.get(f"{own}/skicka").words
     refused = office.post(f"{own}/skicka", data={})
     assert refused.status_code == 422

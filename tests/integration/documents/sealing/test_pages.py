@@ -144,7 +144,7 @@ def test_what_is_given_up_is_a_task_for_the_office_until_it_is_asked_for_again(
         today = kernel_clock.today()
         told = sealing_tasks(db_session, director, today)
         assert [task.text for task in told] == [
-            "Gör om PDF:en av Bevis om anslag, som misslyckades"
+            "Skapa PDF:en av Bevis om anslag på nytt: det förra försöket misslyckades"
         ]
         assert sealing_tasks(db_session, chair, today) == []
         services.retry_export(db_session, actor=director, export=export)

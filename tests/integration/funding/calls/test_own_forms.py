@@ -181,10 +181,10 @@ def test_a_third_takes_ideas_that_become_applications(
     assert client.post(f"{one}/skicka-in", data={**form, "confirmed": "y"}).status_code == 303
     number = idea.case.number
     assert "väntas tas upp" not in client.get(one).words
-    assert "Det här är en idé" in office.get(one).words
+    assert "Ansökan gäller en idé" in office.get(one).words
 
     change(office, f"{one}/hela-ansokan", asks="whole")
-    assert "Det här är en idé" not in office.get(one).words
+    assert "Ansökan gäller en idé" not in office.get(one).words
     assert outbox()[-1].heading.startswith("Skriv hela ansökan")
     assert "låst" not in outbox()[-1].body
     client.get(one)
@@ -196,7 +196,7 @@ def test_a_third_takes_ideas_that_become_applications(
 
     # Taken back, it is the idea that it was.
     office.post(f"{one}/komplettering/1/ta-tillbaka")
-    assert "Det här är en idé" in office.get(one).words
+    assert "Ansökan gäller en idé" in office.get(one).words
     assert 'id="del-risks"' not in office.get(one).text
 
     change(office, f"{one}/hela-ansokan", asks="whole")

@@ -41,7 +41,7 @@ def test_a_document_is_begun_once_and_a_draft_is_the_offices_own(office, browser
         assert answer.status_code == 403
     assert "All text" in office.get(f"{REPORT}/ta-bort").words
     office.post(f"{REPORT}/ta-bort")
-    assert "Börja skriva" in office.get(REPORT).words
+    assert "Skapa utkast" in office.get(REPORT).words
 
 
 def test_a_section_saves_itself_and_tells_of_fields_and_typed_figures(office, db_session, world):

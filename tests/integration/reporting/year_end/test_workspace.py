@@ -54,7 +54,7 @@ def test_the_door_opens_on_the_year_whose_report_is_to_be_written(client, sign_i
     assert page.heading == "Årsöversikt 2016"
     assert "Skriv årsredovisningen" in page.words
     assert "började använda bokföringen för 2016" in page.words
-    assert "Börja med budgeten" not in page.words
+    assert "Påbörja budgeten" not in page.words
 
 
 @pytest.mark.usefixtures("last_year")

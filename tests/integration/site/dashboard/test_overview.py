@@ -291,7 +291,7 @@ def test_a_member_has_a_card_for_each_coming_meeting_with_what_is_her_own(
     agenda.add_item(db_session, actor=None, meeting=meeting, heading="Sent ärende")
     make.send_summons(db_session, world, meeting)
     assert "Ändrat sedan du läste" in (words := client.get("/oversikt").words)
-    assert "Sent ärende Se ändringen" in words
+    assert "Sent ärende Visa ändringen" in words
 
 
 def test_a_new_association_is_led_through_what_comes_first(

@@ -144,7 +144,7 @@ def test_with_a_proposal_the_next_step_is_the_agenda():
 
 @pytest.mark.parametrize("state", [S.SUBMITTED, S.REGISTERED, S.IN_PREPARATION, S.READY_FOR_BOARD])
 def test_nothing_moves_on_while_completion_is_awaited(state):
-    assert labels(state=state, completion_open=True) == ["Se begäran om komplettering"]
+    assert labels(state=state, completion_open=True) == ["Visa begäran om komplettering"]
 
 
 def test_an_answer_is_read_before_anything_else():
@@ -171,8 +171,8 @@ def test_rule_agr_the_agreement_comes_when_the_applicant_has_been_told(outcome, 
 
 
 def test_before_the_meeting_there_is_nothing_to_state():
-    assert labels(state=S.ON_AGENDA, board_ahead=True) == ["Se dagordningen"]
-    assert labels(state=S.ON_AGENDA, decision_stated=True) == ["Se det angivna beslutet"]
+    assert labels(state=S.ON_AGENDA, board_ahead=True) == ["Visa dagordningen"]
+    assert labels(state=S.ON_AGENDA, decision_stated=True) == ["Visa det angivna beslutet"]
 
 
 @pytest.mark.parametrize("waits", [True, False])

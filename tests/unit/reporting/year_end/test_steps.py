@@ -42,7 +42,7 @@ TALKED = {DutyKind.CONSULTATION: "Ärende 1"}
 @pytest.mark.parametrize(
     ("found", "stepper", "first"),
     [
-        (facts("2025-09-01"), "●·······", "Börja med budgeten"),
+        (facts("2025-09-01"), "●·······", "Påbörja budgeten"),
         (facts("2025-09-01", has_budget=True), "●·······", "Skriv planen"),
         (
             facts("2025-09-01", has_budget=True, plan=DRAFT),

@@ -78,7 +78,7 @@ class TestCompletion:
         assert answer.headers["Location"].endswith("/komplettering/1")
         words = office.get(page_of(found)).words
         assert "Väntar på komplettering" in words
-        assert "Se begäran om komplettering" in words
+        assert "Visa begäran om komplettering" in words
         assert "Kompletteringen väntas senast 2017-03-01" in words
 
     def test_the_document_is_what_was_sent(self, office, applicant, make, ask):
