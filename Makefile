@@ -7,15 +7,15 @@ unexport PYTHONDONTWRITEBYTECODE  # without its cache every start of Python take
 BIN := .venv/bin
 PYTEST = $(BIN)/pytest -n $(PYTEST_WORKERS) --dist worksteal
 
-help:  ## Show what there is
+help:  ## List the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  make \1\t/' | expand -t 24
 
-install: base  ## Make .venv with what the running system needs
+install: base  ## Create .venv with the runtime dependencies
 
 run: base  ## Start Klubba with a demonstration association (PORT, DATABASE_URL)
 	@$(BIN)/klubba run
 
-backup: base  ## Copy database and files while people write (to=DIRECTORY, otherwise var/backup)
+backup: base  ## Back up the database and files (to=DIRECTORY, default var/backup)
 	@$(BIN)/klubba backup $(to)
 
 test: dev  ## Run the tests that need only Python
@@ -27,13 +27,13 @@ test-system: dev  ## Install PostgreSQL, a browser, LibreOffice and nginx, and r
 
 test-all: test test-system  ## Run every test
 
-sure: sure-static  ## Format, lint, types, imports, templates, docs, then tests on both databases with coverage
+sure: sure-static  ## Run the static checks, then all tests on both databases with coverage
 	@sh scripts/system_packages.sh
 	$(PYTEST) --databases both --cov --cov-report=json:.coverage.json --cov-report=
 	$(BIN)/python scripts/coverage_gate.py .coverage.json
 	MACHINE_RUNS=30 $(BIN)/pytest tests/integration/decisions/matters/test_machine.py -k every_action
 
-sure-static: lint types  ## The gates that run no tests
+sure-static: lint types  ## Run the static checks only
 
 types: dev
 	$(BIN)/mypy
@@ -46,28 +46,28 @@ lint: dev
 	$(BIN)/python -m app.devtools.docs --check
 	@$(BIN)/python -m tests.architecture.shape
 
-bench: dev  ## Measure pages and documents against their floors (docs/development/benchmarks.md)
+bench: dev  ## Measure pages and documents against their baselines (docs/development/benchmarks.md)
 	$(BIN)/klubba bench
 	$(BIN)/python -m tests.crowd
 	$(BIN)/python -m tests.fleet_load
 
-kills: dev  ## Kill web, worker, backup and PDF making while people work, and look for losses
+kills: dev  ## Kill processes at random under load, and look for lost data
 	$(BIN)/python -m tests.kills
 
-newest: dev  ## Make and check the documents on the newest Python and LibreOffice; before each release
+newest: dev  ## Create and check the documents on the newest Python and LibreOffice; before each release
 	@sh scripts/newest.sh
 
-mutants: dev  ## Measure what the unit tests of the domains miss: make mutants m="register agenda"
+mutants: dev  ## Run mutation tests on the domain code: make mutants m="register agenda"
 	$(BIN)/mutmut run $(foreach name,$(m),"app.$(if $(wildcard app/$(name)/),$(name).*,*.$(name)).domain*")
 	@$(BIN)/mutmut results | grep -v "not checked" || echo "The unit tests notice every change."
 
-docs: dev  ## Write docs/reference/rules.md, docs/reference/permissions.csv and docs/reference/state/ anew
+docs: dev  ## Regenerate the generated pages of docs/reference/
 	$(BIN)/python -m app.devtools.docs
 
-migration: dev  ## Write the next migration from the models: make migration m="add case number"
+migration: dev  ## Generate the next migration from the models: make migration m="add case number"
 	$(BIN)/python scripts/migration.py "$(m)" $(renamed)
 
-release: dev  ## Make a release, to be read and committed: make release version=0.2.0
+release: dev  ## Prepare a release for review and commit: make release version=0.2.0
 	$(BIN)/python scripts/release.py "$(version)"
 
 first-migration:
@@ -83,7 +83,7 @@ lock: dev  ## Lock requirements/*.in with hashes
 update: UPGRADE = $(if $(p),$(addprefix --upgrade-package ,$(p)),--upgrade)
 update: lock  ## Lock the newest versions, of everything or of some: make update p="flask lxml"
 
-advisories:  ## Ask osv.dev for known vulnerabilities in the locked versions
+advisories:  ## List known vulnerabilities in the locked versions (osv.dev)
 	$(PYTHON) scripts/advisories.py
 
 base:

@@ -24,7 +24,7 @@ from app.meetings.minutes.exchange import MEETING
 
 _STATE = """# {name}
 
-Written from the table in `{module}` with `make docs`.
+Generated from `{module}` by `make docs`.
 
 ```mermaid
 {diagram}```

@@ -1,4 +1,4 @@
-"""Read text that is stored without blocks, by the signs in it (ADR 35). Pure.
+"""Read text that is stored without blocks, by the markup in it (ADR 56). Pure.
 
 A block is ``{"stycke": …}``, ``{"punkt": …}`` or ``{"mellanrubrik": …}``. The value is always plain
 text, so that search, masking and comparisons can read it. Everything else is in sibling keys:
