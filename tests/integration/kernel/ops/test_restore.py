@@ -140,6 +140,6 @@ def test_verify_says_when_the_secret_is_another(kept, db_session, tmp_path, data
 
     assert done.exit_code == 0
     assert re.findall(r"^STOPP +(\S+):", done.output, re.MULTILINE) == [
-        "Autentiseringsappar",
+        "Kodappar",
         "E-post",
     ]
