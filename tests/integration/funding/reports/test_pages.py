@@ -111,7 +111,7 @@ def test_a_report_is_written_returned_accepted_and_corrected(
 
     submit(owner, first, to=correct)
     submit(owner, write, {"new-men": "99"})
-    assert "Gör klart rättelsen" in owner.get(f"/insatser/{found.id}").words
+    assert "Slutför rättelsen" in owner.get(f"/insatser/{found.id}").words
     assert "Inte godkänt" not in clerk.get("/rapporter/laget").words
     assert "Rätta rapporten" in submit(owner, first, to=correct).words
     assert submit(owner, first, to=correct).value("new-men") == "14"
