@@ -57,7 +57,7 @@ def test_the_reminder_round(app, live_server, open_page, enter, axe, clock):
     owner.wait_for_selector(".js-ready .counts")
     owner.get_by_label("Avslutade, kvinnor").fill("2")
     expect(owner.get_by_text("2 har avslutats, men bara 0 har deltagit")).to_be_visible()
-    expect(owner.get_by_text("Det fattas 2.")).to_be_visible()
+    expect(owner.get_by_text("Det saknas 2.")).to_be_visible()
     axe(owner)
     owner.get_by_label("Arbete, kvinnor").evaluate(
         PASTE, "\tMän\tKvinnor\r\nStudier\t0\t2\r\nFlytt\t1\t0\r\n"

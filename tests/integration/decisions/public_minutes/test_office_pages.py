@@ -38,7 +38,7 @@ def test_rule_gdpr_the_office_goes_through_every_finding_and_publishes(
 ):
     minutes(TELLING)
     page = browser.get(PAGE)
-    assert "3 av 3 fynd är kvar" in page.words
+    assert "3 av 3 kvar att pröva" in page.words
     assert SECRET in page.words
     assert "Personnummer i § 5, Bakgrund" in page.words
 
@@ -76,7 +76,7 @@ def test_what_may_stand_needs_its_reason_beside_the_field(browser, minutes):
     assert "Omaskat" in page.words
     assert "Kansliets växel" in page.words
     assert browser.post(first(page, "/angra/")).status_code == 303
-    assert "1 av 1 fynd är kvar" in browser.get(PAGE).words
+    assert "1 av 1 kvar att pröva" in browser.get(PAGE).words
     assert "redan ångrat" in browser.post(f"{PAGE}/angra/{mark}", follow_redirects=True).words
     assert browser.post(f"{PAGE}/fynd/{'0' * 12}", data={"verdict": "mask"}).status_code == 404
 
@@ -114,7 +114,7 @@ def test_a_passage_is_masked_by_hand(browser, minutes):
 def test_the_preview_does_not_publish_what_is_undecided_or_changed(browser, db_session, minutes):
     meeting = minutes(TELLING)
     preview = browser.get(f"{PAGE}/forhandsgranska")
-    assert "3 fynd är kvar" in preview.words
+    assert "3 kvar att pröva" in preview.words
 
     refused = browser.post(f"{PAGE}/forhandsgranska", data={"sha256": "x"})
     assert "avgör först personnummer i § 5" in refused.words

@@ -86,7 +86,7 @@ class TestCheckAndPreview:
         )
         page = client.get(f"/ansokningar/{application.id}/kontroll")
         assert "Ansökan är komplett" in page.words
-        assert "Anmärkning: Åldern går utanför" in page.words
+        assert "Anmärkning: Åldern ligger utanför" in page.words
         assert f"/ansokningar/{application.id}/skicka-in" in page.text
 
     def test_the_preview_is_marked_as_a_draft(self, client, db_session, fatima):

@@ -74,8 +74,8 @@ FAULTS = {
         "ger 394 deltagare under perioden, men er lista har 395",
     ),
     # Printed in per cent, entered as of a hundred people.
-    "2021-030: referrers are 95 %": (row(100, 0, 0, 100, (65, 0, 6, 9, 15)), "Det fattas 5."),
-    "2021-031: referrers are 87 %": (row(100, 0, 0, 100, (50, 0, 0, 0, 37)), "Det fattas 13."),
+    "2021-030: referrers are 95 %": (row(100, 0, 0, 100, (65, 0, 6, 9, 15)), "Det saknas 5."),
+    "2021-031: referrers are 87 %": (row(100, 0, 0, 100, (50, 0, 0, 0, 37)), "Det saknas 13."),
     "2024-023: 67 referred of 69": (
         row(69, 37, 32, 0, (12, 33, 10, 12)),
         "är 69, men summan av de remitterade är 67",

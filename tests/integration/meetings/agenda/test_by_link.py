@@ -222,7 +222,7 @@ def test_the_review_counts_those_who_cannot_log_in(db_session, world, director, 
     for user in world.board_users[:3]:
         user.password_hash = None  # invited, and never came
     page = office.get(SUMMONS)
-    warning = re.search("kan inte logga in(.*)kommer inte in", page.words)[1]
+    warning = re.search("kan inte logga in(.*)kan inte logga in med länken", page.words)[1]
     assert {name.strip() for name in warning.split(",")} == {
         user.person.name for user in world.board_users[:3]
     }

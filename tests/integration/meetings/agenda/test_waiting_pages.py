@@ -138,7 +138,9 @@ class TestWish:
         assert answer.status_code == 303
         member.post(f"{DAY}/dagordning/onska", data={"heading": "Fler ungdomsinsatser"})
         assert (
-            office.get(f"{DAY}/dagordning").words.count("Fler ungdomsinsatser Lägg till Önskat av")
+            office.get(f"{DAY}/dagordning").words.count(
+                "Fler ungdomsinsatser Lägg till Föreslaget av"
+            )
             == 1
         )
 

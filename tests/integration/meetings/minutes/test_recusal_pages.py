@@ -92,7 +92,7 @@ def test_whom_the_board_finds_not_recused_keeps_the_seat_and_it_is_printed_rule_
         ({"person": 0}, "Välj vem frågan om jäv gäller"),
         ({"ruling": "not_recused", "substitute": "rolf"}, "är inte jävig och tjänstgör själv"),
         ({"person": "helena", "substitute": "rolf"}, "tjänstgör inte vid paragrafen"),
-        ({"substitute": "ulla"}, "Ulla Marklén är inte ledig vid § 64"),
+        ({"substitute": "ulla"}, "Ulla Marklén kan inte tjänstgöra vid § 64"),
         ({"person": "rolf", "substitute": "rolf"}, "tjänstgör inte vid paragrafen"),
         ({"ground_kind": "gissning"}, "Välj ett av alternativen"),
     ],

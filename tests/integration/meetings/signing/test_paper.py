@@ -101,7 +101,7 @@ def test_the_last_signatures_on_paper_are_asked_about_once_and_a_wrong_scan_is_r
 
     asked = send()
     assert asked.status_code == 422
-    assert "protokollet blir slutligt av dem" in asked.words
+    assert "protokollet blir slutligt när de registreras" in asked.words
     assert minutes.current_version(db_session, meeting.id).attestations == []
     assert send(**{"papper-checked": "y"}).status_code == 303
     assert meeting.state.value == "attested"

@@ -48,7 +48,7 @@ def annexes(session, found):
 def test_rule_dec_the_attested_minutes_adopt_it(office, db_session, world, director, clock, outbox):
     found = make.frozen(db_session, world)
     assert "inget kommande sammanträde" in office.get(f"{REPORT}/dagordning").words
-    assert "Årsredovisning 2016: sätt upp på dagordningen" in office.get("/oversikt").words
+    assert "Årsredovisning 2016: lägg på dagordningen" in office.get("/oversikt").words
     meeting = make_meetings.create_meeting(db_session, world)
     office.post(f"{REPORT}/dagordning", data=office.get(f"{REPORT}/dagordning").form())
     assert "på dagordningen den 24 februari 2017" in office.get(REPORT).words

@@ -49,7 +49,7 @@ def test_rule_flow_nobody_ends_who_was_not_there():
 def test_rule_flow_a_correction_leaves_enough_for_each_later_report():
     later = [sheet(women(0, 5)).counts, sheet(women(20)).counts]
     assert wrong(sheet(women(5), later=later)) == []
-    assert "senare rapporter avslutar 2 fler" in wrong(sheet(women(3), later=later))[0]
+    assert "senare rapporter redovisar 2 fler avslutade" in wrong(sheet(women(3), later=later))[0]
 
 
 def test_rule_ends_reasons_add_up_for_each_gender():

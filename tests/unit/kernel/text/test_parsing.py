@@ -74,7 +74,7 @@ def test_amounts_are_read_as_ore(text, kronor):
         ("480'", "med siffror"),
         ("480 000 kr per år", "utan ”per år”"),
         ("1,5", "Menas 1,5 miljoner eller 1,5 kr?"),
-        ("60 000\t600 000", "flera belopp här: 60 000 och 600 000"),
+        ("60 000\t600 000", "flera belopp: 60 000 och 600 000"),
         ("0,0005 kr", "för många decimaler"),
         ("900 000 000 000", "för stort"),
     ],

@@ -159,7 +159,7 @@ def test_rule_k6_decisions_that_nobody_has_touched_are_pointed_out_together():
     found = freezing_problems(facts(paragraphs=rows))
 
     assert codes(found) == ["untouched"]
-    assert found[0].sentence.startswith("§§ 57, 59: beslutet står som det föreslogs")
+    assert found[0].sentence.startswith("§§ 57, 59: beslutet är oförändrat från förslaget")
 
 
 def test_rule_f13_without_quorum_a_decision_stops_the_freezing_and_tabling_does_not():
