@@ -1,4 +1,4 @@
-"""The mails that the package sends."""
+"""E-mails to users about their own accounts."""
 
 import re
 
@@ -8,174 +8,107 @@ from app.association.accounts import queries
 from app.association.accounts.models import Invitation, OutsideIdentity, User
 from app.kernel.core import clock
 from app.kernel.core.settings import absolute_url
-from app.kernel.mail import outbox
-from app.kernel.text.swedish import format_day
-
-_INVITATION = """Hej {name}
-
-{given} en inloggning till {association}. Öppna adressen nedan och {choice}
-
-{link}
-
-Länken gäller en gång, till och med den {last_day}. Har den gått ut kan kansliet skicka en ny.
-
-Med vänlig hälsning
-{association}
-
---
-Du får det här brevet för att du har fått en inloggning hos oss.
-Väntade du dig inte brevet behöver du inte göra något.
-"""
+from app.kernel.mail.templating import Email, queue_rendered, render_email
 
 
-def _send(
-    session: Session, about: User | Invitation, heading: str, text: str, to: str = "", **words: str
-) -> None:
-    """Queue a letter to the one whose login it is about; ``to`` when not at its own address."""
+def _queue(session: Session, email: Email, about: User | Invitation, *, address: str = "") -> None:
+    """Queue an e-mail to the account's owner; ``address`` overrides the account's own."""
     user = about if isinstance(about, User) else about.user
-    words |= {"name": user.person.name, "association": queries.sender_name(session)}
-    outbox.queue_mail(
+    queue_rendered(
         session,
-        recipient=to or user.email,
-        heading=heading.format(**words),
-        body=text.format(**words),
+        email,
+        sender=queries.sender_name(session),
+        address=address or user.email,
+        name=user.person.name,
         subject_type=about.__tablename__,
         subject_id=about.id,
     )
 
 
-def invitation_link(token: str) -> str:
-    """Return the whole address of a one-time link."""
+def build_invitation_url(token: str) -> str:
     return absolute_url(f"/inbjudan/{token}")
 
 
-def relinked(body: str, token: str) -> str:
-    """Return the text of a letter with another one-time link."""
+def replace_token(body: str, token: str) -> str:
+    """Put a new token in the one-time link of a queued invitation."""
     return re.sub(r"(?<=/inbjudan/)[\w-]+", token, body)
 
 
-def send_invitation(session: Session, invitation: Invitation, *, link: str, by: str) -> None:
-    """Put the invitation in the outbox; Klubba keeps no other copy of the link. ``by`` invites."""
-    heading = "Din inloggning till {association}"
-    given = f"{by} har gett dig" if by else "Du har fått"
-    last_day = format_day(clock.local_date(invitation.expires_at))
-    choice = "välj ett lösenord. Sedan loggar du in med din e-postadress."
-    if providers := queries.name_password_alternatives(invitation.user):
-        choice = f"välj hur du vill logga in: med {providers}, eller med e-postadress och lösenord."
-    words = {"given": given, "choice": choice, "link": link, "last_day": last_day}
-    _send(session, invitation, heading, _INVITATION, **words)
-
-
-_FORGOTTEN = """Hej {name}
-
-Någon har bett om ett nytt lösenord till din inloggning hos {association}. Är det du, öppna \
-adressen nedan och välj ett.
-
-{link}
-
-Länken gäller en gång, i ett dygn. Bad du inte om den behöver du inte göra något: ditt lösenord är \
-det samma.
-
-Med vänlig hälsning
-{association}
-"""
-
-
-def send_forgotten(session: Session, invitation: Invitation, token: str) -> None:
-    """Put the link to a new password in the outbox; Klubba keeps no other copy of it."""
-    _send(session, invitation, "Välj ett nytt lösenord", _FORGOTTEN, link=invitation_link(token))
-
-
-_RESET = """Hej {name}
-
-{by} vid {association} har återställt din tvåstegsinloggning. Kodappen, passnycklarna och \
-reservkoderna gäller inte längre, och du är utloggad överallt.
-
-Logga in med ditt lösenord. Gå sedan till Mitt konto, välj Tvåstegsinloggning och lägg till en \
-kodapp eller en passnyckel.
-
-Har du inte bett om det här ska du genast höra av dig till kansliet.
-
-Med vänlig hälsning
-{association}
-"""
-
-
-def send_reset(session: Session, user: User, *, by: str) -> None:
-    """Tell a person that the second factors are gone, and who took them away."""
-    _send(session, user, "Din tvåstegsinloggning är återställd", _RESET, by=by)
-
-
-_MOVED = """Hej {name}
-
-{by} vid {association} har bytt adressen som du loggar in med. Den är nu {address}, och brev från \
-{association} skickas dit.
-
-Känner du inte till bytet? Hör genast av dig till förbundet, och tala gärna med någon annan än den \
-som har gjort det. Den som läser posten på den nya adressen kan logga in som du.
-
-Med vänlig hälsning
-{association}
-"""
-
-
-def send_moved(session: Session, user: User, *, to: str, by: str) -> None:
-    """Tell somebody at the former address that another one is logged in with, and who chose it."""
-    _send(
-        session,
-        user,
-        "Adressen som du loggar in med är bytt",
-        _MOVED,
-        to,
-        address=user.email,
-        by=by,
+def queue_invitation(session: Session, invitation: Invitation, *, link: str, by: str) -> None:
+    """The e-mail holds the only copy of the link."""
+    email = render_email(
+        "association/accounts/email/invitation.txt",
+        association=queries.sender_name(session),
+        inviter=by,
+        providers=queries.name_password_alternatives(invitation.user),
+        link=link,
+        last_day=clock.local_date(invitation.expires_at),
     )
+    _queue(session, email, invitation)
 
 
-_CLOSING = """
-
-Känner du inte till det här? Kontakta genast förbundets kansli.
-
-Med vänlig hälsning
-{association}
-"""
-_BOUND = """Hej {name}
-
-Du kan nu logga in på ditt konto hos {association} med {provider} ({shown_name})."""
-_NAME_DIFFERS = """Hej {name}
-
-Någon vill koppla {provider} till ditt konto hos {association}. Namnet i e-legitimationen är \
-{shown_name}. Kopplingen kan användas först när kansliet har jämfört namnen."""
-_UNBOUND = """Hej {name}
-
-{by} har tagit bort kopplingen mellan {provider} ({shown_name}) och ditt konto hos {association}. \
-Har du inget annat sätt att logga in behöver du en ny inbjudan från kansliet."""
-_BOUND_ONLY = """Hej {name}
-
-Någon har bett om ett nytt lösenord till ditt konto hos {association}. Kontot har inget lösenord: \
-du loggar in med {providers}. Går inte det kan kansliet skicka en ny inbjudan."""
+def queue_password_reset(session: Session, invitation: Invitation, token: str) -> None:
+    """The e-mail holds the only copy of the link."""
+    email = render_email(
+        "association/accounts/email/password_reset.txt",
+        association=queries.sender_name(session),
+        link=build_invitation_url(token),
+    )
+    _queue(session, email, invitation)
 
 
-def _send_about_binding(
-    session: Session, binding: OutsideIdentity, heading: str, text: str, by: str = ""
-) -> None:
-    words = {"provider": binding.provider_name, "shown_name": binding.name or "namn saknas"}
-    _send(session, binding.user, heading, text + _CLOSING, by=by, **words)
+def queue_factors_reset(session: Session, user: User, *, by: str) -> None:
+    email = render_email(
+        "association/accounts/email/factors_reset.txt",
+        association=queries.sender_name(session),
+        editor=by,
+    )
+    _queue(session, email, user)
 
 
-def send_bound(session: Session, binding: OutsideIdentity) -> None:
-    _send_about_binding(session, binding, "Kopplingen till {provider} är klar", _BOUND)
+def queue_address_changed(session: Session, user: User, *, to: str, by: str) -> None:
+    """Warn the former address, ``to``, that the account now has another one."""
+    email = render_email(
+        "association/accounts/email/address_changed.txt",
+        association=queries.sender_name(session),
+        editor=by,
+        address=user.email,
+    )
+    _queue(session, email, user, address=to)
 
 
-def send_name_differs(session: Session, binding: OutsideIdentity) -> None:
-    heading = "Kopplingen till {provider} väntar på kansliet"
-    _send_about_binding(session, binding, heading, _NAME_DIFFERS)
+def queue_identity_linked(session: Session, identity: OutsideIdentity) -> None:
+    email = render_email(
+        "association/accounts/email/identity_linked.txt",
+        association=queries.sender_name(session),
+        identity=identity,
+    )
+    _queue(session, email, identity.user)
 
 
-def send_unbound(session: Session, binding: OutsideIdentity, *, by: str) -> None:
-    _send_about_binding(session, binding, "Kopplingen till {provider} är borttagen", _UNBOUND, by)
+def queue_identity_pending(session: Session, identity: OutsideIdentity) -> None:
+    email = render_email(
+        "association/accounts/email/identity_pending.txt",
+        association=queries.sender_name(session),
+        identity=identity,
+    )
+    _queue(session, email, identity.user)
 
 
-def send_no_password(session: Session, user: User, providers: list[str]) -> None:
-    heading = "Du loggar in utan lösenord"
-    _send(session, user, heading, _BOUND_ONLY + _CLOSING, providers=" eller ".join(providers))
+def queue_identity_unlinked(session: Session, identity: OutsideIdentity, *, by: str) -> None:
+    email = render_email(
+        "association/accounts/email/identity_unlinked.txt",
+        association=queries.sender_name(session),
+        identity=identity,
+        editor=by,
+    )
+    _queue(session, email, identity.user)
+
+
+def queue_no_password(session: Session, user: User, providers: list[str]) -> None:
+    email = render_email(
+        "association/accounts/email/no_password.txt",
+        association=queries.sender_name(session),
+        providers=providers,
+    )
+    _queue(session, email, user)

@@ -124,7 +124,7 @@ def _announcement_page(day: date, refused: dict[int, PostingForm]) -> str:
         ],
         requests={
             address: (message.created_at, outbox.get_status(message))
-            for address, message in notifications.latest_requests(session, meeting.id).items()
+            for address, message in notifications.get_latest_requests(session, meeting.id).items()
         },
         notice_text=services.notice_text(session, meeting, occasion),
         has_proposal=bool(queries.list_proposal_annexes(session, meeting)),

@@ -5,9 +5,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from enum import StrEnum
 
-from app.association.organisation.domain import in_text
 from app.kernel.core.actor import is_auditor, is_office, permission
-from app.kernel.text.swedish import format_day
 
 SENTENCES = {
     "dispatch.nothing_chosen": "Välj minst en paragraf att expediera.",
@@ -30,10 +28,6 @@ SENTENCES = {
     "dispatch.is_letter": "Utdraget är ett brev. Skriv ut det och posta det på nytt.",
 }
 
-_OPENING = (
-    "Här är ett bestyrkt utdrag ur protokollet från sammanträdet den {day} med {board} i "
-    "{association}. Det är bifogat som Word-dokument."
-)
 _APPLICANT = ("sökande", "sökanden", "den sökande")
 _OWN_FILE = ("akt", "akten", "diariet", "till handlingarna", "ad acta")
 
@@ -178,47 +172,6 @@ class Letter:
 
     heading: str
     body: str
-
-
-def letter(
-    paragraphs: Sequence[Decided],
-    *,
-    association: str,
-    body_name: str,
-    span: str,
-    held_on: date,
-    attested_on: date,
-    appeal_text: str,
-    contact: str,
-) -> Letter:
-    """Return the mail: what was decided, in which §, and how to appeal a decision (rule A5).
-
-    ``contact`` is how the office is reached, ``span`` all the §§ as they are called.
-    """
-    day = format_day(held_on)
-    board = in_text(body_name)
-    has_decision = any(paragraph.clauses for paragraph in paragraphs)
-    parts = [
-        "Hej",
-        _OPENING.format(day=day, board=board, association=association),
-        *(_decided_words(one) for one in paragraphs),
-        f"Protokollet justerades den {format_day(attested_on)}.",
-        f"Så överklagar du\n{appeal_text}" if has_decision else "",
-        contact,
-        f"Med vänlig hälsning\n{association}",
-    ]
-    heading = f"Protokollsutdrag {span}, sammanträdet den {day}"
-    return Letter(heading, "\n\n".join(filter(None, parts)) + "\n")
-
-
-def _decided_words(one: Decided) -> str:
-    lines = [f"{one.label} {one.heading}"]
-    if len(one.clauses) == 1:
-        lines.append(f"{one.lead} att {one.clauses[0].rstrip('.')}.")
-    elif one.clauses:
-        lines.append(one.lead)
-        lines += [f"– att {clause}" for clause in one.clauses]
-    return "\n".join(lines)
 
 
 # See whom each § has been sent to, and how it went.

@@ -32,6 +32,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import audit_log, counters
 from app.kernel.database.audit_chain import Finding, Verification
+from app.kernel.mail.templating import Email, render_email
 from app.kernel.text import cleaning
 from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.minutes.domain.freezing import AttestedMinutes
@@ -185,7 +186,7 @@ def send(session: Session, *, actor: Actor, decision_id: int, nobody_recused: bo
     sentence = f"skickade frågan till {len(seats)} ordinarie ledamöter"
     _step(session, actor, found, PcEvent.SEND, sentence, facts)
     for voter in found.voters:
-        notifications.ask(session, found, voter)
+        notifications.queue_question(session, found, voter)
 
 
 def _freeze(session: Session, found: models.PerCapsulamDecision) -> None:
@@ -343,28 +344,16 @@ def _remind(
     found.reminded_at = clock.now()
     silent = _silent(found, voters)
     for voter in silent:
-        notifications.remind(session, found, voter)
+        notifications.queue_reminder(session, found, voter)
     people = pluralize(len(silent), "en ledamot", "ledamöter")
     if silent:
         _note(session, None, found, "reminded", f"påminde {people} om att svara")
 
 
-_ENDS = {  # what the log says, and what people are told
-    PcEvent.STOP: (
-        "stoppade frågan",
-        (
-            "{because} Inget beslut har fattats. Frågan kan tas upp vid ett kort sammanträde på "
-            "distans{urgent}."
-        ),
-    ),
-    PcEvent.LAPSE: (
-        "avslutade frågan, eftersom svarstiden gick ut",
-        "{because} Inget beslut har fattats. Frågan kan tas upp vid ett sammanträde.",
-    ),
-    PcEvent.WITHDRAW: (
-        "återkallade frågan",
-        "{name} har återkallat frågan: {because} Inget beslut har fattats.",
-    ),
+_ENDS = {  # what the log says
+    PcEvent.STOP: "stoppade frågan",
+    PcEvent.LAPSE: "avslutade frågan, eftersom svarstiden gick ut",
+    PcEvent.WITHDRAW: "tog tillbaka frågan",
 }
 
 
@@ -376,24 +365,29 @@ def _end(
     because: str,
 ) -> None:
     """End a question without a decision, and tell those who are asked today and the office."""
-    sentence, told = _ENDS[event]
     found.ended_because = because
-    _step(session, actor, found, event, sentence)
+    _step(session, actor, found, event, _ENDS[event])
     recused = any(one.form is FormAnswer.RECUSED and one.voter.leads for one in found.answers)
-    urgent = "" if recused else ", eller avgöras av ordföranden om den är brådskande"
-    name = actor.name if actor else ""
-    _queue_outcome(session, found, told.format(because=because, name=name, urgent=urgent))
+    email = render_email(
+        "decisions/per_capsulam/email/ended.txt",
+        decision=found,
+        is_withdrawn=event is PcEvent.WITHDRAW,
+        has_lapsed=event is PcEvent.LAPSE,
+        ended_by=actor.name if actor else "",
+        chair_is_recused=recused,
+    )
+    _queue_outcome(session, found, email)
 
 
-def _queue_outcome(session: Session, found: models.PerCapsulamDecision, told: str) -> None:
+def _queue_outcome(session: Session, found: models.PerCapsulamDecision, email: Email) -> None:
     if found.sent_at is None:
         return
     places = queries.places(session, found)
     addressees = {voter.person.email: voter.name for voter in places.seated}
     office = organisation_queries.office_at(session, clock.today())
     addressees |= {seat.email: seat.name for seat in office}
-    for email, name in addressees.items():
-        notifications.queue_outcome(session, found, email=email, name=name, told=told)
+    for address, name in addressees.items():
+        notifications.queue_email(session, found, email, address=address, name=name)
 
 
 def _decide(session: Session, actor: Actor | None, found: models.PerCapsulamDecision) -> None:
@@ -419,9 +413,12 @@ def _decide(session: Session, actor: Actor | None, found: models.PerCapsulamDeci
     outside.register_and_notify(
         session, actor, found, today, told=told, source=domain.SOURCE, papers=files
     )
-    result = "Förslaget är beslutat" if found.carried else "Förslaget har fallit"
-    told = f"Alla har svarat och godtagit formen. {result}: {domain.votes_words(answers)}."
-    _queue_outcome(session, found, told)
+    email = render_email(
+        "decisions/per_capsulam/email/decided.txt",
+        decision=found,
+        votes=domain.votes_words(answers),
+    )
+    _queue_outcome(session, found, email)
 
 
 def notified(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
@@ -511,11 +508,9 @@ def _ask(
     why = ""
     if earlier := voter.successor_of:
         why = f"i stället för {earlier.name}, vars uppdrag har upphört"
-    notifications.ask(session, found, voter, why=why)
+    notifications.queue_question(session, found, voter, why=why)
     if before is not None and before.serves:
-        told = f"{voter.name} svarar nu i stället för dig. Ett svar från dig räknas inte längre."
-        email = before.person.email
-        notifications.queue_outcome(session, found, email=email, name=before.name, told=told)
+        notifications.queue_replaced(session, found, before, successor=voter.name)
     _note(session, actor, found, "asked", f"frågade {voter.name} {why}".strip())
 
 

@@ -89,7 +89,7 @@ def letter(found: Application, _: Access) -> ViewResponse:
 
 
 def _list_recipients(application: Application) -> list[notifications.Recipient]:
-    return [row for row in notifications.recipients(db.session(), application) if row.email]
+    return [row for row in notifications.list_recipients(db.session(), application) if row.email]
 
 
 def _check_send(recipients: Sequence[notifications.Recipient], *, is_held_back: bool) -> SendCheck:
@@ -101,7 +101,7 @@ def _check_send(recipients: Sequence[notifications.Recipient], *, is_held_back: 
 def _mail_states(application: Application, since: datetime, until: datetime) -> set[MailState]:
     """Return how the e-mails of that time fared. Without a server, one that waits will be kept."""
     messages = outbox.messages_about(
-        db.session(), subject_type=notifications.SUBJECT, subject_id=application.id
+        db.session(), subject_type=notifications.SUBJECT_TYPE, subject_id=application.id
     )
     states = {outbox.get_status(row).state for row in messages if since <= row.created_at <= until}
     if MailState.COMING in states and not settings.settings().smtp_host:
@@ -110,7 +110,7 @@ def _mail_states(application: Application, since: datetime, until: datetime) -> 
 
 
 def _finds(application: Application, context: documents.Context) -> list[SensitiveFinding]:
-    place = notifications.letter_place(application)
+    place = notifications.get_screening_place(application)
     return list(scan_data(context, place=place, where="Brevet"))
 
 

@@ -36,7 +36,7 @@ from app.funding.applications.domain import WriterPart, budget
 from app.funding.applications.domain.changes import Change, Line, Topic, below_paid
 from app.funding.applications.domain.changes import by_year as sums_by_year
 from app.funding.applications.models import Application
-from app.funding.applications.notifications import letter_place
+from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.services import Colleague
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock, money
@@ -45,6 +45,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings
 from app.kernel.database import audit_log, db, editing
+from app.kernel.mail.templating import render_email
 from app.kernel.text.swedish import capfirst
 from app.meetings.minutes import queries as minutes
 
@@ -202,7 +203,7 @@ def save_agreement(
     if row.state is not AgreementState.DRAFT:
         raise DomainError("agreement.not_draft")
     services.refuse_personal_numbers(
-        session, letter_place(row.application), services.IN_DECISION, terms=terms.terms
+        session, get_screening_place(row.application), services.IN_DECISION, terms=terms.terms
     )
     days = [report.due_on for report in terms.reports]
     if len(set(days)) < len(days):
@@ -323,17 +324,14 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         after=row.file_version,
     )
     address = organisation.get_association(session).email
-    mailed = notifications.mail(
-        session,
-        application,
-        f"Överenskommelse om insatsen {application.name}",
-        "Överenskommelsen om er insats är klar. Läs den, låt den som får teckna er organisation "
-        f"skriva under och skicka tillbaka den till {address or 'oss'}. "
-        f"{'Ändringen gäller' if application.extends_id else 'Insatsen kan börja'} när båda parter "
-        "har skrivit under.",
-        file=file,
-        attached="Överenskommelsen är bifogad som Word-dokument.",
+    attachments = notifications.screen_attachment(session, application, file)
+    email = render_email(
+        "funding/agreements/email/offer.txt",
+        application=application,
+        address=address,
+        attachments=attachments,
     )
+    mailed = notifications.queue_emails(session, application, email, attachments=attachments)
     content = "Överenskommelse för underskrift"
     services.put_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
     sentence = "skickade överenskommelsen för underskrift"
@@ -355,7 +353,7 @@ def recall_agreement(session: Session, *, actor: Actor | None, application_id: i
     row = db.or_404(queries.agreement(session, application_id))
     sentence = "återkallade överenskommelsen för att ändra den"
     _step(session, actor, row, AgreementEvent.RECALL, "recalled", sentence)
-    _mail(session, row.application, "Vi skickar en ny överenskommelse när den är ändrad.")
+    _mail(session, row.application, new_one_follows=True)
     return row
 
 
@@ -372,7 +370,7 @@ def give_up_agreement(session: Session, *, actor: Actor | None, application_id: 
     offered = row.state is AgreementState.OFFERED
     _step(session, actor, row, AgreementEvent.GIVE_UP, "given_up", "makulerade överenskommelsen")
     if offered:
-        _mail(session, row.application, "Kontakta oss om ni har frågor.")
+        _mail(session, row.application, new_one_follows=False)
     return row
 
 
@@ -401,15 +399,14 @@ def set_cuts(session: Session, agreement: Agreement, cuts: Mapping[Line, int]) -
     session.flush()
 
 
-def _mail(session: Session, application: Application, then: str) -> None:
+def _mail(session: Session, application: Application, *, new_one_follows: bool) -> None:
     """Mail the owner's side that what was offered shall not be signed."""
-    notifications.mail(
-        session,
-        application,
-        f"Överenskommelsen om insatsen {application.name} är återkallad",
-        "Vi har återkallat överenskommelsen om er insats. Den som vi skickade ska inte "
-        f"skrivas under. {then}",
+    email = render_email(
+        "funding/agreements/email/recalled.txt",
+        application=application,
+        new_one_follows=new_one_follows,
     )
+    notifications.queue_emails(session, application, email)
 
 
 def sign_agreement(
@@ -459,13 +456,8 @@ def sign_agreement(
 
 def _release_old_owner(session: Session, application: Application) -> None:
     """Tell those who asked for a change of owner that it is done; they are its side no longer."""
-    notifications.mail(
-        session,
-        application,
-        f"Insatsen {application.name} har bytt insatsägare",
-        f"{application.organisation} är nu insatsägare, och rapporterar och rekvirerar "
-        "från och med i dag.",
-    )
+    email = render_email("funding/agreements/email/owner_changed.txt", application=application)
+    notifications.queue_emails(session, application, email)
     for one in application_queries.collaborators(session, application.id):
         one.part = application_domain.WriterPart.FORMER
     session.flush()
@@ -514,7 +506,7 @@ def welcome_owner(
     """
     application = application_queries.application(session, application_id)
     takes_over = application.topic is Topic.OWNER
-    named = notifications.contacts(session, application) if takes_over else []
+    named = notifications.list_contacts(session, application) if takes_over else []
     for one in {one.email.lower(): one for one in named}.values():
         if services.is_office_address(session, one.email):
             continue
@@ -522,17 +514,15 @@ def welcome_owner(
         colleague = Colleague(given, family, one.email)
         person = services.let_in(session, actor=actor, colleague=colleague, link_of=link_of)
         services.add(session, actor, application, person, WriterPart.SUBMIT)
-    first = "Ni har tagit över som insatsägare. " if takes_over else ""
-    heading, then = (
-        (f"Insatsen {application.name} är inställd", "Ni behöver inte göra något mer.")
-        if application.topic is Topic.CANCEL
-        else (
-            f"Överenskommelsen om {application.name} gäller",
-            (
-                f"Insatsens sida visar vad som gäller, och där lämnas rapporter och "
-                f"rekvisitioner:\n{page}"
-            ),
+    if application.topic is Topic.CANCEL:
+        email = render_email(
+            "funding/agreements/email/initiative_cancelled.txt", application=application
         )
-    )
-    text = f"{first}Båda parter har undertecknat överenskommelsen. {then}"
-    notifications.mail(session, application, heading, text)
+    else:
+        email = render_email(
+            "funding/agreements/email/signed.txt",
+            application=application,
+            takes_over=takes_over,
+            link=page,
+        )
+    notifications.queue_emails(session, application, email)

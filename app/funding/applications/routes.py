@@ -95,7 +95,7 @@ def see_page(endpoint: str, application_id: int, told: str = "", **values: Any) 
 
 def if_sent(application: models.Application, told: str) -> str:
     """Return ``told``, which says that a letter has gone; when it reached nobody, warn instead."""
-    if any(one.email for one in notifications.recipients(db.session(), application)):
+    if any(one.email for one in notifications.list_recipients(db.session(), application)):
         return told
     flash(
         "Det är registrerat i ärendet, men ingen e-post har skickats: ingen hos den sökande har en "

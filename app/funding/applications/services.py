@@ -29,7 +29,7 @@ from app.funding.applications.domain import (
     WriterPart,
 )
 from app.funding.applications.models import Application, ApplicationFile, Collaborator
-from app.funding.applications.notifications import page_of
+from app.funding.applications.notifications import build_application_path
 from app.funding.applications.queries import case_id_of
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
@@ -136,7 +136,9 @@ def news(
     session: Session, actor: Actor | None, application: Application, text: str, path: str = ""
 ) -> None:
     """Let the office hear by mail what has come; ``path`` goes on from the application's page."""
-    arriving.arrived(session, actor=actor, text=text, place=page_of(application, path))
+    arriving.arrived(
+        session, actor=actor, text=text, place=build_application_path(application, path)
+    )
 
 
 def keep_scan(
@@ -168,8 +170,8 @@ IN_LETTER, IN_OPINION = "completion.personal_number", "opinion.personal_number"
 def refuse_personal_numbers(session: Session, place: str, code: str, **texts: str) -> None:
     """Stop texts, named as their fields, with something like a personnummer (rule F4, rule F6).
 
-    ``place`` is what they are about (``notifications.letter_place``): what :func:`explain` has
-    kept there is let through. What goes in a letter is looked through as everything that leaves.
+    ``place`` is what they are about (``notifications.get_screening_place``): what :func:`explain`
+    has kept there is let through. What is e-mailed is screened like everything else that leaves.
 
     Raises:
         DomainError: ``code`` on the field, with the ``number``.

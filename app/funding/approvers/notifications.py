@@ -8,31 +8,29 @@ from app.association.accounts.queries import person_entity
 from app.association.reminders.services import ReminderLetter, queue_letter
 from app.funding.approvers.domain import Approver
 from app.kernel.core.settings import absolute_url
-from app.kernel.text.swedish import join_words
+from app.kernel.mail.templating import Email, render_email, render_text
 
 PATH = "/attestanter"
-_WHY = "du får attestera förbundets utbetalningar"
 
 
 def _queue(
     session: Session,
     about: Approver,
     recipients: Sequence[Approver],
-    heading: str,
-    text: str,
+    email: Email,
     *,
     confirmers: Sequence[Approver] = (),
 ) -> None:
-    address = absolute_url(f"{PATH}/{about.person_id}")
-    request = f"Tala med {about.name} och bekräfta sedan inloggningen här: {address}"
-    letter = ReminderLetter(
-        people=[(row.name, row.email) for row in recipients],
-        heading=heading,
-        text=f"{text}\n\nAlla attestanter visas här: {absolute_url(PATH)}",
-        why=_WHY,
-        personal={row.email.lower(): request for row in confirmers},
+    """Only the ``confirmers`` get the paragraph that asks them to confirm the account."""
+    request = render_text(
+        "funding/approvers/email/_confirm.txt",
+        approver=about,
+        link=absolute_url(f"{PATH}/{about.person_id}"),
     )
-    queue_letter(session, letter, person_entity(session, about.person_id))
+    people = [(recipient.name, recipient.email) for recipient in recipients]
+    personal = {confirmer.email.lower(): request for confirmer in confirmers}
+    person = person_entity(session, about.person_id)
+    queue_letter(session, ReminderLetter(people, email, personal), person)
 
 
 def queue_waiting(
@@ -41,42 +39,32 @@ def queue_waiting(
     approvers: Sequence[Approver],
     confirmers: Sequence[Approver],
 ) -> None:
-    who = join_words((row.name for row in confirmers), "eller") or "den som sköter driften"
-    text = (
-        f"{join_words(candidate.handled_by.values())} har lämnat ut eller ändrat inloggningen för "
-        f"{candidate.name} ({candidate.email}). Den kan inte användas för att granska eller "
-        f"attestera utbetalningar förrän {who} har bekräftat den."
+    email = render_email(
+        "funding/approvers/email/waiting.txt", approver=candidate, confirmers=confirmers
     )
-    recipients = [row for row in approvers if row.is_established]
-    heading = f"Attestant att bekräfta: {candidate.name}"
-    _queue(session, candidate, recipients, heading, text, confirmers=confirmers)
+    recipients = [approver for approver in approvers if approver.is_established]
+    _queue(session, candidate, recipients, email, confirmers=confirmers)
 
 
 def queue_reminder(session: Session, candidate: Approver, confirmers: Sequence[Approver]) -> None:
-    text = (
-        f"Inloggningen för {candidate.name} ({candidate.email}) är ännu inte bekräftad och kan "
-        "inte användas för att granska eller attestera utbetalningar."
-    )
-    heading = f"Påminnelse om attestant att bekräfta: {candidate.name}"
-    _queue(session, candidate, confirmers, heading, text, confirmers=confirmers)
+    email = render_email("funding/approvers/email/reminder.txt", approver=candidate)
+    _queue(session, candidate, confirmers, email, confirmers=confirmers)
 
 
 def queue_renamed(
     session: Session, renamed: Approver, approvers: Sequence[Approver], old_name: str, editor: str
 ) -> None:
-    text = (
-        f"{editor} har ändrat namnet på attestanten {old_name} ({renamed.email}) till "
-        f"{renamed.name}. Det nya namnet visas på det som personen granskar eller attesterar."
+    email = render_email(
+        "funding/approvers/email/renamed.txt", approver=renamed, old_name=old_name, editor=editor
     )
-    recipients = [row for row in approvers if row.is_established]
-    _queue(session, renamed, recipients, f"Attestant har bytt namn: {renamed.name}", text)
+    recipients = [approver for approver in approvers if approver.is_established]
+    _queue(session, renamed, recipients, email)
 
 
 def queue_confirmed(
     session: Session, candidate: Approver, approvers: Sequence[Approver], confirmer: str
 ) -> None:
-    text = (
-        f"{confirmer} har bekräftat inloggningen för {candidate.name} ({candidate.email}), som nu "
-        "kan granska och attestera utbetalningar."
+    email = render_email(
+        "funding/approvers/email/confirmed.txt", approver=candidate, confirmer=confirmer
     )
-    _queue(session, candidate, approvers, f"Attestant bekräftad: {candidate.name}", text)
+    _queue(session, candidate, approvers, email)

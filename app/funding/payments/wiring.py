@@ -19,7 +19,7 @@ def init_app(app: Flask) -> None:
     for part in (requesting, accounts, paying):
         app.register_blueprint(part.pages)
     agreement_signed.subscribe(adjusting.follow_agreement)
-    awaited.subscribe(notifications.awaited)
+    awaited.subscribe(notifications.list_awaited)
     tasks.subscribe(routes.tasks)
     initiative_panels.subscribe(routes.initiative_panel)
     case_panels.subscribe(routes.case_panel)

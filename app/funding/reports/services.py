@@ -165,7 +165,9 @@ def send(
     )
     _step(session, actor, row, ReportEvent.SEND, f"skickade in {title.lower()}")
     text = f"{initiative.name}: {title.lower()} har kommit in"
-    arrived(session, actor=actor, text=text, place=notifications.place(initiative, number))
+    arrived(
+        session, actor=actor, text=text, place=notifications.build_report_path(initiative, number)
+    )
 
 
 def accept(
@@ -178,7 +180,7 @@ def accept(
     begun = max(initiative.starts_on, initiative.agreement_signed_on) <= clock.today()
     if begun and initiative.state is InitiativeState.AGREED:
         initiatives.start(session, actor=actor, initiative_id=initiative.id)
-    notifications.accepted(session, initiative, row)
+    notifications.queue_accepted(session, initiative, row)
 
 
 def send_back(
@@ -195,7 +197,7 @@ def send_back(
     _check_reason(reason)
     _step(session, actor, row, ReportEvent.RETURN, f"skickade tillbaka rapporten: {reason}")
     row.remark, row.returned_on = reason, clock.today()
-    notifications.returned(session, initiative, row)
+    notifications.queue_returned(session, initiative, row)
 
 
 def correct(

@@ -15,7 +15,7 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.register_blueprint(results.pages)
-    awaited.subscribe(notifications.awaited)
+    awaited.subscribe(notifications.list_awaited)
     tasks.subscribe(panels.tasks)
     initiative_panels.subscribe(panels.results_panel)
     initiative_panels.subscribe(panels.reports_panel)

@@ -1,10 +1,9 @@
-"""The mails about a meeting, each with a calendar part that follows the same UID."""
+"""E-mails about a meeting. Their calendar parts all have the meeting's UID."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from icalendar import Calendar, Event, vCalAddress, vText
@@ -12,7 +11,9 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import in_text, whose
 from app.kernel.core import clock, days
+from app.kernel.http.ui import clock_time, long_date
 from app.kernel.mail.outbox import OutboxMessage, queue_mail, to_attachment
+from app.kernel.mail.templating import Email, format_body, queue_rendered, render_email, render_text
 from app.meetings.agenda.domain import SUMMONS_WORDS, MeetingState, SummonsKind, day_in_words
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries.meetings import Convenee
@@ -20,131 +21,51 @@ from app.meetings.agenda.queries.meetings import Convenee
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
-ABOUT = "meeting_reminder"  # what a reminder is filed under in the outbox
-
-_SUMMONS = """Hej {name}
-
-{opening}
-
-{when}
-{where}{link_line}{details}{changes}
-
-Sammankallande: {convener}
-{address}{reply}
-
-{document} Filen kalender.ics lägger in sammanträdet i din kalender, \
-om det inte redan ligger där.{calendar}
-
-Med vänlig hälsning
-{association}
-
---
-Du får det här brevet för att du är kallad till sammanträdet eller får det för kännedom.
-"""
-
-_CLOSED = (
-    "Kallelsen läses efter inloggning. Den är inte bifogad, eftersom något i den kan omfattas av "
-    "sekretess."
-)
-
-_CLOSED_IN_PART = (
-    "Kallelsen är inte bifogad, eftersom något i den kan omfattas av sekretess. Den delen läses "
-    "efter inloggning."
-)
-_OWN_LINK = (
-    "Länken till handlingarna är din egen och behöver ingen inloggning. Skicka den inte vidare."
-)
-_ATTACHED = "Kallelsen är bifogad som Word-dokument."
-
-_NOT_BY_CALENDAR = "Ett svar från kalendern kommer inte fram till Klubba."
-
-_CANCELLATION = """Hej {name}
-
-{whose} sammanträde {when} är inställt.
-
-Skäl: {reason}
-
-Filen kalender.ics tar bort sammanträdet ur din kalender, om det inte redan är borta.
-{address}
-
-Med vänlig hälsning
-{association}
-
---
-Du får det här brevet för att du har fått kallelsen till sammanträdet.
-"""
-
-_REMOVED = """Hej {name}
-
-Du är inte längre kallad till {whose} sammanträde {when}. Sammanträdet {held}, men du behöver inte \
-komma.
-
-Filen kalender.ics tar bort sammanträdet ur din kalender, om det inte redan är borta.
-
-Med vänlig hälsning
-{association}
-
---
-Du får det här brevet för att du har fått kallelsen till sammanträdet.
-"""
-
-_REMINDER = """Hej {name}
-
-{heading} {when} finns att läsa. Du har inte öppnat den i Klubba än.
-{address}
-
-Har du redan läst dokumentet som kom med kallelsen behöver du inte göra något.
-
-Med vänlig hälsning
-{association}
-
---
-Du får det här brevet för att du är kallad till sammanträdet. Det skickas bara en gång.
-"""
+REMINDER_SUBJECT_TYPE = "meeting_reminder"
 
 
 @dataclass(frozen=True, slots=True)
-class Letter:
-    """What all the mails of one sending have in common; ``link`` may be empty."""
+class Mailing:
+    """What all e-mails of one summons have in common; ``link`` may be empty."""
 
     kind: SummonsKind
     association: str
     organiser: str  # the e-mail address that calendars know the meeting by
     link: str
-    earlier: Mapping[str, Any]  # the summons that they have had
+    earlier: Mapping[str, Any]  # the data of the previous summons
     context: Mapping[str, Any] = field(default_factory=dict)
-    file: FileVersion | None = None  # what is attached
+    file: FileVersion | None = None  # the attachment
     closed: bool = False  # something in it may be secret: it is read after logging in
     own_link: bool = False  # the link is this reader's own, and needs no login
 
 
-def calendar(
-    meeting: Meeting, letter: Letter, person: Convenee, reply_link: str = ""
+def _build_calendar(
+    meeting: Meeting, mailing: Mailing, person: Convenee, reply_link: str = ""
 ) -> tuple[str, str]:
     """Return the method and the iCalendar object for one recipient (RFC 5546, ADR 37).
 
     The UID is the meeting's own through all versions; SEQUENCE grows with each.
     """
-    invited = person.email.casefold() != letter.organiser.casefold()
-    method = "REQUEST" if invited else "PUBLISH"  # nobody is invited by herself
-    if letter.kind is SummonsKind.CANCELLATION:
+    invited = person.email.casefold() != mailing.organiser.casefold()
+    method = "REQUEST" if invited else "PUBLISH"  # an organiser cannot be invited
+    if mailing.kind is SummonsKind.CANCELLATION:
         method = "CANCEL"
-    made = days.new_calendar("sammantraden", method)
-    event = _event(meeting, letter, reply_link, cancelled=method == "CANCEL")
+    calendar = days.new_calendar("sammantraden", method)
+    event = _build_event(meeting, mailing, reply_link, cancelled=method == "CANCEL")
     if invited:
-        event.add("attendee", _attendee(person), encode=False)
-    made.add_component(event)
-    return method, days.serialize_calendar(made)
+        event.add("attendee", _build_attendee(person), encode=False)
+    calendar.add_component(event)
+    return method, days.serialize_calendar(calendar)
 
 
-def organiser_of(event: str | None) -> str:
+def read_organiser(event: str | None) -> str:
     """Return the organiser's address in a calendar that has been sent."""
-    found = Calendar.from_ical(event).walk("VEVENT") if event else ()
-    return str(found[0]["organizer"]).removeprefix("mailto:") if found else ""
+    events = Calendar.from_ical(event).walk("VEVENT") if event else ()
+    return str(events[0]["organizer"]).removeprefix("mailto:") if events else ""
 
 
-def calendar_event(meeting: Meeting, summary: str, *, cancelled: bool) -> Event:
-    """Return what every calendar says of a meeting."""
+def build_calendar_event(meeting: Meeting, summary: str, *, cancelled: bool) -> Event:
+    """Build the event that e-mails and calendar feeds have in common."""
     event = Event()
     event.add("uid", meeting.calendar_uid)
     event.add("sequence", meeting.calendar_sequence)
@@ -157,10 +78,12 @@ def calendar_event(meeting: Meeting, summary: str, *, cancelled: bool) -> Event:
     return event
 
 
-def _event(meeting: Meeting, letter: Letter, reply_link: str, *, cancelled: bool) -> Event:
-    event = calendar_event(meeting, f"{meeting.body.name} sammanträder", cancelled=cancelled)
-    reply = f"Svara om du kommer: {reply_link}\n{_NOT_BY_CALENDAR}" if reply_link else ""
-    link = "" if letter.own_link else letter.link  # calendars are shared
+def _build_event(meeting: Meeting, mailing: Mailing, reply_link: str, *, cancelled: bool) -> Event:
+    event = build_calendar_event(meeting, f"{meeting.body.name} sammanträder", cancelled=cancelled)
+    reply = reply_link and render_text(
+        "meetings/agenda/email/_calendar_reply.txt", reply_link=reply_link
+    )
+    link = "" if mailing.own_link else mailing.link  # calendars are shared
     if description := "\n\n".join(
         filter(None, [reply, meeting.details, meeting.digital_link, link])
     ):
@@ -168,13 +91,13 @@ def _event(meeting: Meeting, letter: Letter, reply_link: str, *, cancelled: bool
     event.add("transp", "OPAQUE")
     if link:
         event.add("url", link)
-    organiser = vCalAddress(f"mailto:{letter.organiser}")
-    organiser.params["CN"] = vText(letter.association)
+    organiser = vCalAddress(f"mailto:{mailing.organiser}")
+    organiser.params["CN"] = vText(mailing.association)
     event["organizer"] = organiser
     return event
 
 
-def _attendee(person: Convenee) -> vCalAddress:
+def _build_attendee(person: Convenee) -> vCalAddress:
     attendee = vCalAddress(f"mailto:{person.email}")
     attendee.params["CN"] = vText(person.name)
     attendee.params["ROLE"] = vText("REQ-PARTICIPANT" if person.required else "OPT-PARTICIPANT")
@@ -183,130 +106,153 @@ def _attendee(person: Convenee) -> vCalAddress:
     return attendee
 
 
-def send(
+def queue_summons(
     session: Session,
     *,
     meeting: Meeting,
-    letter: Letter,
+    mailing: Mailing,
     person: Convenee,
     sent: Summons,
     reply_link: str = "",
 ) -> OutboxMessage:
-    """Put one person's mail in the outbox, with the document and the calendar part.
+    """Queue one person's summons or cancellation, with the document and the calendar part.
 
     ``reply_link`` is where the person answers; empty for those who are not asked. A cancellation of
-    a meeting that is held goes to one who is called no more.
+    a meeting that still takes place goes to someone who is no longer called.
     """
-    cancelled = letter.kind is SummonsKind.CANCELLATION
-    text = _cancellation if cancelled else partial(_text, reply_link=reply_link)
-    method, event = calendar(meeting, letter, person, reply_link)
+    if mailing.kind is SummonsKind.CANCELLATION:
+        email = _render_cancellation(meeting, mailing)
+    else:
+        email = _render_summons(meeting, mailing, person, reply_link)
+    method, event = _build_calendar(meeting, mailing, person, reply_link)
     return queue_mail(
         session,
         recipient=person.email,
-        heading=_heading(meeting, letter),
-        body=text(meeting, letter, person),
+        heading=email.subject,
+        body=format_body(email, sender=mailing.association, name=person.name),
         subject_type=Summons.__tablename__,
         subject_id=sent.id,
-        attachments=[to_attachment(letter.file)] if letter.file else (),
+        attachments=[to_attachment(mailing.file)] if mailing.file else (),
         calendar=event,
         calendar_method=method,
     )
 
 
-def _heading(meeting: Meeting, letter: Letter) -> str:
-    what, day = SUMMONS_WORDS[letter.kind], meeting.day.text
-    if letter.kind is SummonsKind.CANCELLATION:
-        what = "Inställt" if meeting.state is MeetingState.CANCELLED else "Du kallas inte längre"
-        day = _known_day(meeting, letter)
-    return f"{what}: {whose(meeting.body.name)} sammanträde {day}"
+def _render_summons(meeting: Meeting, mailing: Mailing, person: Convenee, reply_link: str) -> Email:
+    return render_email(
+        "meetings/agenda/email/summons.txt",
+        meeting=meeting,
+        mailing=mailing,
+        summons=mailing.context,
+        kind=SUMMONS_WORDS[mailing.kind],
+        body_genitive=whose(meeting.body.name),
+        when=_format_time(mailing.context),
+        is_revised=mailing.kind is SummonsKind.REVISED,
+        is_required=person.required,
+        attached=_describe_attachments(with_packet=False),
+        reply_link=reply_link,
+    )
 
 
-def _known_day(meeting: Meeting, letter: Letter) -> str:
-    """Return the day as those know it who were called before the meeting was moved."""
-    known = str(letter.earlier.get("tid", {}).get("dag", ""))
+def _render_cancellation(meeting: Meeting, mailing: Mailing) -> Email:
+    when = _format_known_day(meeting, mailing)
+    if meeting.state is MeetingState.CANCELLED:
+        return render_email(
+            "meetings/agenda/email/cancelled.txt",
+            body_genitive=whose(meeting.body.name),
+            when=when,
+            cause=meeting.cancelled_because,
+            link=mailing.link,
+        )
+    return render_email(
+        "meetings/agenda/email/no_longer_called.txt",
+        body_genitive=whose(in_text(meeting.body.name)),
+        when=when,
+        is_moved=when != meeting.day.text,
+    )
+
+
+def _format_known_day(meeting: Meeting, mailing: Mailing) -> str:
+    """Use the date in the summons that people have, if the meeting has been moved since."""
+    known = str(mailing.earlier.get("tid", {}).get("dag", ""))
     return meeting.day.text if known in {"", day_in_words(meeting.held_on)} else known
 
 
-def _text(meeting: Meeting, letter: Letter, person: Convenee, reply_link: str) -> str:
-    context = letter.context
-    revised = letter.kind is SummonsKind.REVISED
-    opening = "Kallelsen är ändrad." if revised else "Du kallas till sammanträde."
-    if not person.required:
-        opening = "Du får kallelsen till sammanträdet."
-    news = context["andringar"] if revised and not letter.closed else ()
-    changes = "".join(f"\n- {sentence}" for sentence in news)
-    return _SUMMONS.format(
-        name=person.name,
-        opening=f"{opening} {meeting.body.name} sammanträder",
-        when=_when(context),
-        where=meeting.place,
-        link_line=f"\nDelta digitalt: {meeting.digital_link}" if meeting.digital_link else "",
-        details="".join(
-            f"\n{line}" for line in (context.get("offentligt"), meeting.details) if line
-        ),
-        changes=f"\n\nDet här är nytt:{changes}" if changes else "",
-        document=_about_papers(letter),
-        convener=context["sammankallande"],
-        address=_address("Läs handlingarna", letter.link),
-        reply=_address("Svara om du kommer", reply_link),
-        calendar=f" {_NOT_BY_CALENDAR}" if reply_link else "",
-        association=letter.association,
-    )
-
-
-def _about_papers(letter: Letter) -> str:
-    if letter.own_link:
-        return f"{_OWN_LINK} {_CLOSED_IN_PART if letter.closed else _ATTACHED}"
-    return _CLOSED if letter.closed else _ATTACHED
-
-
-def enclose(message: OutboxMessage, packet: FileVersion) -> None:
-    """Add the packet to a letter of the summons that has not left."""
-    message.attachments = [*message.attachments, to_attachment(packet)]
-    message.body = message.body.replace(
-        _ATTACHED, f"{_ATTACHED[:-1]} och alla handlingar som en PDF."
-    )
-
-
-def _when(context: Mapping[str, Any]) -> str:
-    time = context.get("tid", {})
+def _format_time(summons: Mapping[str, Any]) -> str:
+    time = summons.get("tid", {})
     return f"{time.get('dag', '')} {time.get('klockslag', '')}".strip()
 
 
-def _address(words: str, link: str) -> str:
-    return f"\n{words}: {link}" if link else ""
+def _describe_attachments(*, with_packet: bool) -> str:
+    return render_text("meetings/agenda/email/_attached.txt", with_packet=with_packet)
 
 
-def _cancellation(meeting: Meeting, letter: Letter, person: Convenee) -> str:
-    off = meeting.state is MeetingState.CANCELLED
-    body, when = meeting.body.name, _known_day(meeting, letter)
-    return (_CANCELLATION if off else _REMOVED).format(
-        name=person.name,
-        whose=whose(body if off else in_text(body)),
-        when=when,
-        held="hålls" if when == meeting.day.text else "är flyttat till en annan dag",
-        reason=meeting.cancelled_because,
-        address=_address("Se sammanträdet", letter.link),
-        association=letter.association,
+def attach_packet(message: OutboxMessage, packet: FileVersion) -> None:
+    """Add the packet to a summons that is still in the outbox."""
+    message.attachments = [*message.attachments, to_attachment(packet)]
+    message.body = message.body.replace(
+        _describe_attachments(with_packet=False), _describe_attachments(with_packet=True)
     )
 
 
-def remind(
+def queue_reminder(
     session: Session, *, meeting: Meeting, sent: Summons, person: Convenee, link: str
 ) -> None:
-    """Put a reminder to read the summons in the outbox."""
-    heading = str(sent.data.get("rubrik", "Kallelse"))
-    queue_mail(
+    """Remind someone who has not opened the summons."""
+    email = render_email(
+        "meetings/agenda/email/summons_reminder.txt",
+        meeting=meeting,
+        title=sent.data.get("rubrik", "Kallelse"),
+        when=_format_time(sent.data),
+        link=link,
+    )
+    queue_rendered(
         session,
-        recipient=person.email,
-        heading=f"Påminnelse: {heading[:1].lower()}{heading[1:]} {meeting.day.text}",
-        body=_REMINDER.format(
-            name=person.name,
-            heading=heading.replace("Kallelse", "Kallelsen", 1),
-            when=_when(sent.data),
-            address=_address("Läs handlingarna", link),
-            association=sent.data.get("forbund", {}).get("namn", ""),
-        ),
-        subject_type=ABOUT,
+        email,
+        sender=sent.data.get("forbund", {}).get("namn", ""),
+        address=person.email,
+        name=person.name,
+        subject_type=REMINDER_SUBJECT_TYPE,
         subject_id=meeting.id,
     )
+
+
+def render_substitute_request(
+    meeting: Meeting, *, regular: str, has_answered: bool, link: str
+) -> Email:
+    return render_email(
+        "meetings/agenda/email/substitute_request.txt",
+        meeting=meeting,
+        body_genitive=whose(in_text(meeting.body.name)),
+        when=_format_start(meeting),
+        regular=regular,
+        has_answered=has_answered,
+        link=link,
+    )
+
+
+def render_substitute_released(meeting: Meeting, *, regular: str, regular_attends: bool) -> Email:
+    return render_email(
+        "meetings/agenda/email/substitute_released.txt",
+        meeting=meeting,
+        body_genitive=whose(in_text(meeting.body.name)),
+        when=_format_start(meeting),
+        regular=regular,
+        regular_attends=regular_attends,
+    )
+
+
+def render_absence_receipt(meeting: Meeting, *, substitute: str, link: str) -> Email:
+    """``substitute`` is empty if nobody is left to ask."""
+    return render_email(
+        "meetings/agenda/email/absence_receipt.txt",
+        meeting=meeting,
+        body_genitive=whose(in_text(meeting.body.name)),
+        when=_format_start(meeting),
+        substitute=substitute,
+        link=link,
+    )
+
+
+def _format_start(meeting: Meeting) -> str:
+    return f"{long_date(meeting.day)} kl. {clock_time(meeting.starts_at)}"

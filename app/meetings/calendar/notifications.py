@@ -1,4 +1,4 @@
-"""What a calendar that subscribes gets: the meetings, and for the office their deadlines."""
+"""The calendar feed: the meetings, and for the office their deadlines."""
 
 from __future__ import annotations
 
@@ -10,14 +10,14 @@ from icalendar import Event
 from app.association.organisation.domain import Charter
 from app.kernel.core import clock, days
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.agenda.services import calendar_event
+from app.meetings.agenda.services import build_calendar_event
 from app.meetings.calendar.domain import DeadlineKind, deadlines
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 
-def feed(
+def build_feed(
     meetings: Iterable[Meeting], *, name: str, charter: Charter | None, private: bool
 ) -> bytes:
     """Return a calendar to subscribe to (RFC 5545, METHOD:PUBLISH).
@@ -26,25 +26,27 @@ def feed(
     the link for those who take part from a distance. Each meeting keeps the UID that its summons
     has, so that a calendar that has both shows it once.
     """
-    made = days.new_calendar("kalender", "PUBLISH")
-    made.add("x-wr-calname", name)
-    for one in meetings:
-        made.add_component(_meeting(one, private=private))
-        if charter is not None and one.state is not MeetingState.CANCELLED:
-            for event in _deadlines(one, charter):
-                made.add_component(event)
-    return bytes(made.to_ical())
+    calendar = days.new_calendar("kalender", "PUBLISH")
+    calendar.add("x-wr-calname", name)
+    for meeting in meetings:
+        calendar.add_component(_build_meeting_event(meeting, private=private))
+        if charter is not None and meeting.state is not MeetingState.CANCELLED:
+            for event in _build_deadline_events(meeting, charter):
+                calendar.add_component(event)
+    return bytes(calendar.to_ical())
 
 
-def _meeting(meeting: Meeting, *, private: bool) -> Event:
-    off = "Inställt: " if meeting.state is MeetingState.CANCELLED else ""
-    event = calendar_event(meeting, f"{off}{meeting.body.name} sammanträder", cancelled=bool(off))
+def _build_meeting_event(meeting: Meeting, *, private: bool) -> Event:
+    prefix = "Inställt: " if meeting.state is MeetingState.CANCELLED else ""
+    event = build_calendar_event(
+        meeting, f"{prefix}{meeting.body.name} sammanträder", cancelled=bool(prefix)
+    )
     if private and meeting.digital_link:
         event.add("description", meeting.digital_link)
     return event
 
 
-def _deadlines(meeting: Meeting, charter: Charter) -> Iterable[Event]:
+def _build_deadline_events(meeting: Meeting, charter: Charter) -> Iterable[Event]:
     for deadline in deadlines(meeting.held_on, charter):
         if deadline.kind is not DeadlineKind.MEETING:
             event = Event()

@@ -355,7 +355,7 @@ def _owner(session: Session, token: str) -> Actor:
 
 def _calendar(found: Iterable[Meeting], charter: Charter | None, *, private: bool) -> Response:
     name = organisation.get_association(db.session()).name
-    content = notifications.feed(found, name=name, charter=charter, private=private)
+    content = notifications.build_feed(found, name=name, charter=charter, private=private)
     response = Response(content, content_type="text/calendar; charset=utf-8")
     response.headers["X-Robots-Tag"] = "noindex"
     return response

@@ -1,4 +1,4 @@
-"""The letters about a document of the year: to sign it, to read it, to answer."""
+"""E-mails about a year's documents, and the signatures and decisions that are awaited."""
 
 from collections.abc import Iterable
 from datetime import date, timedelta
@@ -11,9 +11,9 @@ from app.association.accounts.services.entry_links import issue_link, issue_link
 from app.association.organisation.queries import get_association, seats_at
 from app.association.organisation.services import name_of
 from app.association.reminders.services import Awaited, ReminderLetter
-from app.kernel.core.settings import absolute_url
 from app.kernel.database import db
-from app.kernel.text.swedish import format_day, join_words
+from app.kernel.mail.templating import Email, render_email, render_text
+from app.kernel.text.swedish import join_words
 from app.reporting.annual_report import domain, queries
 from app.reporting.annual_report.domain import DocumentState, PaperKind, Signatory
 from app.reporting.annual_report.models import YearDocument, YearSending
@@ -22,18 +22,15 @@ _DAYS_TO_SIGN = timedelta(days=7)
 _DAYS_TO_ANSWER = timedelta(days=90)  # a fullmäktige meets seldom, and not in the summer
 
 
-def to_sign(session: Session, found: YearDocument, board: Iterable[Signatory]) -> ReminderLetter:
-    """Return the letter that asks for signatures, and issue each signer's way in."""
-    people = [accounts.person(session, one.person_id) for one in board]
-    target = f"{found.path}/skriv-under"
+def build_signature_request(
+    session: Session, document: YearDocument, signers: Iterable[Signatory]
+) -> ReminderLetter:
+    """Also issues a personal link for each signer who has no account yet."""
+    people = [accounts.person(session, signer.person_id) for signer in signers]
+    target = f"{document.path}/skriv-under"
     return ReminderLetter(
         [(person.name, person.email) for person in people],
-        f"Skriv under: {found.title}",
-        f"Styrelsen har fastställt årsredovisningen för {found.year}. "
-        "Du behöver ditt lösenord och en kodapp eller passnyckel för att skriva under. "
-        "Vill du hellre skriva under på papper hör du av dig till kansliet.\n\n"
-        "Läs den och skriv under inom en vecka:",
-        "du är ordinarie ledamot i styrelsen",
+        render_email("reporting/annual_report/email/signature_request.txt", document=document),
         personal={
             person.email.lower(): issue_link(
                 session, actor=None, person_id=person.id, target=target
@@ -43,165 +40,150 @@ def to_sign(session: Session, found: YearDocument, board: Iterable[Signatory]) -
     )
 
 
-def signed_on_paper(
+def build_paper_signature_notice(
     session: Session, document: YearDocument, signers: Iterable[Signatory], day: date, by: str
 ) -> ReminderLetter:
-    """Return the notice to those whose signatures the office has registered."""
     people = [accounts.person(session, signer.person_id) for signer in signers]
-    return ReminderLetter(
-        [(person.name, person.email) for person in people],
-        f"Din underskrift är registrerad: {document.title}",
-        f"{by} har registrerat att du undertecknade årsredovisningen för {document.year} på papper "
-        f"den {format_day(day)}. Om det inte stämmer, kontakta styrelsens ordförande och kansliet.",
-        "du är ordinarie ledamot i styrelsen",
+    email = render_email(
+        "reporting/annual_report/email/signed_on_paper.txt",
+        document=document,
+        signed_on=day,
+        registrar=by,
     )
+    return ReminderLetter([(person.name, person.email) for person in people], email)
 
 
-def exchanged(session: Session, found: YearDocument, body_id: int, held_on: date) -> ReminderLetter:
-    """Return the letter to a board that has been summoned with an earlier version."""
+def build_new_version_notice(
+    session: Session, document: YearDocument, body_id: int, held_on: date
+) -> ReminderLetter:
+    """For a board that was summoned with an earlier version of the document."""
     seats = seats_at(session, body_id=body_id, day=held_on)
     return ReminderLetter(
-        [(one.name, accounts.person(session, one.person_id).email) for one in seats],
-        f"Ny version: {found.title}",
-        f"{found.title} har ändrats sedan kallelsen till sammanträdet den {format_day(held_on)}. "
-        "Det är den nya versionen som styrelsen ska besluta om:",
-        "du är kallad till sammanträdet",
-        page=found.path,
+        [(seat.name, accounts.person(session, seat.person_id).email) for seat in seats],
+        render_email(
+            "reporting/annual_report/email/new_version.txt", document=document, held_on=held_on
+        ),
+        page=document.path,
     )
 
 
-def covering(
+def render_cover_note(
     session: Session,
-    found: YearDocument,
+    document: YearDocument,
     adopted_on: date,
     *,
     member_id: int | None,
     address: str,
     message: str,
     seal_note: str,
-) -> tuple[str, str]:
-    """Return heading and text of the mail that carries the document; an auditor is no member."""
-    association = name_of(session)
-    parts = [
-        "Hej",
-        (
-            f"Här kommer {domain.THE_KIND[found.kind]} för {found.year} från {association}. "
-            f"Styrelsen fastställde den i {domain.decided_in(found.paragraph_label, adopted_on)}."
-        ),
-        found.replaces and f"Den är rättad och ersätter den som fastställdes i {found.replaces}.",
-        _asked(session, found, member_id, address),
-        message,
-        seal_note,
-        f"Med vänlig hälsning\n{association}\n",
-    ]
-    title = f"Rättad {found.title.lower()}" if found.replaces else found.title
-    return f"{name_papers(found, title)}, {association}", "\n\n".join(filter(None, parts))
+) -> Email:
+    """Render the e-mail that carries the document. ``member_id`` is None for an auditor."""
+    is_annual = document.kind is PaperKind.ANNUAL
+    answered = {discharge.member_id for discharge in document.discharges}
+    discharge_request = auditor_link = ""
+    if is_annual and document.audit_id and member_id is not None and member_id not in answered:
+        discharge_request = _render_discharge_request(session, document)
+    if is_annual and not document.audit_id and member_id is None:
+        target = f"/aret/{document.year}/revision"
+        auditor_link = issue_link_by_address(session, email=address, target=target)
+    title = f"Rättad {document.title.lower()}" if document.replaces else document.title
+    return render_email(
+        "reporting/annual_report/email/cover_note.txt",
+        association=name_of(session),
+        document=document,
+        title=format_title_with_audits(document, title),
+        kind=domain.THE_KIND[document.kind],
+        decision=domain.decided_in(document.paragraph_label, adopted_on),
+        is_annual=is_annual,
+        discharge_request=discharge_request,
+        auditor_link=auditor_link,
+        message=message,
+        seal_note=seal_note,
+    )
 
 
-def name_papers(document: YearDocument, title: str) -> str:
-    """Return the title with the revisionsberättelser that go with it."""
+def format_title_with_audits(document: YearDocument, title: str) -> str:
     if not document.audits:
         return title
     return f"{title} och revisionsberättelse{'r' if document.audits[1:] else ''}"
 
 
-def _asked(session: Session, found: YearDocument, member_id: int | None, address: str) -> str:
-    if found.kind is not PaperKind.ANNUAL:
-        return ""
-    if found.audit_id:
-        done = member_id in {None, *(one.member_id for one in found.discharges)}
-        auditors = join_words(report.auditor for report in found.audits)
-        papers = "Revisionsberättelserna" if found.audits[1:] else "Revisionsberättelsen"
-        return f"{papers} från {auditors} följer med." + (
-            "" if done else f" {_answer(session, found)}"
-        )
-    if member_id is None:
-        way_in = issue_link_by_address(
-            session, email=address, target=f"/aret/{found.year}/revision"
-        )
-        return (
-            f"Saldon, utbetalningar och protokoll finns här:\n{way_in}\n\n"
-            "Revisionsberättelsen lämnar du här, eller till kansliet:\n"
-            f"{absolute_url(f'{found.path}/revisionsberattelse')}"
-        )
-    return "Revisionsberättelsen skickas när revisorerna är klara."
-
-
-def _answer(session: Session, found: YearDocument) -> str:
-    """Return what a member is asked for, and where it goes."""
-    office = get_association(session)
-    where = " eller ".join(filter(None, (office.email, " ".join(office.postal_address.split()))))
-    return (
-        "Varje medlem prövar frågan om ansvarsfrihet för styrelsen. Skicka ett protokollsutdrag "
-        f"med ert beslut till {where or 'förbundets kansli'}. "
-        f"Ange diarienummer {db.or_404(found.case).number}."
+def _render_discharge_request(session: Session, document: YearDocument) -> str:
+    association = get_association(session)
+    return render_text(
+        "reporting/annual_report/email/_discharge_request.txt",
+        addresses=(association.email, " ".join(association.postal_address.split())),
+        case_number=db.or_404(document.case).number,
     )
 
 
-def withdrawn(old: YearDocument, why: str) -> ReminderLetter:
-    """Return the letter to those who have been sent a document that is to be corrected."""
-    wait = (
-        " Vänta med revision och ansvarsfrihet till dess." if old.kind is PaperKind.ANNUAL else ""
+def build_correction_notice(document: YearDocument, explanation: str) -> ReminderLetter:
+    """For those who were sent the document before its correction began."""
+    email = render_email(
+        "reporting/annual_report/email/correction.txt",
+        document=document,
+        kind=domain.THE_KIND[document.kind],
+        is_annual=document.kind is PaperKind.ANNUAL,
+        explanation=explanation,
     )
-    return ReminderLetter(
-        [(one.name, one.address) for one in old.sendings],
-        f"{old.title} rättas",
-        f"{why}\n\nDen rättade versionen skickas när styrelsen har fastställt den.{wait}",
-        f"ni har fått {domain.THE_KIND[old.kind]}",
-    )
+    return ReminderLetter([(sending.name, sending.address) for sending in document.sendings], email)
 
 
-def awaited(session: Session, _today: date) -> list[Awaited]:
-    """Return the signatures and the members' decisions that have not come (rules F22, F25)."""
-    found = []
-    for one in queries.under_way(session):
-        if one.adopted_on and (board := queries.awaited(session, one)):
-            found.append(_signatures(session, one, board, one.adopted_on))
-        if one.state is DocumentState.AUDITED:
-            answered = {None, *(answer.member_id for answer in one.discharges)}
-            latest = {sent.member_id: sent for sent in one.sendings if sent.audit_id}
-            found += [_decision(session, one, latest[key]) for key in latest if key not in answered]
-    return found
+def list_awaited(session: Session, _today: date) -> list[Awaited]:
+    """List the signatures and the members' decisions that are missing (rules F22, F25)."""
+    awaited = []
+    for document in queries.under_way(session):
+        if document.adopted_on and (signers := queries.awaited(session, document)):
+            awaited.append(_await_signatures(session, document, signers, document.adopted_on))
+        if document.state is DocumentState.AUDITED:
+            answered = {None, *(discharge.member_id for discharge in document.discharges)}
+            latest = {row.member_id: row for row in document.sendings if row.audit_id}
+            awaited += [
+                _await_discharge(session, document, sending)
+                for member_id, sending in latest.items()
+                if member_id not in answered
+            ]
+    return awaited
 
 
-def _signatures(
-    session: Session, found: YearDocument, board: list[Signatory], adopted_on: date
+def _await_signatures(
+    session: Session, document: YearDocument, signers: list[Signatory], adopted_on: date
 ) -> Awaited:
     return Awaited(
-        subject=found,
-        title=found.title,
+        subject=document,
+        title=document.title,
         thing="underskriften",
-        who=join_words(one.name for one in board),
+        who=join_words(signer.name for signer in signers),
         since=adopted_on,
         due_on=adopted_on + _DAYS_TO_SIGN,
-        letter=lambda _day: to_sign(session, found, board),
-        place=found.path,
+        letter=lambda _day: build_signature_request(session, document, signers),
+        place=document.path,
         days=(0, 7, 14),
     )
 
 
-def _decision(session: Session, found: YearDocument, sent: YearSending) -> Awaited:
+def _await_discharge(session: Session, document: YearDocument, sending: YearSending) -> Awaited:
     return Awaited(
-        subject=sent,
-        title=found.title,
+        subject=sending,
+        title=document.title,
         thing="beslutet om ansvarsfrihet",
-        who=sent.name,
-        since=sent.sent_on,
-        due_on=sent.sent_on + _DAYS_TO_ANSWER,
-        letter=partial(_reminder, session, found, sent),
-        place=f"{found.path}/ansvarsfrihet",
+        who=sending.name,
+        since=sending.sent_on,
+        due_on=sending.sent_on + _DAYS_TO_ANSWER,
+        letter=partial(_build_discharge_reminder, session, document, sending),
+        place=f"{document.path}/ansvarsfrihet",
         days=(0, 60),
-        filed=found,
+        filed=document,
     )
 
 
-def _reminder(
-    session: Session, found: YearDocument, sent: YearSending, _day: date
+def _build_discharge_reminder(
+    session: Session, document: YearDocument, sending: YearSending, _today: date
 ) -> ReminderLetter:
-    return ReminderLetter(
-        [(sent.name, sent.address)],
-        f"Påminnelse: ansvarsfrihet för {found.year}",
-        f"Vi skickade årsredovisningen och revisionsberättelsen för {found.year} till er "
-        f"{sent.sent_on.isoformat()} och har inte fått ert beslut. {_answer(session, found)}",
-        "ni är medlem i förbundet",
+    email = render_email(
+        "reporting/annual_report/email/discharge_reminder.txt",
+        year=document.year,
+        sent_on=sending.sent_on,
+        discharge_request=_render_discharge_request(session, document),
     )
+    return ReminderLetter([(sending.name, sending.address)], email)

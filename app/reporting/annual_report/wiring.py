@@ -40,7 +40,7 @@ def init_app(app: Flask) -> None:
     audit_chain.verifications.subscribe(signing.verify)
     tasks.subscribe(routes.tasks)
     may_read_pdf.subscribe(routes.may_read_pdf)
-    awaited.subscribe(notifications.awaited)
+    awaited.subscribe(notifications.list_awaited)
     worker.periodic_tasks.subscribe(worker.throttle(signing.finish_after_ended_terms))
     worker.periodic_tasks.subscribe(worker.throttle(sending.close_answered))
     menu.add_item(

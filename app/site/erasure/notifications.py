@@ -8,25 +8,8 @@ from app.association.organisation import queries as organisation
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database.erasure_log import Erasure
-from app.kernel.mail.outbox import queue_mail
-from app.kernel.text.swedish import capfirst, format_datetime
+from app.kernel.mail.templating import queue_rendered, render_email
 from app.site.erasure.domain import Ground, GroundKind
-
-_BODY = """Hej {name}
-
-{erased_by} gallrade följande ur diariet {erased_at}:
-
-{lines}
-
-Du behöver inte göra något om det stämmer. Kontakta annars kansliet genast, medan uppgifterna \
-finns kvar i säkerhetskopiorna.
-
-Spara det här meddelandet. Om Klubba återställs från en äldre säkerhetskopia måste gallringen \
-göras om.
-
---
-Du får det här meddelandet eftersom du ingår i presidiet för {association}.
-"""
 
 
 def list_recipients(session: Session) -> dict[str, str]:
@@ -42,24 +25,23 @@ def list_recipients(session: Session) -> dict[str, str]:
 
 def notify_chair(session: Session, erasures: Sequence[Erasure]) -> None:
     """Queue one e-mail about one or more erasures that a person has just made."""
-    first = erasures[0]
-    lines = "\n".join(
-        f"- {capfirst(act.subject)}, {Ground(GroundKind(act.ground), act.reference).words}"
-        for act in erasures
+    association = organisation.get_association(session).name
+    email = render_email(
+        "site/erasure/email/erasure.txt",
+        association=association,
+        first=erasures[0],
+        erased=[
+            (erasure.subject, Ground(GroundKind(erasure.ground), erasure.reference).words)
+            for erasure in erasures
+        ],
     )
-    subject = first.subject if len(erasures) == 1 else f"{len(erasures)} handlingar eller filer"
     for address, name in list_recipients(session).items():
-        queue_mail(
+        queue_rendered(
             session,
-            recipient=address,
-            heading=f"Gallring, för kännedom: {subject}",
-            body=_BODY.format(
-                name=name,
-                erased_by=first.erased_by,
-                erased_at=format_datetime(first.erased_at),
-                lines=lines,
-                association=organisation.get_association(session).name,
-            ),
+            email,
+            sender=association,
+            address=address,
+            name=name,
             subject_type=Erasure.__tablename__,
-            subject_id=first.id,
+            subject_id=erasures[0].id,
         )

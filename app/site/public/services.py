@@ -54,7 +54,7 @@ def ask(session: Session, *, email: str, place: str) -> None:
     found.place = place if found.told_until is None else ""
     session.flush()
     name = organisation.get_association(session).name
-    notifications.send_question(session, found, link=_link(found), association=name)
+    notifications.queue_confirmation_request(session, found, link=_link(found), association=name)
 
 
 def _link(subscription: Subscription) -> str:
@@ -103,7 +103,7 @@ def queue_letters(session: Session) -> None:
         for notice in notices:
             if notice.posted_at > since:
                 address = f"{board_address()}/{notice.id}"
-                notifications.send_notice(
+                notifications.queue_notice(
                     session, one, notice, address=address, link=_link(one), association=name
                 )
         one.told_until = max([since, *(notice.posted_at for notice in notices)])

@@ -1,6 +1,7 @@
 """The texts that go to whoever has asked: the answer, and the decision with its cover note."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Any
 
 from sqlalchemy.orm import Session
@@ -8,6 +9,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import letterhead
 from app.documents.word import parse_prose
+from app.kernel.mail.templating import Email, format_body, render_email
 from app.kernel.text.swedish import format_day, join_words
 from app.site.record_requests import domain, queries
 from app.site.record_requests.domain import Answer, Decision, Outcome
@@ -19,21 +21,11 @@ _OPENINGS = {
     Outcome.REFUSED: "Vi lämnar inte ut det som du har begärt.",
     Outcome.NOT_HELD: "Det som du har begärt finns inte som allmän handling hos förbundet.",
 }
-_RIGHT_TO_DECISION = (
-    "Du kan begära att förbundet prövar frågan och fattar ett skriftligt beslut. Ett sådant beslut "
-    "krävs för att du ska kunna överklaga (6 kap. 3 § offentlighets- och sekretesslagen)."
-)
 
 
-def _build_letter(session: Session, request: RecordRequest, *paragraphs: str) -> str:
+def format_sender(session: Session) -> str:
     association = organisation.get_association(session)
-    sender = ("Med vänlig hälsning", association.name, association.email, association.telephone)
-    opening = (
-        f"Den {format_day(request.received_on)} begärde du att få ta del av allmänna handlingar. "
-        f"Begäran har diarienummer {request.case.number}."
-    )
-    parts = ("Hej", opening, *paragraphs, "\n".join(filter(None, sender)))
-    return "\n\n".join(filter(None, parts)) + "\n"
+    return "\n".join(filter(None, (association.name, association.email, association.telephone)))
 
 
 def _word_withheld(session: Session, request: RecordRequest, outcome: Outcome | None) -> str:
@@ -56,24 +48,25 @@ def _word_earlier_answer(session: Session, request: RecordRequest) -> str:
 
 def build_answer(
     session: Session, request: RecordRequest, answer: Answer, numbers: Sequence[str]
-) -> str:
+) -> Email:
     """Name records by number only, so that erasing one leaves nothing of it here."""
-    withholds = answer.outcome.withholds
-    return _build_letter(
-        session,
-        request,
-        _OPENINGS[answer.outcome],
-        f"Ur diariet lämnas ut: {join_words(numbers)}." if numbers else "",
-        _word_withheld(session, request, answer.outcome),
-        f"Bestämmelse: {answer.provision}" if withholds else "",
-        answer.message,
-        _RIGHT_TO_DECISION if withholds else "",
+    return render_email(
+        "site/record_requests/email/answer.txt",
+        request=request,
+        answer=answer,
+        outcome=_OPENINGS[answer.outcome],
+        numbers=numbers,
+        withheld=_word_withheld(session, request, answer.outcome),
     )
 
 
-def build_cover_note(session: Session, request: RecordRequest) -> str:
-    text = "Förbundets beslut är bifogat. Sist i beslutet står hur du överklagar."
-    return _build_letter(session, request, text)
+def format_answer(session: Session, answer: Email) -> str:
+    """Lay out the answer for the register. It may be posted, so it has no e-mail footer."""
+    return format_body(replace(answer, reason=""), sender=format_sender(session))
+
+
+def build_cover_note(request: RecordRequest) -> Email:
+    return render_email("site/record_requests/email/decision.txt", request=request)
 
 
 def build_decision(

@@ -97,7 +97,7 @@ def edit_person(
         for one in (each for each in letters if each.subject_type == Invitation.__tablename__):
             if (life := lives.get(one.subject_id, timedelta())) > timedelta():
                 token, made = _new_invitation(session, person.user, life)  # the former link is void
-                one.subject_id, one.body = made.id, notifications.relinked(one.body, token)
+                one.subject_id, one.body = made.id, notifications.replace_token(one.body, token)
     sentence = f"ändrade uppgifterna om {facts.name}"
     note(session, actor, person, "edit_person", sentence, **earlier)
     return any(one.failed_at for one in letters)
@@ -124,7 +124,7 @@ def _give_address(session: Session, actor: Actor | None, user: User, email: str)
     if not user.is_activated:
         return
     by = actor.name if actor else audit_log.SYSTEM_NAME
-    notifications.send_moved(session, user, to=before, by=by)
+    notifications.queue_address_changed(session, user, to=before, by=by)
     sentence = f"bytte adressen som {user.person.name} loggar in med"
     note(session, actor, user.person, "change_address", sentence, before=before)
 
@@ -135,7 +135,7 @@ def invite(
     actor: Actor | None,
     person_id: int,
     email: str,
-    link_of: Callable[[str], str] = notifications.invitation_link,
+    link_of: Callable[[str], str] = notifications.build_invitation_url,
 ) -> str:
     """Give a person a login by a one-time link in a mail; returns the link.
 
@@ -151,7 +151,7 @@ def invite(
     token, invitation = _new_invitation(session, user)
     link = link_of(token)
     by = actor.name if actor else ""
-    notifications.send_invitation(session, invitation, link=link, by=by)
+    notifications.queue_invitation(session, invitation, link=link, by=by)
     action = "invite_again" if again else "invite"
     note(session, actor, person, action, f"bjöd in {person.name} att logga in", email=user.email)
     return link
@@ -207,10 +207,10 @@ def forgotten(session: Session, *, email: str, network: str = "") -> None:
     providers = queries.list_providers() if user.password_hash is None else ()
     if names := [provider.name for provider in providers if provider.issuer in user.bound_issuers]:
         # A link would let whoever reads the mailbox past the e-ID.
-        notifications.send_no_password(session, user, names)
+        notifications.queue_no_password(session, user, names)
         return
     token, invitation = _new_invitation(session, user, domain.NEW_PASSWORD_LIFE)
-    notifications.send_forgotten(session, invitation, token)
+    notifications.queue_password_reset(session, invitation, token)
     sentence = f"skickade {user.person.name} en länk till ett nytt lösenord"
     note(session, None, user.person, "forgot_password", sentence)
 

@@ -17,13 +17,10 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import absolute_url
+from app.kernel.mail.templating import render_text
 
 PATH = "/svara/konto"  # the proxy does not log /svara/ (docs/operations/security.md)
 _TOKEN_BYTES = 32  # the length that the outbox recognises and encrypts
-
-_FIRST_TIME = (
-    "{url}\n\nFörsta gången väljer du ett lösenord. Länken är personlig. Skicka den inte vidare."
-)
 
 
 def _may_create_login(session: Session, person: Person) -> bool:
@@ -54,7 +51,8 @@ def issue_link(session: Session, *, actor: Actor | None, person_id: int, target:
             expires_at=now + domain.INVITATION_LIFE,
         )
     )
-    return _FIRST_TIME.format(url=absolute_url(f"{PATH}/{token}"))
+    link = absolute_url(f"{PATH}/{token}")
+    return render_text("association/accounts/email/_first_login.txt", link=link)
 
 
 def issue_link_by_address(session: Session, *, email: str, target: str) -> str:

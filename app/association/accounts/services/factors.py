@@ -211,7 +211,7 @@ def reset_second_factor(session: Session, *, actor: Actor | None, person_id: int
     identities.unbind_all(session, actor, user)
     by = actor.name if actor else "Den som sköter servern"
     if user.password_hash is not None or not user.identities:  # it says to use the password
-        notifications.send_reset(session, user, by=by)
+        notifications.queue_factors_reset(session, user, by=by)
     sentence = f"återställde tvåstegsinloggningen för {person.name}"
     sessions.note(session, actor, person, "reset_second_factor", sentence)
 

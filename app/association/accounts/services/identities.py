@@ -88,7 +88,7 @@ def bind(
     if provider.is_eid and not domain.same_person(user.person.name, identity.name):
         sentence = f"bad om att koppla {provider.name}, med ett annat namn än i personregistret"
         sessions.note(session, actor, user.person, "request_identity", sentence)
-        notifications.send_name_differs(session, binding)
+        notifications.queue_identity_pending(session, binding)
     else:
         _accept(session, binding)
         sentence = f"kopplade {provider.name} till sitt konto"
@@ -107,7 +107,7 @@ def _accept(session: Session, binding: OutsideIdentity) -> None:
     session.execute(
         update(Invitation).filter_by(user_id=user.id, consumed_at=None).values(expires_at=now)
     )
-    notifications.send_bound(session, binding)
+    notifications.queue_identity_linked(session, binding)
 
 
 def approve(session: Session, *, actor: Actor, person_id: int, binding_id: int) -> None:
@@ -142,7 +142,9 @@ def _end(session: Session, actor: Actor | None, binding: OutsideIdentity) -> Non
     person = binding.user.person
     sentence = f"tog bort kopplingen till {binding.provider_name} för {person.name}"
     sessions.note(session, actor, person, "unbind_identity", sentence)
-    notifications.send_unbound(session, binding, by=actor.name if actor else audit_log.SYSTEM_NAME)
+    notifications.queue_identity_unlinked(
+        session, binding, by=actor.name if actor else audit_log.SYSTEM_NAME
+    )
 
 
 def _revoke_sessions(session: Session, user_id: int, kind: ProviderKind) -> None:

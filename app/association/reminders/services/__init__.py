@@ -47,16 +47,15 @@ from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
 from app.kernel.database.audit_log import HasIdentity
 from app.kernel.mail.outbox import queue_mail
+from app.kernel.mail.templating import Email, format_body, queue_rendered, render_email, render_text
 
 
 @dataclass(frozen=True, slots=True)
 class ReminderLetter:
-    """A reminder; ``people`` are names with addresses, ``why`` ends "Du får brevet för att …"."""
+    """An e-mail and its recipients; ``people`` are names with addresses."""
 
     people: Sequence[tuple[str, str]]
-    heading: str
-    text: str
-    why: str
+    email: Email
     # A last paragraph by lower-case address. It may hold a secret link, so it is only mailed.
     personal: Mapping[str, str] = field(default_factory=dict)
     # The path of a page that needs a login. Each recipient's way to it ends the letter.
@@ -155,18 +154,6 @@ def send(session: Session, *, actor: Actor, keys: Sequence[queries.Key]) -> int:
     return letters
 
 
-_FRAME = """Hej {name}
-
-{text}
-
-Med vänlig hälsning
-{association}
-
---
-Du får det här brevet för att {why}.
-"""
-
-
 def queue_letter(
     session: Session,
     letter: ReminderLetter,
@@ -176,14 +163,15 @@ def queue_letter(
     """Queue a letter once to each address, and return the names of those who get it."""
     people = {email.lower(): name for name, email in letter.people if email}
     sender = sender_name(session)
-    for email, name in people.items():
-        way_in = letter.page and issue_link_by_address(session, email=email, target=letter.page)
-        text = "\n\n".join(filter(None, (letter.text, letter.personal.get(email), way_in)))
-        queue_mail(
+    for address, name in people.items():
+        link = letter.page and issue_link_by_address(session, email=address, target=letter.page)
+        email = letter.email.with_paragraphs(letter.personal.get(address, ""), link)
+        queue_rendered(
             session,
-            recipient=email,
-            heading=letter.heading,
-            body=_FRAME.format(name=name, text=text, association=sender, why=letter.why),
+            email,
+            sender=sender,
+            address=address,
+            name=name,
             subject_type=filed.__tablename__,
             subject_id=filed.id,
             attachments=attachments,
@@ -205,8 +193,8 @@ def _send(session: Session, actor: Actor | None, one: Awaited) -> int:
             sent_at=clock.now(),
             sent_by=actor.name if actor else audit_log.SYSTEM_NAME,
             people=", ".join(people),
-            heading=letter.heading,
-            text=letter.text,
+            heading=letter.email.subject,
+            text=letter.email.text,
         )
     )
     if one.noted:

@@ -12,8 +12,7 @@ from app.association.reminders.models import Arrival
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.days import is_office_hours
-from app.kernel.core.settings import settings
-from app.kernel.mail.outbox import queue_mail
+from app.kernel.mail.templating import queue_rendered, render_email
 
 
 def arrived(session: Session, *, actor: Actor | None, text: str, place: str) -> None:
@@ -23,16 +22,6 @@ def arrived(session: Session, *, actor: Actor | None, text: str, place: str) -> 
     """
     if actor is None or not is_office(actor, None):
         session.add(Arrival(came_at=clock.now(), text=text, place=place))
-
-
-_LETTER = """Hej {name}
-
-{text}
-
---
-Du får det här brevet för att du arbetar på kansliet hos {association}. Breven stängs av under
-Inställningar: {settings}
-"""
 
 
 def mail_office(session: Session) -> None:
@@ -49,23 +38,20 @@ def mail_office(session: Session) -> None:
     ):
         return
     if organisation.charter(session).arrivals_by_mail:
-        base, name = settings().base_url.rstrip("/"), organisation.get_association(session).name
-        heading = found[0].text if len(found) == 1 else f"{len(found)} nya händelser hos {name}"
-        text = "\n\n".join(f"{one.text}\n{base}{one.place}" for one in found)
-        people = {
-            one.email.lower(): one.name for one in organisation.office_at(session, now.date())
-        }
-        for email in filter(None, people):
-            queue_mail(
+        association = organisation.get_association(session).name
+        email = render_email(
+            "association/reminders/email/arrivals.txt", association=association, arrivals=found
+        )
+        office = organisation.office_at(session, now.date())
+        for address, name in {
+            seat.email.lower(): seat.name for seat in office if seat.email
+        }.items():
+            queue_rendered(
                 session,
-                recipient=email,
-                heading=heading,
-                body=_LETTER.format(
-                    name=people[email],
-                    text=text,
-                    association=name,
-                    settings=f"{base}/forbundet/installningar",
-                ),
+                email,
+                sender=association,
+                address=address,
+                name=name,
                 subject_type=Arrival.__tablename__,
                 subject_id=found[0].id,
             )

@@ -275,7 +275,7 @@ def _group(minutes: AttestedMinutes, forms: dict[str, Form]) -> dict[str, Any]:
     session, office = db.session(), require_actor().may(POST_NOTICES)
     due = domain.post_by(minutes.attested_on)
     meeting_id, paragraph_id = minutes.meeting_id, minutes.paragraph_id
-    requests = notifications.latest_requests(session, minutes.version_id)
+    requests = notifications.get_latest_requests(session, minutes.version_id)
     return {
         "period": queries.appeal_period(session, minutes.version_id),
         "without_board": queries.members_without_board(session, minutes.version_id),

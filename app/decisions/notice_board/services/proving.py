@@ -37,7 +37,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import absolute_url, settings
 from app.kernel.database import audit_log, db
 from app.kernel.mail import outbox
-from app.kernel.text.swedish import format_datetime, format_day
+from app.kernel.mail.templating import queue_rendered, render_email
+from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes_services
@@ -252,19 +253,6 @@ def _found(page: bytes, expected: Sequence[int]) -> Look:
 
 ABOUT = "notice_board"
 _A_WHILE = timedelta(minutes=45)
-_HEADING = "Anslagstavlan har inte gått att läsa"
-_BODY = """Hej {name}
-
-Klubba har inte sett att förbundets anslagstavla visas sedan {since}.
-
-Se efter att den går att läsa, och be annars den som sköter servern om hjälp:
-{link}
-
-Anslagen gäller tills någon av er har svarat på om de visades. Frågan finns i Klubba om det behövs.
-
-Med vänlig hälsning
-{association}
-"""
 
 
 def queue_warning_when_unseen(session: Session) -> None:
@@ -284,17 +272,17 @@ def queue_warning_when_unseen(session: Session) -> None:
     if now - since < _A_WHILE or any(one.created_at >= since for one in told):
         return
     people = {one.email: one.name for one in organisation.office_at(session, today) if one.email}
-    for email, name in people.items():
-        outbox.queue_mail(
+    email = render_email(
+        "decisions/notice_board/email/board_unreachable.txt", since=since, link=board_address()
+    )
+    sender = organisation.get_association(session).name
+    for address, name in people.items():
+        queue_rendered(
             session,
-            recipient=email,
-            heading=_HEADING,
-            body=_BODY.format(
-                name=name,
-                since=format_datetime(since),
-                link=board_address(),
-                association=organisation.get_association(session).name,
-            ),
+            email,
+            sender=sender,
+            address=address,
+            name=name,
             subject_type=ABOUT,
             subject_id=about,
         )

@@ -29,6 +29,7 @@ from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.database.storage import StorageUnavailableError
 from app.kernel.health import checks, conditions
 from app.kernel.health.conditions import CheckResult, HealthState
+from app.kernel.mail.templating import Email, format_body, queue_rendered, render_email, render_text
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -84,10 +85,7 @@ def explain_seal(attachments: Iterable[FileVersion]) -> str:
     """Return a paragraph for an e-mail that carries a sealed PDF, or "" if it carries none."""
     if not any((file.data or {}).get("sealed_by") for file in attachments):
         return ""
-    return (
-        "PDF-filen har förbundets sigill. Adobe Reader kan varna för att utfärdaren är okänd. "
-        f"Kontrollera att filen är äkta på {absolute_url('/kontrollera')}"
-    )
+    return render_text("documents/sealing/email/_seal.txt")
 
 
 def get_association_name(session: Session) -> str:

@@ -100,7 +100,7 @@ def _invite(session: Session, view: MemberView, email: str) -> None:
     if email:
         token = secrets.token_urlsafe(_SECRET)
         view.email, view.token_hash = email, hash_token(token)
-        notifications.mail_proposal(session, view, token)
+        notifications.queue_consultation(session, view, token)
 
 
 def _open(session: Session, found: Consultation, *, by_link: bool = False) -> BudgetYear:
@@ -176,7 +176,7 @@ def answer(
     did = f"{how} svaret från {view.member.name}: {stance}"
     _note(session, actor, found, "answered", did, replaced=replaced)
     if actor is None:
-        notifications.mail_receipt(session, view, said.words)
+        notifications.queue_consultation_receipt(session, view, said.words)
 
 
 def close(session: Session, *, actor: Actor | None, found: Consultation) -> None:

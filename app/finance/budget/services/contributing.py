@@ -159,7 +159,7 @@ def _ask(
     )
     row.entries.append(made)
     _log(session, actor, found, "requested", f"begärde {format_kronor(ore)} av {member.name}")
-    notifications.mail_request(session, found, made, file)
+    notifications.queue_contribution_request(session, found, made, file)
 
 
 def remind(
@@ -177,7 +177,9 @@ def remind(
     )
     row.email = email
     _log(session, actor, found, "reminded", f"påminde {row.member.name} om {format_kronor(ore)}")
-    notifications.mail_reminder(session, found, email, db.or_404(entry.file_version), ore)
+    notifications.queue_contribution_reminder(
+        session, found, email, db.or_404(entry.file_version), ore
+    )
 
 
 def receive(
@@ -213,4 +215,4 @@ def strike(
     entry.struck_on = clock.today()
     what = f"{entry.name.lower()} {entry.dated} på {format_kronor(entry.ore)}, {row.member.name}"
     _log(session, actor, found, "struck", f"makulerade {what}")
-    notifications.mail_withdrawn(session, found, entry, row.member.name)
+    notifications.queue_contribution_withdrawn(session, found, entry, row.member.name)

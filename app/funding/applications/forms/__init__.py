@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.funding.applications.domain import WriterPart
 from app.funding.applications.models import Application
-from app.funding.applications.notifications import letter_place
+from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.services import Colleague, explain
 from app.kernel.core.errors import DomainError
 from app.kernel.http.authz import require_actor
@@ -100,7 +100,7 @@ class NumbersForm(Form):
         """Return what a service makes of a text about an application, once it is sent and right."""
         if not self.validate_on_submit():
             return None
-        explained = self.explaining(letter_place(application), act)
+        explained = self.explaining(get_screening_place(application), act)
         return self.run_for_result(
             explained,
             actor=require_actor(),

@@ -8,7 +8,6 @@ from app.funding.applications.domain import PENDING, ApplicationState, changes
 from app.funding.applications.domain.tailoring import FILES, TailoredForm, every_section, sections
 from app.kernel.core.days import working_day_on_or_after
 from app.kernel.core.errors import DomainError
-from app.kernel.text.swedish import format_day
 
 _FILES_TITLE = "Bilagor"
 USUAL_TIME = timedelta(days=14)
@@ -126,42 +125,6 @@ def lead_in(due_on: str) -> str:
     return (
         f"För att kunna bereda ansökan behöver vi att ni kompletterar följande senast den {due_on}."
     )
-
-
-def request_text(letter: Letter) -> str:
-    """Return the mail that asks, one point for each page of the form."""
-    said = f"\n\n{letter.message}" if letter.message else ""
-    return (
-        f"{lead_in(format_day(letter.due_on))}\n\n{_points(letter)}{said}\n\n"
-        f"Ändra i de delarna och skicka kompletteringen här: {letter.link}\n\n"
-        "Där kan ni också svara med egna ord. Resten av ansökan är låst så länge."
-    )
-
-
-def invitation_text(letter: Letter) -> str:
-    """Return the mail that asks for the whole application after an idea: nothing was wrong."""
-    asked = f"Fyll i resten av ansökan senast den {format_day(letter.due_on)} här: {letter.link}"
-    return f"{letter.message}\n\n{asked}".strip()
-
-
-def reminder_text(letter: Letter, *, late: bool) -> str:
-    """Return the mail that reminds, before the day or when it has passed."""
-    day = format_day(letter.due_on)
-    opening = (
-        f"Kompletteringen av er ansökan skulle ha kommit senast den {day}. Utan den kan ansökan "
-        "inte beredas."
-        if late
-        else f"Kompletteringen av er ansökan ska vara hos oss senast den {day}."
-    )
-    return (
-        f"{opening}\n\n{_points(letter)}\n\n"
-        f"Ändra i de delarna och skicka kompletteringen här: {letter.link}\n\n"
-        "Kontakta oss om ni behöver mer tid."
-    )
-
-
-def _points(letter: Letter) -> str:
-    return "\n\n".join(f"{title}\n{text}" for title, text in letter.points)
 
 
 def check_wanted(until: date, last_day: date | None, today: date) -> None:

@@ -43,7 +43,7 @@ def completion_new(found: Application, _: Access) -> ViewResponse:
         "funding/applying/completion_new.html",
         application=found,
         titles=known,
-        recipients=notifications.recipients(session, found),
+        recipients=notifications.list_recipients(session, found),
     )
 
 
@@ -56,7 +56,7 @@ def ask_for_whole(found: Application, _: Access) -> ViewResponse:
     if form.validate_on_submit():
         asks = form.asks.data
         if made := form.run_for_result(
-            form.explaining(notifications.letter_place(found), completions.ask_for_whole),
+            form.explaining(notifications.get_screening_place(found), completions.ask_for_whole),
             actor=require_actor(),
             application_id=found.id,
             form=calls[asks].form if asks in calls else tailoring.ready(tailoring.Start(asks)),
@@ -68,7 +68,7 @@ def ask_for_whole(found: Application, _: Access) -> ViewResponse:
     return form.render(
         "funding/applying/ask_for_whole.html",
         application=found,
-        recipients=notifications.recipients(session, found),
+        recipients=notifications.list_recipients(session, found),
     )
 
 

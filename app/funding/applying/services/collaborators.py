@@ -27,6 +27,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
+from app.kernel.mail.templating import render_email
 
 if TYPE_CHECKING:
     from app.association.accounts.models import Person
@@ -42,15 +43,16 @@ def mail_invited(
     actor: Actor | None,
 ) -> None:
     """Mail somebody that she or he has been invited; ``page`` is the application's address."""
-    name = f"ansökan {application.name}" if application.name else "en ansökan om medfinansiering"
-    invited = f"{actor.name} har bjudit in dig" if actor else "Du är inbjuden"
-    what = f"{invited} att arbeta med {name}. Din roll: {PART_WORDS[colleague.part]}."
-    heading, text = queries.INVITED, f"{what}\n\nHär är ansökan: {page}"
-    if application.moved_in:
-        heading = f"Du är kontakt för insatsen {application.name}"
-        text = f"{invited} att lämna rapporter och rekvirera medel på insatsens sida: {page}"
+    email = render_email(
+        "funding/applying/email/collaborator_added.txt",
+        application=application,
+        invited_subject=queries.INVITED,
+        inviter=actor.name if actor else "",
+        part=PART_WORDS[colleague.part],
+        link=page,
+    )
     to = [notifications.Recipient(person.name, person.email or colleague.email)]
-    notifications.mail(session, application, heading, text, to=to)
+    notifications.queue_emails(session, application, email, to=to)
 
 
 def colleague(session: Session, application_id: int, person_id: int) -> Collaborator:
@@ -128,7 +130,7 @@ def replace_contact(
         DomainError: on ``email`` or ``family_name``; ``application.replaced_by_same``.
     """
     application = application_queries.application_for_update(session, application_id)
-    told = notifications.recipients(session, application)
+    told = notifications.list_recipients(session, application)
     person = let_in(session, actor=actor, colleague=colleague, link_of=link_of)
     if person.id == leaving_id:
         raise DomainError("application.replaced_by_same", field="email", name=person.name)
@@ -147,14 +149,14 @@ def replace_contact(
     details = {"person_id": person.id, "left": leaving_id if leaving is not None else None}
     note(session, actor, application, "replace_contact", sentence, **details)
     mail_invited(session, application, person, colleague, page, actor=actor)
-    notifications.mail(
-        session,
-        application,
-        f"{what.capitalize()} har fått en ny kontakt",
-        f"{actor.name} på förbundets kansli {sentence}.\n\n"
-        "Stämmer det inte? Hör genast av dig till kansliet.",
-        to=[one for one in told if one.email.lower() != (person.email or "").lower()],
+    email = render_email(
+        "funding/applying/email/contact_replaced.txt",
+        application=application,
+        editor=actor.name,
+        change=sentence,
     )
+    others = [row for row in told if row.email.lower() != (person.email or "").lower()]
+    notifications.queue_emails(session, application, email, to=others)
     return found
 
 

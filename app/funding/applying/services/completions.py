@@ -15,7 +15,7 @@ from app.funding.applications.domain import CompletionEvent, CompletionState, ta
 from app.funding.applications.domain.differences import changed
 from app.funding.applications.domain.refusals import Lack
 from app.funding.applications.models import Application, CompletionPoint, CompletionRequest
-from app.funding.applications.notifications import letter_place, link_to
+from app.funding.applications.notifications import build_application_url, get_screening_place
 from app.funding.applications.services import (
     advance_request,
     note,
@@ -31,7 +31,8 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
-from app.kernel.text.swedish import pluralize
+from app.kernel.mail.templating import render_email
+from app.kernel.text.swedish import format_day, pluralize
 
 _note = audit_log.Recorder("completion")
 
@@ -106,7 +107,9 @@ def request(
         today=clock.today(),
     )
     text = "\n\n".join([*(text for _, text in points), message])
-    refuse_personal_numbers(session, letter_place(application), services.IN_LETTER, points=text)
+    refuse_personal_numbers(
+        session, get_screening_place(application), services.IN_LETTER, points=text
+    )
     earlier = application_queries.completion_requests(session, application.id)
     if any(one.state is CompletionState.OPEN for one in earlier):
         raise DomainError("completion.already_open")
@@ -180,15 +183,23 @@ def _send(session: Session, actor: Actor, made: CompletionRequest, *, after_idea
     )
     content = f"Begäran om komplettering, svar senast {due_on}"
     put_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
-    notifications.mail(
-        session,
-        application,
-        f"{'Skriv hela' if after_idea else 'Komplettera'} ansökan senast {due_on}: "
-        f"{application.name}",
-        (completions.invitation_text if after_idea else completions.request_text)(letter_of(made)),
-        file=file,
-        attached="Begäran är också bifogad som Word-dokument.",
-    )
+    attachments = notifications.screen_attachment(session, application, file)
+    if after_idea:
+        email = render_email(
+            "funding/applying/email/full_application_request.txt",
+            application=application,
+            request=letter_of(made),
+            attachments=attachments,
+        )
+    else:
+        email = render_email(
+            "funding/applying/email/completion_request.txt",
+            application=application,
+            request=letter_of(made),
+            lead_in=completions.lead_in(format_day(made.due_on)),
+            attachments=attachments,
+        )
+    notifications.queue_emails(session, application, email, attachments=attachments)
 
 
 def letter_of(made: CompletionRequest) -> completions.Letter:
@@ -198,7 +209,7 @@ def letter_of(made: CompletionRequest) -> completions.Letter:
         due_on=made.due_on,
         points=[(known[point.key], point.text) for point in made.points],
         message=made.message,
-        link=link_to(made.application, f"/komplettering/{made.number}"),
+        link=build_application_url(made.application, f"/komplettering/{made.number}"),
     )
 
 
@@ -216,13 +227,8 @@ def withdraw_request(
     sentence = "återkallade begäran om komplettering"
     advance_request(session, actor, found, CompletionEvent.WITHDRAW, sentence)
     restore(session, actor=actor, found=found)
-    notifications.mail(
-        session,
-        application,
-        f"Ni behöver inte komplettera ansökan {application.name}",
-        "Kansliet har återkallat sin begäran om komplettering. Det som ni redan har skickat in "
-        "gäller.",
-    )
+    email = render_email("funding/applying/email/completion_withdrawn.txt", application=application)
+    notifications.queue_emails(session, application, email)
     return found
 
 
@@ -248,7 +254,9 @@ def answer(
         raise DomainError("completion.still_missing")
     if not changes and not text:
         raise DomainError("completion.nothing_changed")
-    refuse_personal_numbers(session, letter_place(application), services.IN_ANSWERS, text=text)
+    refuse_personal_numbers(
+        session, get_screening_place(application), services.IN_ANSWERS, text=text
+    )
     made = freeze(session, actor=actor, application=application)
     for point in found.points:
         write_head(session, application, point.key, made.content["sections"].get(point.key) or {})
@@ -263,13 +271,10 @@ def answer(
         else []
     )
     register_sending(session, actor, application, made, content, also=words)
-    notifications.mail(
-        session,
-        application,
-        f"Kvitto: komplettering av ansökan {application.name}",
-        "Vi har tagit emot er komplettering. Beredningen går nu vidare.\n\n"
-        f"Inskickning: nummer {made.number}\nKontrollsumma (SHA-256): {made.sha256}",
+    email = render_email(
+        "funding/applying/email/completion_receipt.txt", application=application, submission=made
     )
+    notifications.queue_emails(session, application, email)
     sentence = f"Komplettering av ansökan {application.name}"
     services.news(session, actor, application, sentence, f"/skillnad/{made.number}")
     return found

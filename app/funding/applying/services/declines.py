@@ -23,6 +23,7 @@ from app.funding.rulings.services import proposals
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError
+from app.kernel.mail.templating import render_email
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import services as agenda_services
 
@@ -48,7 +49,7 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
     if not may_decline(session, actor, application):
         raise DomainError("change.given_back")
     services.refuse_personal_numbers(
-        session, notifications.letter_place(application), services.IN_DECISION, reason=reason
+        session, notifications.get_screening_place(application), services.IN_DECISION, reason=reason
     )
     if agreement_queries.agreement(session, application.id) is not None:
         agreement_services.give_up_agreement(session, actor=actor, application_id=application.id)
@@ -67,16 +68,11 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
         title=title,
     )
     services.put_in_case(session, actor, application, RecordDirection.IN, title, [file.id])
-    then = "Insatsen fortsätter som förut" if application.extends_id else "Ärendet är avslutat"
-    notifications.mail(
-        session,
-        application,
-        f"Ni har avstått: {application.title}",
-        f"Vi har antecknat att ni avstår från det som styrelsen beviljade i "
-        f"{application.paragraph_label}. {then}.",
-        file=file,
-        attached="Anmälan är bifogad som Word-dokument.",
+    attachments = notifications.screen_attachment(session, application, file)
+    email = render_email(
+        "funding/applying/email/declined.txt", application=application, attachments=attachments
     )
+    notifications.queue_emails(session, application, email, attachments=attachments)
     services.news(session, actor, application, title)
     return application
 

@@ -22,28 +22,12 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.settings import absolute_url
 from app.kernel.database import db
 from app.kernel.mail import outbox
-from app.kernel.text.swedish import format_day
+from app.kernel.mail.templating import queue_rendered, render_email
 
 PATH = "/svara/medverka"  # the proxy does not log /svara/ (docs/operations/security.md)
 _TOKEN_BYTES = 32  # the length that the outbox recognises and encrypts
 
 # Goes to any address, so it holds nothing that an applicant has typed.
-_MESSAGE = """Hej
-
-{sender} har bjudit in dig att medverka i en ansökan till {association}. På sidan nedan ser du \
-vem och vad det gäller, och kan tacka ja eller nej.
-
-{link}
-
-Länken är personlig och gäller till den {last_day}.
-
-Med vänlig hälsning
-{association}
-
---
-Du får det här meddelandet eftersom någon har angett din adress i en ansökan.
-Om du inte svarar händer ingenting, och din adress tas bort.
-"""
 
 
 def invite(
@@ -99,17 +83,19 @@ def _check_new_invitation(session: Session, actor: Actor, application_id: int, e
 
 
 def _send(session: Session, invitation: ColleagueInvitation, token: str) -> None:
-    association, sender = accounts.sender_name(session), invitation.invited_by
-    outbox.queue_mail(
+    association = accounts.sender_name(session)
+    email = render_email(
+        "funding/applying/email/colleague_invitation.txt",
+        association=association,
+        inviter=invitation.invited_by,
+        link=absolute_url(f"{PATH}/{token}"),
+        last_day=clock.local_date(invitation.created_at + rules.LIFE),
+    )
+    queue_rendered(
         session,
-        recipient=invitation.email,
-        heading=f"Inbjudan att medverka i en ansökan till {association}",
-        body=_MESSAGE.format(
-            sender="En sökande" if sender.self_registered else sender.name,
-            association=association,
-            link=absolute_url(f"{PATH}/{token}"),
-            last_day=format_day(clock.local_date(invitation.created_at + rules.LIFE)),
-        ),
+        email,
+        sender=association,
+        address=invitation.email,
         subject_type=ColleagueInvitation.__tablename__,
         subject_id=invitation.id,
     )

@@ -8,7 +8,7 @@ from app.association.accounts.services import quotas
 from app.association.register.domain import RecordDirection
 from app.funding.applications import domain, notifications, queries, services
 from app.funding.applications.models import Application
-from app.funding.applications.notifications import letter_place, link_to
+from app.funding.applications.notifications import build_application_url, get_screening_place
 from app.funding.applications.services import (
     keep_text,
     news,
@@ -23,7 +23,7 @@ from app.funding.applying.models import Question
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.text.swedish import format_day
+from app.kernel.mail.templating import render_email
 
 _ASKED, _ANSWERED = "Fråga från den sökande", "Svar på den sökandes fråga"
 
@@ -79,7 +79,9 @@ def ask(
 def _check(session: Session, application: Application, text: str) -> None:
     if not text.strip():
         raise DomainError("question.empty", field="text")
-    refuse_personal_numbers(session, letter_place(application), services.IN_LETTER, text=text)
+    refuse_personal_numbers(
+        session, get_screening_place(application), services.IN_LETTER, text=text
+    )
 
 
 def _register_question(session: Session, actor: Actor | None, found: Question) -> None:
@@ -149,13 +151,11 @@ def _give_time(session: Session, actor: Actor, application: Application, until: 
     note(session, actor, application, "more_time", sentence, until=until.isoformat())
 
 
-def _mail(session: Session, application: Application, found: Question) -> None:
-    time = f"Ny sista dag är den {format_day(found.given_until)}.\n\n" if found.given_until else ""
-
-    notifications.mail(
-        session,
-        application,
-        f"Svar från kansliet om ansökan {application.name or 'utan namn'}",
-        f"{found.answer}\n\n{time}Ni frågade:\n{found.text}\n\n"
-        f"Här kan ni fråga mer: {link_to(application, '/fragor')}",
+def _mail(session: Session, application: Application, question: Question) -> None:
+    email = render_email(
+        "funding/applying/email/question_answered.txt",
+        application=application,
+        question=question,
+        link=build_application_url(application, "/fragor"),
     )
+    notifications.queue_emails(session, application, email)

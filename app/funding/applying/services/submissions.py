@@ -35,7 +35,7 @@ from app.kernel.core import clock, errors
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
-from app.kernel.text.swedish import format_datetime, format_day
+from app.kernel.mail.templating import render_email
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 
@@ -336,19 +336,17 @@ def _keep_scan(
 def _mail_receipt(
     session: Session, application: Application, made: Submission, number: str, link: str
 ) -> None:
-    said = " ".join(domain.receipt_sentences(number, promised(session, application)))
-    sent = format_datetime(made.submitted_at)
-    came = application.submitted_at if application.on_paper else None
-    arrival = f"Kom in: {clock.local_date(came).isoformat()}\n" if came else ""
-    facts = (
-        f"Gäller: {application.title}\n{arrival}"
-        f"Diarienummer: {number}\n"
-        f"Inskickning: nummer {made.number}, {sent}\n"
-        f"Kontrollsumma (SHA-256): {made.sha256}"
+    received_at = application.submitted_at if application.on_paper else None
+    email = render_email(
+        "funding/applying/email/receipt.txt",
+        application=application,
+        submission=made,
+        case_number=number,
+        sentences=domain.receipt_sentences(number, promised(session, application)),
+        received_on=received_at and clock.local_date(received_at),
+        link=link,
     )
-    where = f"\n\nFölj ansökan här: {link}" if link else ""
-    text = f"{said}\n\n{facts}{where}"
-    notifications.mail(session, application, f"Kvitto: ansökan {number}", text)
+    notifications.queue_emails(session, application, email)
 
 
 def reopen(
@@ -376,14 +374,10 @@ def reopen(
     application.reopened_until = until
     day, sentence = until.isoformat(), f"öppnade ansökan till och med {until}: {reason}"
     note(session, actor, application, "reopen", sentence, until=day, reason=reason)
-    where = f"\n\nSkicka in den här: {link}" if link else ""
-    notifications.mail(
-        session,
-        application,
-        "Ni kan skicka in ansökan igen",
-        "Kansliet har öppnat ansökan. Ni kan skicka in den till och med den "
-        f"{format_day(until)}.{where}",
+    email = render_email(
+        "funding/applying/email/reopened.txt", application=application, last_day=until, link=link
     )
+    notifications.queue_emails(session, application, email)
     return application
 
 
@@ -420,12 +414,10 @@ def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str
         return
     content = "Återtagande av ansökan" + (f": {reason}" if reason else "")
     put_in_case(session, _registrar(actor, application), application, RecordDirection.IN, content)
-    notifications.mail(
-        session,
-        application,
-        f"Ansökan är återtagen: {application.name}",
-        f"{actor.name} har återtagit ansökan. Den behandlas inte längre.",
+    email = render_email(
+        "funding/applying/email/withdrawn.txt", application=application, withdrawn_by=actor.name
     )
+    notifications.queue_emails(session, application, email)
     news(session, actor, application, f"Ansökan {application.name} är återtagen")
     if preparation := preparation_queries.open_preparation(session, application.id):
         call_off(session, application=application, preparation=preparation)

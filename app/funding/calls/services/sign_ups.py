@@ -85,7 +85,7 @@ def ask_for_link(
     if user is not None and user.closed_at is not None:
         return  # only the office opens a login that it has closed
     link = link_of(token) if token else login_page
-    notifications.send_sign_up(session, made, link=link, known=known)
+    notifications.queue_sign_up(session, made, link=link, known=known)
 
 
 def _refuse_closed(call: Call) -> None:

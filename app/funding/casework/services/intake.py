@@ -6,10 +6,11 @@ from app.association.register import services as register_services
 from app.association.register.domain import CaseState, RecordDirection
 from app.funding.applications import domain, notifications, queries, services
 from app.funding.applications.models import Application
-from app.funding.applications.notifications import letter_place
+from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.services import advance, note, put_in_case, refuse_personal_numbers
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.mail.templating import render_email
 
 
 def register(session: Session, *, actor: Actor, application_id: int) -> Application:
@@ -48,7 +49,9 @@ def dismiss(session: Session, *, actor: Actor, application_id: int, reason: str)
     """
     reason = _given(reason)
     application = queries.application_for_update(session, application_id)
-    refuse_personal_numbers(session, letter_place(application), services.IN_LETTER, reason=reason)
+    refuse_personal_numbers(
+        session, get_screening_place(application), services.IN_LETTER, reason=reason
+    )
     sentence = f"avskrev ansökan: {reason}"
     advance(session, actor, application, domain.ApplicationEvent.DISMISS, sentence, reason=reason)
     if waiting := queries.open_request(session, application.id):
@@ -59,12 +62,10 @@ def dismiss(session: Session, *, actor: Actor, application_id: int, reason: str)
     put_in_case(session, actor, application, RecordDirection.OUT, told)
     if application.case and application.case.state is CaseState.OPEN:
         register_services.close_case(session, actor=actor, case_id=application.case.id)
-    notifications.mail(
-        session,
-        application,
-        f"Ansökan är avskriven: {application.name}",
-        f"Kansliet har avskrivit ansökan. Den tas inte upp av styrelsen.\n\nSkäl: {reason}",
+    email = render_email(
+        "funding/casework/email/dismissed.txt", application=application, cause=reason
     )
+    notifications.queue_emails(session, application, email)
     return application
 
 

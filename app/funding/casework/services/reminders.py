@@ -14,14 +14,13 @@ from app.association.reminders.services import Awaited, ReminderLetter
 from app.funding.applications import notifications, queries, services
 from app.funding.applications.domain import OpinionState, WriterPart
 from app.funding.applications.models import Application, CompletionRequest, Preparation
-from app.funding.applications.notifications import link_to, page_of
-from app.funding.applying.domain import completions
+from app.funding.applications.notifications import build_application_path, build_application_url
 from app.funding.applying.services.completions import letter_of
 from app.funding.casework.queries import reminders
 from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.services import links
 from app.kernel.core import clock
-from app.kernel.text.swedish import format_day
+from app.kernel.mail.templating import Email, render_email
 
 if TYPE_CHECKING:
     from app.funding.agreements.models import Agreement
@@ -49,21 +48,19 @@ def _name(application: Application) -> str:
 def _letter(
     session: Session,
     application: Application,
-    text: str,
+    email: Email,
     *,
-    heading: str,
     people: Iterable[tuple[str, str]] | None = None,
-    why: str = "arbetar med",
 ) -> ReminderLetter:
     """Return a reminder about an application; nobody looks at it before it leaves."""
     if people is None:
-        people = ((one.name, one.email) for one in notifications.recipients(session, application))
-    return ReminderLetter(
-        people=list(people),
-        heading=f"Påminnelse: {heading}",
-        text=services.masked(session, text, place=notifications.letter_place(application)),
-        why=f"du {why} ansökan {_name(application).rstrip('.')}",
+        people = (
+            (one.name, one.email) for one in notifications.list_recipients(session, application)
+        )
+    text = services.masked(
+        session, email.text, place=notifications.get_screening_place(application)
     )
+    return ReminderLetter(list(people), replace(email, text=text))
 
 
 def _writers(
@@ -86,7 +83,7 @@ def _completions(session: Session) -> Iterator[Awaited]:
             who=found.application.organisation,
             since=clock.local_date(found.reminded_at or found.sent_at),
             due_on=found.due_on,
-            place=page_of(found.application, f"/komplettering/{found.number}"),
+            place=build_application_path(found.application, f"/komplettering/{found.number}"),
             letter=partial(_completion_letter, session, found),
             noted=partial(setattr, found, "reminded_at"),
         )
@@ -94,8 +91,13 @@ def _completions(session: Session) -> Iterator[Awaited]:
 
 def _completion_letter(session: Session, found: CompletionRequest, today: date) -> ReminderLetter:
     application = found.application
-    text = completions.reminder_text(letter_of(found), late=today > found.due_on)
-    return _letter(session, application, text, heading=f"komplettera ansökan {application.name}")
+    email = render_email(
+        "funding/casework/email/completion_reminder.txt",
+        name=_name(application),
+        request=letter_of(found),
+        is_late=today > found.due_on,
+    )
+    return _letter(session, application, email)
 
 
 def _opinions(session: Session) -> Iterator[Awaited]:
@@ -115,7 +117,7 @@ def _opinions(session: Session) -> Iterator[Awaited]:
                 who=", ".join(silent.values()),
                 since=clock.local_date(found.assigned_at),
                 due_on=due_on,
-                place=page_of(found.application, "/beredning"),
+                place=build_application_path(found.application, "/beredning"),
                 letter=partial(_opinion_letter, session, found, due_on),
             )
 
@@ -124,19 +126,15 @@ def _opinion_letter(
     session: Session, round_: Preparation, due_on: date, today: date
 ) -> ReminderLetter:
     application = round_.application
-    verb = "skulle ha lämnats" if today > due_on else "ska lämnas"
-    text = (
-        f"Yttrandet från er som medlem {verb} senast den {format_day(due_on)}. Ni som företräder "
-        "samma medlem lämnar ett yttrande tillsammans."
+    email = render_email(
+        "funding/casework/email/opinion_reminder.txt",
+        name=_name(application),
+        due_on=due_on,
+        is_late=today > due_on,
     )
     seats = links.list_unanswered_seats(session, round_)
     letter = _letter(
-        session,
-        application,
-        text,
-        heading=f"yttrande över ansökan {application.name}",
-        people=[(seat.name, seat.email) for seat in seats],
-        why="är med och bereder",
+        session, application, email, people=[(seat.name, seat.email) for seat in seats]
     )
     personal = {seat.email.lower(): links.issue_link(session, round_, seat) for seat in seats}
     return replace(letter, personal=personal)
@@ -159,18 +157,14 @@ def _drafts(session: Session, today: date) -> Iterator[Awaited]:
 def _draft_letter(
     session: Session, found: Application, last_day: date, _today: date
 ) -> ReminderLetter:
-    text = (
-        f"Ansökan är inte inskickad. Sista dagen att skicka in den är den {format_day(last_day)}. "
-        f"Allt ni har skrivit är sparat.\n\nSkriv klart och skicka in här: {link_to(found)}\n\n"
-        "Ska ni inte söka behöver ni inte göra något."
+    email = render_email(
+        "funding/casework/email/draft_reminder.txt",
+        name=_name(found),
+        last_day=last_day,
+        link=build_application_url(found),
     )
-    return _letter(
-        session,
-        found,
-        text,
-        heading=f"skicka in ansökan {_name(found)}",
-        people=_writers(session, found, WriterPart.SUBMIT, WriterPart.WRITE),
-    )
+    writers = _writers(session, found, WriterPart.SUBMIT, WriterPart.WRITE)
+    return _letter(session, found, email, people=writers)
 
 
 def _agreements(session: Session) -> Iterator[Awaited]:
@@ -186,7 +180,7 @@ def _agreements(session: Session) -> Iterator[Awaited]:
             since=offered_on,
             due_on=offered_on + _AGREEMENT_TIME,
             days=_AGREEMENT_DAYS,
-            place=page_of(found.application, "/overenskommelse"),
+            place=build_application_path(found.application, "/overenskommelse"),
             letter=partial(_agreement_letter, session, found, offered_on),
         )
 
@@ -195,10 +189,10 @@ def _agreement_letter(
     session: Session, found: Agreement, offered_on: date, _today: date
 ) -> ReminderLetter:
     application = found.application
-    text = (
-        f"Vi skickade överenskommelsen om insatsen den {format_day(offered_on)} och väntar på er "
-        "underskrift. Insatsen kan börja när båda parter har skrivit under.\n\n"
-        f"Läs och hämta den här: {link_to(application, '/overenskommelse/las')}"
+    email = render_email(
+        "funding/casework/email/agreement_reminder.txt",
+        name=_name(application),
+        offered_on=offered_on,
+        link=build_application_url(application, "/overenskommelse/las"),
     )
-    heading = f"underteckna överenskommelsen om {application.name}"
-    return _letter(session, application, text, heading=heading)
+    return _letter(session, application, email)

@@ -23,6 +23,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log
+from app.kernel.mail.templating import render_email
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
@@ -62,10 +63,6 @@ def _log(session: Session, entry: Adjusting, action: str, did: str) -> None:
     _note(session, entry.actor, entry.found, action, f"{did}: {entry.note}" if entry.note else did)
 
 
-def _mail_owner(session: Session, entry: Adjusting, heading: str, text: str) -> None:
-    notifications.mail_owner(session, entry.found, heading, f"{text}\n\n{entry.note}".strip())
-
-
 def _change(session: Session, entry: Adjusting, amounts: Mapping[Key, int], **more: Any) -> None:
     session.add_all(
         LineChange(
@@ -100,7 +97,13 @@ def move(session: Session, entry: Adjusting, *, source: Key, target: Key, ore: i
     _change(session, entry, {source: ore}, target=target.text, payment_id=payment_id)
     what = f"{format_kronor(ore)} från {source} till {target}"
     _log(session, entry, "moved", f"flyttade {what}")
-    _mail_owner(session, entry, "Budgeten är omfördelad", f"Kansliet har flyttat {what}.")
+    email = render_email(
+        "funding/payments/email/budget_moved.txt",
+        initiative=entry.found,
+        transfer=what,
+        note=entry.note,
+    )
+    notifications.queue_to_owner(session, entry.found, email)
 
 
 def release(session: Session, entry: Adjusting, *, amounts: Mapping[Key, int]) -> None:
@@ -109,7 +112,13 @@ def release(session: Session, entry: Adjusting, *, amounts: Mapping[Key, int]) -
     _change(session, entry, amounts)
     total = format_kronor(sum(amounts.values()))
     _log(session, entry, "released", f"återförde {total} till ramen")
-    _mail_owner(session, entry, "Medel har återförts", f"{total} kan inte längre rekvireras.")
+    email = render_email(
+        "funding/payments/email/funds_released.txt",
+        initiative=entry.found,
+        amount=total,
+        note=entry.note,
+    )
+    notifications.queue_to_owner(session, entry.found, email)
 
 
 def _check_day(found: Initiative, day: date) -> None:
@@ -173,7 +182,13 @@ def enter_repayment(
         _change(session, entry, back, payment_id=made.id)
     total = format_kronor(-made.ore)
     _log(session, entry, "repaid", f"registrerade att {total} betalades tillbaka {day}")
-    _mail_owner(session, entry, "Återbetalningen har kommit", f"Förbundet har tagit emot {total}.")
+    email = render_email(
+        "funding/payments/email/repayment_received.txt",
+        initiative=entry.found,
+        amount=total,
+        note=entry.note,
+    )
+    notifications.queue_to_owner(session, entry.found, email)
     return made
 
 
@@ -207,9 +222,10 @@ def send_claim(
     session.add(claim)
     sentence = f"begärde tillbaka {format_kronor(claim.ore)} senast {claim.due_on}"
     _note(session, actor, initiative, "claimed", ": ".join(filter(None, [sentence, claim.note])))
-    title, text = "Begäran om återbetalning", notifications.claim_text(claim)
+    title, text = "Begäran om återbetalning", notifications.format_claim(claim)
     services.register_letter(session, actor, initiative, title, text)
-    notifications.mail_owner(session, initiative, title, text)
+    email = render_email("funding/payments/email/claim.txt", initiative=initiative, claim=claim)
+    notifications.queue_to_owner(session, initiative, email)
 
 
 def settle(session: Session, entry: Adjusting, *, claim: Claim | None) -> None:
@@ -235,7 +251,10 @@ def settle(session: Session, entry: Adjusting, *, claim: Claim | None) -> None:
         told = f"{offset} har räknats av från det som inte har använts."
         entry, money = replace(entry, note=f"{entry.note} {told}".strip()), money.paying(parts)
         if not claim:
-            notifications.mail_owner(session, entry.found, "Insatsen är slutreglerad", told)
+            email = render_email(
+                "funding/payments/email/settled.txt", initiative=entry.found, text=told
+            )
+            notifications.queue_to_owner(session, entry.found, email)
     spare = rules.releasable(money, {one.key: one.spare for one in money.lines})
     _change(session, entry, spare)
     did = f"slutreglerade insatsen och återförde {format_kronor(sum(spare.values()))} till ramen"
@@ -243,8 +262,10 @@ def settle(session: Session, entry: Adjusting, *, claim: Claim | None) -> None:
     if claim:
         _claim(session, entry, money, claim)
     if money.left:
-        text = f"Enligt slutrapporten har ni {format_kronor(money.left)} kvar att rekvirera."
-        notifications.mail_owner(session, entry.found, "Rekvirera det sista", text)
+        email = render_email(
+            "funding/payments/email/balance_left.txt", initiative=entry.found, ore=money.left
+        )
+        notifications.queue_to_owner(session, entry.found, email)
 
 
 def ask_to_strike(session: Session, entry: Adjusting, *, row: Payment) -> None:
@@ -252,9 +273,7 @@ def ask_to_strike(session: Session, entry: Adjusting, *, row: Payment) -> None:
     _open(session, entry)
     row.doubted_by_id, row.doubt = entry.actor.person_id, entry.note
     _log(session, entry, "doubted", f"begärde att posten {_named(row)} makuleras")
-    notifications.ask_to_strike(
-        session, row, f"{entry.actor.name} vill makulera posten {_named(row)}"
-    )
+    notifications.queue_void_request(session, row, requester=entry.actor.name, entry=_named(row))
 
 
 def let_stand(session: Session, entry: Adjusting, *, row: Payment) -> None:
@@ -297,7 +316,13 @@ def strike(session: Session, entry: Adjusting, *, row: Strikable) -> None:
     rules.check_struck(before, queries.account(session, found), percent)
     what = _named(row)
     _log(session, entry, "struck", f"makulerade posten {what}")
-    _mail_owner(session, entry, "En post är makulerad", f"Posten {what} gäller inte längre.")
+    email = render_email(
+        "funding/payments/email/entry_voided.txt",
+        initiative=entry.found,
+        entry=what,
+        note=entry.note,
+    )
+    notifications.queue_to_owner(session, entry.found, email)
 
 
 def follow_decision(session: Session, case_id: int) -> None:

@@ -38,8 +38,8 @@ from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Actor
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import audit_log, counters
+from app.kernel.mail.templating import render_email
 from app.kernel.text.sensitive import mask_personal_numbers
-from app.kernel.text.swedish import format_day
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
@@ -139,12 +139,15 @@ def send(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -
     _register(session, actor, row, sent, RecordDirection.IN)
     name = mask_personal_numbers(found.name)
     arrived(session, actor=actor, text=f"Rekvisition {row.number} för {name}", place=row.place)
-    # Everybody on the owner's side hears where the money is to go, so that a false account is seen.
-    told = [f"Beloppet betalas till {row.giro.lower()} när den är granskad och attesterad."]
-    told += map(format_error, queries.awaited_reports(session, found))
-    notifications.mail_about_request(session, row, "har kommit in", " ".join(told))
+    email = render_email(
+        "funding/payments/email/request_received.txt",
+        initiative=row.initiative,
+        request=row,
+        obstacles=map(format_error, queries.awaited_reports(session, found)),
+    )
+    notifications.queue_to_payees(session, row, email)
     if not any(one.role in OFFICE_ROLES for one in queries.in_turn(session, row)):
-        notifications.ask_next(session, row)
+        notifications.queue_approval_request(session, row)
 
 
 def _filename(row: PaymentRequest) -> str:
@@ -242,7 +245,7 @@ def check(
     row.checked_by_id, row.checked_on = actor.person_id, clock.today()
     row.project_code = project_code or ""
     session.flush()
-    notifications.ask_next(session, row)
+    notifications.queue_approval_request(session, row)
 
 
 def approve(
@@ -337,7 +340,14 @@ def _answer(
     advance(session, actor, row, event, f"{did}: {note}")
     row.remark = note
     register_letter(session, actor, row.initiative, f"Rekvisition {row.number} {what}", note)
-    notifications.mail_about_request(session, row, what, f"Förbundet skriver:\n\n{note}")
+    email = render_email(
+        "funding/payments/email/request_answered.txt",
+        initiative=row.initiative,
+        request=row,
+        status=what,
+        note=note,
+    )
+    notifications.queue_to_payees(session, row, email)
 
 
 def withdraw(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -> None:
@@ -345,9 +355,13 @@ def withdraw(session: Session, *, actor: Actor, row: PaymentRequest, version: in
     lock_request(session, row, version)
     advance(session, actor, row, RequestEvent.WITHDRAW, "återtog rekvisitionen")
     if row.sent_on:
-        notifications.mail_about_request(
-            session, row, "är återtagen", f"Det gjordes av {actor.name}."
+        email = render_email(
+            "funding/payments/email/request_withdrawn.txt",
+            initiative=row.initiative,
+            request=row,
+            withdrawn_by=actor.name,
         )
+        notifications.queue_to_payees(session, row, email)
 
 
 def _lock_all(session: Session, rows: list[PaymentRequest]) -> None:
@@ -417,8 +431,13 @@ def _paid(session: Session, actor: Actor, row: PaymentRequest, day: date) -> Non
         raise DomainError("payment.before_approval", field="day", day=payment.made_on)
     advance(session, actor, row, RequestEvent.PAY, f"registrerade att den betalades {day}")
     payment.paid_on = day
-    told = f"Beloppet betalades till {row.giro.lower()} den {format_day(day)}."
-    notifications.mail_about_request(session, row, "är utbetald", told)
+    email = render_email(
+        "funding/payments/email/request_paid.txt",
+        initiative=row.initiative,
+        request=row,
+        paid_on=day,
+    )
+    notifications.queue_to_payees(session, row, email)
 
 
 def mark_unpaid(
@@ -432,6 +451,10 @@ def mark_unpaid(
     for line in queries.account(session, row.initiative).lines:
         if line.paid < 0:
             raise DomainError("payment.needed", line=line.key)
-    notifications.mail_about_request(
-        session, row, "är inte utbetald", f"Förbundet skriver:\n\n{note}"
+    email = render_email(
+        "funding/payments/email/request_unpaid.txt",
+        initiative=row.initiative,
+        request=row,
+        note=note,
     )
+    notifications.queue_to_payees(session, row, email)

@@ -18,6 +18,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log
+from app.kernel.mail.templating import render_email
 
 if TYPE_CHECKING:
     from app.funding.agreements.models import Agreement
@@ -100,7 +101,13 @@ def _stop_payments(
         request.remark, payment.struck_on = reason, clock.today()
         title = f"Rekvisition {request.number} är stoppad"
         services.register_letter(session, actor, initiative, title, reason)
-        notifications.mail_about_request(session, request, "är stoppad", reason)
+        email = render_email(
+            "funding/payments/email/request_stopped.txt",
+            initiative=initiative,
+            request=request,
+            cause=reason,
+        )
+        notifications.queue_to_payees(session, request, email)
 
 
 def _update_claim(
@@ -120,7 +127,10 @@ def _update_claim(
         title = "Återkravet är makulerat"
         text = f"Återkravet på {amount} gäller inte längre. {reason}"
         services.register_letter(session, actor, initiative, title, text)
-        notifications.mail_owner(session, initiative, title, text)
+        email = render_email(
+            "funding/payments/email/claim_voided.txt", initiative=initiative, text=text
+        )
+        notifications.queue_to_owner(session, initiative, email)
     if ore:
         new_claim = RepaymentClaim(
             initiative_id=initiative.id,

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.funding.applications import routes
 from app.funding.applications.models import GroupMeeting, Preparation
-from app.funding.applications.notifications import letter_place
+from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.policies import (
     KEEP_GROUPS,
     READ_GROUPS,
@@ -139,7 +139,7 @@ def _save_meeting(session: Session, *, form: GroupMeetingForm, **values: Any) ->
     for position in form.submitted_positions:
         application = position.round.application
         with position.catch_domain_errors():
-            position.explaining(letter_place(application), services.set_position)(
+            position.explaining(get_screening_place(application), services.set_position)(
                 session,
                 actor=require_actor(),
                 application_id=application.id,

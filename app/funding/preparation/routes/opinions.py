@@ -104,7 +104,9 @@ def opinion(application_id: int) -> ViewResponse:
     form = OpinionForm.for_opinion(desk.chosen)
     if form.validate_on_submit():
         for _ in form.save_attempts():
-            save = form.explaining(notifications.letter_place(desk.application), save_opinion)
+            save = form.explaining(
+                notifications.get_screening_place(desk.application), save_opinion
+            )
             row = form.run_for_result(
                 save, actor=require_actor(), opinion_id=desk.chosen.id, **form.service_kwargs
             )

@@ -26,7 +26,9 @@ def record_opinion(application: Application, _: Access, opinion_id: int) -> View
     """The form starts empty: a member's draft is not the office's to read."""
     opinion = _get_opinion(application, opinion_id)
     form = RecordOpinionForm(data={"received_on": clock.today()})
-    record = form.explaining(notifications.letter_place(application), recording.record_opinion)
+    record = form.explaining(
+        notifications.get_screening_place(application), recording.record_opinion
+    )
     if form.run_on_submit(record, opinion_id=opinion.id):
         message = (
             f"Yttrandet från {opinion.organisation} är registrerat. Ingen e-post har skickats."

@@ -18,13 +18,14 @@ from app.documents.screening import queries as screening
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import OpinionState
 from app.funding.applications.models import Application, ApplicationFile, Opinion, Preparation
-from app.funding.applications.notifications import link_to
+from app.funding.applications.notifications import build_application_url
 from app.funding.preparation import queries
 from app.funding.preparation.domain import Ground, LinkHolder
 from app.funding.preparation.models import OpinionLink
 from app.funding.preparation.services import opinions
 from app.kernel.core import clock
 from app.kernel.core.settings import absolute_url
+from app.kernel.mail.templating import render_text
 
 if TYPE_CHECKING:
     from app.association.organisation.queries import SeatRow
@@ -53,11 +54,8 @@ def issue_link(session: Session, round_: Preparation, seat: SeatRow) -> str:
     if queries.is_confidential(session, application) or queries.has_closed_login(
         session, seat.person_id
     ):
-        url = link_to(application, "/beredning/yttrande")
-        return (
-            f"Logga in för att läsa ansökan och lämna yttrandet:\n{url}\n\n"
-            "Kontakta kansliet om du inte kan logga in."
-        )
+        url = build_application_url(application, "/beredning/yttrande")
+        return render_text("funding/preparation/email/_login_link.txt", link=url)
     token = secrets.token_urlsafe(_TOKEN_BYTES)
     session.add(
         OpinionLink(
@@ -69,10 +67,7 @@ def issue_link(session: Session, round_: Preparation, seat: SeatRow) -> str:
         )
     )
     url = absolute_url(f"{PATH}/{token}")
-    return (
-        f"Läs ansökan och lämna yttrandet här, utan att logga in:\n{url}\n\n"
-        "Länken är personlig. Skicka den inte vidare."
-    )
+    return render_text("funding/preparation/email/_personal_link.txt", link=url)
 
 
 def check_request(session: Session, application: Application, body_ids: Sequence[int]) -> SendCheck:

@@ -118,7 +118,7 @@ class ApplicationMatter(Matter):
         )
 
     def approve_numbers(self, actor: Actor, ruling: MatterRuling, reason: str) -> None:
-        place = notifications.letter_place(self.application)
+        place = notifications.get_screening_place(self.application)
         services.explain(
             self.session,
             actor=actor,

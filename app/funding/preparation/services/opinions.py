@@ -87,7 +87,9 @@ def save_opinion(
     text, amount = text.strip(), None
     if stance is Stance.GRANT_IN_PART and ore is not None:  # refused if it could never be sent
         amount = check_stance(stance, ore, "-", application.applied_ore)
-    refuse_personal_numbers(session, notifications.letter_place(application), IN_OPINION, text=text)
+    refuse_personal_numbers(
+        session, notifications.get_screening_place(application), IN_OPINION, text=text
+    )
     kept = Ground(ground) if ground else ""
     values = {"stance": stance, "ore": amount, "text": text, "ground": kept}
     texts = [
@@ -148,7 +150,9 @@ def recuse(
     _ensure_as_read(found, version)
     if ground is None:
         raise DomainError("opinion.ground_missing", field="ground")
-    refuse_personal_numbers(session, notifications.letter_place(application), IN_OPINION, text=text)
+    refuse_personal_numbers(
+        session, notifications.get_screening_place(application), IN_OPINION, text=text
+    )
     found.stance, found.ore = None, None
     found.ground, found.text = Ground(ground), text.strip()
     _give(session, actor, found, application, OpinionEvent.RECUSE)

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.funding.applications.domain import OpinionState, Stance
 from app.funding.applications.domain.opinions import CHANNEL_WORDS, Channel
 from app.funding.applications.models import Opinion
-from app.funding.applications.notifications import letter_place
+from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.services import IN_OPINION, note, refuse_personal_numbers
 from app.funding.preparation import queries
 from app.funding.preparation.domain import (
@@ -59,7 +59,7 @@ def record_opinion(
     if receipt.day > clock.today():
         raise DomainError("opinion.received_in_future", field="received_on")
     text, given_by = text.strip(), receipt.given_by.strip()
-    place = letter_place(application)
+    place = get_screening_place(application)
     refuse_personal_numbers(session, place, IN_OPINION, text=text, given_by=given_by)
     opinion.ore = None if ground else check_stance(stance, ore, text, application.applied_ore)
     opinion.stance, opinion.ground, opinion.text = None if ground else stance, ground or "", text

@@ -14,7 +14,7 @@ from app.association.register.domain import RecusalHint
 from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications, queries
 from app.funding.applications.models import Application, Opinion, Preparation
-from app.funding.applications.notifications import Recipient, letter_place
+from app.funding.applications.notifications import Recipient, get_screening_place
 from app.funding.applications.services import IN_OPINION, advance, note, refuse_personal_numbers
 from app.funding.preparation import domain
 from app.funding.preparation import queries as rows
@@ -26,7 +26,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, editing
-from app.kernel.text.swedish import format_day
+from app.kernel.mail.templating import render_email
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
@@ -34,30 +34,24 @@ if TYPE_CHECKING:
 
 def request_opinions(session: Session, round_: Preparation) -> int:
     """Mail those who have not answered, each with a link of their own; return how many."""
-    application, by_when = round_.application, round_.by_when
-    what, ends = asked(matter_of(application), application.applied_ore), ""
-    earlier = application.extends
-    if (
-        application.kind is application_domain.ApplicationKind.EXTENSION
-        and earlier
-        and earlier.ends_on
-    ):
-        ends = f" Insatsen är beviljad till och med den {format_day(earlier.ends_on)}."
-    due = f" senast den {format_day(by_when)}" if by_when else ""
-    text = (
-        f"{what}{ends}\n\n"
-        f"{round_.group} bereder ansökan, och varje medlem i gruppen yttrar sig{due}. Ni som "
-        "företräder samma medlem lämnar ett yttrande tillsammans."
+    application = round_.application
+    summary = asked(matter_of(application), application.applied_ore)
+    is_extension = application.kind is application_domain.ApplicationKind.EXTENSION
+    email = render_email(
+        "funding/preparation/email/opinion_request.txt",
+        application=application,
+        prefix=domain.TO_GROUP,
+        summary=summary,
+        granted_until=application.extends.ends_on if is_extension and application.extends else None,
+        group=round_.group,
+        due_on=round_.by_when,
     )
     return sum(
-        notifications.mail(
+        notifications.queue_emails(
             session,
             application,
-            f"{domain.TO_GROUP}{application.name}",
-            text,
-            last=links.issue_link(session, round_, seat),
+            email.with_paragraphs(links.issue_link(session, round_, seat)),
             to=[Recipient(seat.name, seat.email)],
-            why="är med och bereder",
         )
         for seat in links.list_unanswered_seats(session, round_)
     )
@@ -80,13 +74,13 @@ def call_off(session: Session, *, application: Application, preparation: Prepara
     """Tell the same people that the application has been taken back."""
     if preparation.meeting_only:
         return
-    notifications.mail(
-        session,
-        application,
-        f"{domain.TO_GROUP_NO_MORE}{application.name}",
-        f"{application.organisation} har återtagit ansökan. Ni behöver inte yttra er om den.",
-        to=_people(session, preparation.body_id),
-        why="var med och beredde",
+    email = render_email(
+        "funding/preparation/email/opinion_not_needed.txt",
+        application=application,
+        prefix=domain.TO_GROUP_NO_MORE,
+    )
+    notifications.queue_emails(
+        session, application, email, to=_people(session, preparation.body_id)
     )
 
 
@@ -233,7 +227,7 @@ def set_position(
     """
     found = opinions.going_on(rows.open_preparation(session, application_id))
     text, notes = text.strip(), notes.strip()
-    place = letter_place(found.application)
+    place = get_screening_place(found.application)
     refuse_personal_numbers(session, place, IN_OPINION, text=text, notes=notes)
     ore = domain.check_stance(stance, ore, text, found.application.applied_ore) if stance else None
     values = {"position": stance, "position_ore": ore, "position_text": text, "notes": notes}
@@ -287,7 +281,7 @@ def go_without(session: Session, *, actor: Actor, application_id: int, reason: s
     if not reason:
         raise DomainError("preparation.reason_missing", field="reason")
     application = queries.application(session, application_id)
-    refuse_personal_numbers(session, letter_place(application), IN_OPINION, reason=reason)
+    refuse_personal_numbers(session, get_screening_place(application), IN_OPINION, reason=reason)
     if application.state is not application_domain.ApplicationState.REGISTERED:
         raise DomainError("transition.not_allowed")
     sentence = f"lämnade ansökan till styrelsen utan beredning: {reason}"

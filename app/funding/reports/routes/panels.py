@@ -70,7 +70,7 @@ def _to_send(session: Session, actor: Actor, every: Iterable[Schedule], today: d
     ]
     return corrections + [
         Task(f"Skicka in {one.thing} om {one.title}", one.place, one.due_on, mine=True)
-        for one in notifications.awaited_of(session, own, today)
+        for one in notifications.iter_awaited(session, own, today)
     ]
 
 

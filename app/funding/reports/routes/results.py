@@ -14,7 +14,7 @@ from app.funding.figures import queries as figures
 from app.funding.ledger.queries import read_year
 from app.funding.reports import documents, queries
 from app.funding.reports.domain import HANDLE_REPORTS, SEE_ALL
-from app.funding.reports.notifications import awaited_of
+from app.funding.reports.notifications import iter_awaited
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
@@ -74,7 +74,7 @@ def index() -> ViewResponse:
     ]
     filled = {quarter for _, cells in rows for quarter, _ in cells}
     awaited = sorted(
-        awaited_of(session, every if handles else (), today), key=lambda one: one.due_on
+        iter_awaited(session, every if handles else (), today), key=lambda one: one.due_on
     )
     reminded = sent_reminders.last_days(session)
     awaited_ids = {report.subject.id for report in awaited}

@@ -23,6 +23,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import settings
+from app.kernel.mail.templating import render_email
 from app.kernel.text.swedish import pluralize
 
 _REFUSED = {DecisionKind.REJECT, DecisionKind.GRANT_IN_PART}
@@ -46,13 +47,11 @@ def letter(session: Session, application: Application) -> tuple[ApplicationDecis
     return row, context
 
 
-def _gist(context: Context, row: ApplicationDecision) -> str:
-    """Return what was decided and why, for those who do not open the document."""
+def _get_unquoted_reasons(context: Context, row: ApplicationDecision) -> str:
+    """Return the reasons for the decision, or "" if its att-satser already quote them."""
     decided = "\n".join(f"att {clause}" for clause in context["beslut"])
     reasons = queries.ruling_of(row).reasons
-    is_quoted = inside(reasons).casefold() in decided.casefold()
-    why = "" if is_quoted else f"Skäl\n{reasons}\n\n"
-    return f"Beslut\n{decided}\n\n{why}Beslutsmeddelandet är bifogat som Word-dokument."
+    return "" if inside(reasons).casefold() in decided.casefold() else reasons
 
 
 def send_letter(session: Session, *, actor: Actor, application_id: int) -> DecisionLetter:
@@ -75,21 +74,20 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
         filename=application_documents.board_filename(context),
         title=f"Beslutsmeddelande, {application.name}",
     )
-    people = notifications.recipients(session, application)
-    text = (
-        f"{context['inledning']} Beslutet fattades {context['beslutet']}.\n\n"
-        f"Ärende {context['dnr']}: {notifications.link_to(application)}"
-    )
+    people = notifications.list_recipients(session, application)
     appeal = context["overklagande"] if row.kind in _REFUSED else ""  # rule A5
-    count = notifications.mail(
-        session,
-        application,
-        f"Beslut om er ansökan {application.title}",
-        text,
-        to=people,
-        file=file,
-        attached=_gist(context, row),
-        last=appeal and f"Så överklagar man\n{appeal}",
+    attachments = notifications.screen_attachment(session, application, file)
+    email = render_email(
+        "funding/rulings/email/decision.txt",
+        application=application,
+        decision=context,
+        grounds=_get_unquoted_reasons(context, row),
+        appeal=appeal,
+        attachments=attachments,
+        link=notifications.build_application_url(application),
+    )
+    count = notifications.queue_emails(
+        session, application, email, to=people, attachments=attachments
     )
     made = DecisionLetter(
         decision_id=row.id,

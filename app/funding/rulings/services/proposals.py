@@ -68,7 +68,7 @@ def checked(session: Session, application: Application, wanted: Ruling) -> Rulin
     ruling = domain.with_end(ruling, queries.matter_of(application), attested=attested)
     refuse_personal_numbers(
         session,
-        notifications.letter_place(application),
+        notifications.get_screening_place(application),
         IN_DECISION,
         reasons=ruling.reasons,
         conditions="\n".join(ruling.conditions),

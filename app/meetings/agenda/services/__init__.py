@@ -7,7 +7,7 @@ from app.kernel.core.hooks import Hook
 from app.meetings.agenda.documents import SinceSent, since_sent
 from app.meetings.agenda.domain import Panel
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.notifications import calendar_event
+from app.meetings.agenda.notifications import build_calendar_event
 from app.meetings.agenda.queries.by_link import marked_documents
 from app.meetings.agenda.services.agenda import (
     begin_agenda,

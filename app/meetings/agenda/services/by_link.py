@@ -98,7 +98,7 @@ def attach(session: Session, meeting: Meeting, packet: FileVersion) -> None:
         let_go(session, meeting, f"det blev {format_size(packet.size)} och gränsen är 10 MB")
     else:
         for letter in by_link.waiting_for_packet(session, meeting.id):
-            notifications.enclose(letter, packet)
+            notifications.attach_packet(letter, packet)
             letter.next_try_at = clock.now()
         _note(session, None, meeting, "packet_attached", "bifogade handlingspaketet till kallelsen")
 

@@ -11,15 +11,13 @@ from app.association.accounts import queries as accounts_queries
 from app.association.accounts.domain import FAILURE_WINDOW, FAILURES_PER_ADDRESS, hash_token
 from app.association.accounts.services import strong
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation.domain import in_text, whose
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log
-from app.kernel.http.ui import clock_time, long_date
-from app.kernel.mail.outbox import queue_mail
-from app.meetings.agenda import queries
+from app.kernel.mail.templating import Email, queue_rendered
+from app.meetings.agenda import notifications, queries
 from app.meetings.agenda.domain import ANSWER_WORDS, ReplyAnswer, replying
 from app.meetings.agenda.models import Meeting, Reply
 from app.meetings.agenda.queries.meetings import Convened, moves
@@ -32,41 +30,6 @@ from app.meetings.agenda.queries.replies import (
     reply_with,
 )
 from app.meetings.agenda.services import tokens
-
-_ASKED = """Hej {name}
-
-{other} kan inte komma till {whose} sammanträde den {when}. Du är näst i tur bland ersättarna och \
-frågas därför om du kan tjänstgöra.
-{known}{link}
-Plats: {place}
-
-Med vänlig hälsning
-{association}
-"""
-
-_RELEASED = """Hej {name}
-
-{other} {why} {whose} sammanträde den {when}. Du behöver därför inte tjänstgöra{more}.
-
-Med vänlig hälsning
-{association}
-"""
-
-_TOLD = """Hej {name}
-
-Du har svarat att du inte kan komma till {whose} sammanträde den {when}.
-
-{found}
-{link}
-Med vänlig hälsning
-{association}
-"""
-
-_KNOWN = """
-Du har redan svarat att du kommer, och då räknar vi med dig. Ändra ditt svar om du inte kan \
-tjänstgöra.
-"""
-
 
 LinkOf = Callable[[str], str]
 """Makes a whole address from a token; without it the letters have no link."""
@@ -215,9 +178,7 @@ def _settle(
     left = {regular for _, regular in found.released} | {by.person_id if by else 0}
     for regular in found.unserved:
         if regular in left:  # those who have been told before are not told again
-            post.queue_to_regular(
-                of[regular], "Det finns ingen ersättare kvar att fråga. Kansliet ser det."
-            )
+            post.queue_to_regular(of[regular])
     session.flush()
 
 
@@ -231,53 +192,49 @@ class _Post:
 
     def release(self, row: Reply, other: str, *, comes: bool) -> None:
         """Tell a substitute that the regular comes after all, or else has lost the seat."""
-        why = "kommer till" if comes else "är inte längre ledamot vid"
-        more = "" if comes else f" för {other}, men är kallad som ersättare"
-        self._send(row, "Du behöver inte tjänstgöra.", _RELEASED, other=other, why=why, more=more)
+        email = notifications.render_substitute_released(
+            self.meeting, regular=other, regular_attends=comes
+        )
+        self._send(row, email)
         self._log(f"löste {row.person.name} från att tjänstgöra för {other}")
 
     def ask(self, row: Reply, regular: Reply) -> None:
         """Ask a substitute to serve for a regular, who is told."""
         row.serves_for_id = regular.person_id
-        known = _KNOWN if row.answer is not None else ""
-        link, other = self._line("Svara här", row), regular.person.name
-        self._send(row, "Kan du tjänstgöra?", _ASKED, other=other, known=known, link=link)
-        self.queue_to_regular(
-            regular, f"{row.person.name} har tillfrågats om att tjänstgöra för dig."
+        other = regular.person.name
+        email = notifications.render_substitute_request(
+            self.meeting,
+            regular=other,
+            has_answered=row.answer is not None,
+            link=self._build_link(row),
         )
+        self._send(row, email)
+        self.queue_to_regular(regular, row.person.name)
         self._log(f"frågade {row.person.name} om att tjänstgöra för {other}")
 
-    def queue_to_regular(self, regular: Reply, found: str) -> None:
+    def queue_to_regular(self, regular: Reply, substitute: str = "") -> None:
         """Tell a regular who has been asked instead, or that nobody is left to ask."""
-        link = self._line("Ändra ditt svar om du ändå kan komma", regular)
-        self._send(regular, "Ditt svar är mottaget.", _TOLD, found=found, link=link)
+        email = notifications.render_absence_receipt(
+            self.meeting, substitute=substitute, link=self._build_link(regular)
+        )
+        self._send(regular, email)
 
-    def _line(self, words: str, row: Reply) -> str:
-        """Return the person's own link after the words; nothing without links."""
+    def _build_link(self, row: Reply) -> str:
         if self.link_of is None:
             return ""
-        token = seal_token(self.meeting, row.person_id, row.person.email)
-        return f"\n{words}: {self.link_of(token)}\n"
+        return self.link_of(seal_token(self.meeting, row.person_id, row.person.email))
 
-    def _send(self, to: Reply, heading: str, text: str, **words: str) -> None:
-        if not to.person.email:
-            return
-        meeting, body = self.meeting, self.meeting.body.name
-        facts = {
-            "name": to.person.name,
-            "whose": whose(in_text(body)),
-            "when": f"{long_date(meeting.day)} kl. {clock_time(meeting.starts_at)}",
-            "place": meeting.place,
-            "association": organisation_queries.get_association(self.session).name,
-        }
-        queue_mail(
-            self.session,
-            recipient=to.person.email,
-            heading=f"{heading} {whose(body)} sammanträde {meeting.day.text}",
-            body=text.format(**facts, **words),
-            subject_type=Reply.__tablename__,
-            subject_id=to.id,
-        )
+    def _send(self, to: Reply, email: Email) -> None:
+        if to.person.email:
+            queue_rendered(
+                self.session,
+                email,
+                sender=organisation_queries.get_association(self.session).name,
+                address=to.person.email,
+                name=to.person.name,
+                subject_type=Reply.__tablename__,
+                subject_id=to.id,
+            )
 
     def _log(self, sentence: str) -> None:
         _note(self.session, None, self.meeting, "substitute", sentence)

@@ -80,10 +80,10 @@ def resend_summons(
         person_id = person.person_id
         is_asked = reply_with(session, meeting_id=meeting.id, person_id=person_id) is not None
         token = replying.seal_token(meeting, person_id, person.email)
-        message = notifications.send(
+        message = notifications.queue_summons(
             session,
             meeting=meeting,
-            letter=replace(
+            mailing=replace(
                 letter, link=own_links.get(person_id, link), own_link=person_id in own_links
             ),
             person=person,

@@ -42,7 +42,7 @@ from app.meetings.agenda.models import (
     SummonsOpening,
     SummonsRecipient,
 )
-from app.meetings.agenda.notifications import ABOUT, Letter
+from app.meetings.agenda.notifications import REMINDER_SUBJECT_TYPE, Mailing
 from app.meetings.agenda.queries import agenda, sending
 from app.meetings.agenda.queries.meetings import Convenee, RecipientRow
 from app.meetings.agenda.queries.sent import is_moved
@@ -185,7 +185,9 @@ def send_summons(
     gone = replace(letter, kind=SummonsKind.CANCELLATION, file=None)
     for person in who.removed:  # so that the meeting leaves their calendars
         if person.email:
-            notifications.send(session, meeting=meeting, letter=gone, person=person, sent=sent)
+            notifications.queue_summons(
+                session, meeting=meeting, mailing=gone, person=person, sent=sent
+            )
     summons_sent(session, actor, meeting)
     return sent
 
@@ -295,20 +297,20 @@ def _record(
 
 def build_letter(
     session: Session, meeting: Meeting, kind: SummonsKind, link: str, before: Summons | None
-) -> Letter:
+) -> Mailing:
     association = organisation_queries.get_association(session)
     # The organiser stays through all versions, or calendars take a later one for another's.
-    known = notifications.organiser_of(sending.last_invitation(session, meeting.id))
+    known = notifications.read_organiser(sending.last_invitation(session, meeting.id))
     called_by = meeting.convener.email if meeting.convener else ""
     organiser = known or association.email or called_by or "kansliet@klubba.invalid"
-    return Letter(kind, association.name, organiser, link, before.data if before else {})
+    return Mailing(kind, association.name, organiser, link, before.data if before else {})
 
 
 def _mail(
     session: Session,
     meeting: Meeting,
     sent: Summons,
-    letter: Letter,
+    letter: Mailing,
     people: Iterable[Convenee],
     links: Mapping[int, str] = MappingProxyType({}),
     new: Container[int] = frozenset(),
@@ -324,10 +326,10 @@ def _mail(
         if person.person_id in own_links:
             own = replace(own, link=own_links[person.person_id], own_link=True)
         if person.email:
-            message = notifications.send(
+            message = notifications.queue_summons(
                 session,
                 meeting=meeting,
-                letter=own,
+                mailing=own,
                 person=person,
                 sent=sent,
                 reply_link=links.get(person.person_id, ""),
@@ -442,7 +444,7 @@ def _remind(session: Session, meeting: Meeting) -> None:
     own_links = by_link.links(session, meeting)
     for person in people:
         own = own_links.get(person.person_id, link)
-        notifications.remind(session, meeting=meeting, sent=sent, person=person, link=own)
+        notifications.queue_reminder(session, meeting=meeting, sent=sent, person=person, link=own)
     if people:
         who = pluralize(len(people), "en person", "personer")
         sentence = f"påminde {who} som inte hade öppnat kallelsen"
@@ -455,7 +457,9 @@ def _unopened(
     """Yield those to remind: called, and with the address, as it is now; not reminded before."""
     reminded = {
         message.recipient
-        for message in messages_about(session, subject_type=ABOUT, subject_id=meeting.id)
+        for message in messages_about(
+            session, subject_type=REMINDER_SUBJECT_TYPE, subject_id=meeting.id
+        )
     }
     convened = sending.convened(session, meeting)
     expected = (*convened.regulars, *convened.substitutes, *convened.others)

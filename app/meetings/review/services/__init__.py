@@ -43,11 +43,10 @@ def queue_to_those_who_signed(
     given = {one.person_id for one in version.attestations} - {actor.person_id if actor else 0}
     if not given:
         return
-    letter = notifications.build_letter(session, version)
     addresses = queries.addresses(session, version.id)
     for signer in version.signers:
         if signer.person_id in given and (email := addresses[signer.person_id]):
-            notifications.queue_unlocked(session, letter, (signer.name, email))
+            notifications.queue_unlocked(session, version, (signer.name, email))
 
 
 def _locked(session: Session, version_id: int, signer: Actor | None = None) -> MinutesVersion:
@@ -193,11 +192,10 @@ def _unlock(session: Session, actor: Actor, version: MinutesVersion, reason: str
 def _queue_to_office(
     session: Session, version: MinutesVersion, refusal: models.ReviewRefusal
 ) -> None:
-    letter = notifications.build_letter(session, version, notifications.WRITE_PATH)
     office = organisation.office_at(session, clock.today())
     for email, name in {row.email: row.name for row in office if row.email}.items():
         notifications.queue_sent_back(
-            session, letter, (name, email), signer=refusal.name, reason=refusal.reason
+            session, version, (name, email), signer=refusal.name, reason=refusal.reason
         )
 
 
@@ -276,7 +274,5 @@ def _queue_reminder(
     person_id: int,
     recipient: tuple[str, str],
 ) -> None:
-    letter = notifications.build_letter(session, version)
-    letter = notifications.add_way_in(session, letter, actor, person_id)
-    notifications.remind(session, letter, recipient)
+    notifications.queue_reminder(session, actor, version, person_id, recipient)
     _note(session, actor, version.meeting, "reminded", f"påminde {recipient[0]} om justeringen")

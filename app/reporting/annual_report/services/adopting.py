@@ -98,7 +98,9 @@ def _exchange(
             number=annex.number,
             secrecy=annex.secrecy,
         )
-        letter = notifications.exchanged(session, found, item.meeting.body_id, item.meeting.held_on)
+        letter = notifications.build_new_version_notice(
+            session, found, item.meeting.body_id, item.meeting.held_on
+        )
         queue_letter(session, letter, found)
     papers = [(found.title, frozen.id, "")]
     add_stored(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)
@@ -207,6 +209,6 @@ def adopt(
         budget.adopt_by(session, actor=actor, budget_id=found.budget_id, decision=came)
     if found.kind is PaperKind.ANNUAL:
         board = queries.awaited(session, found)
-        queue_letter(session, notifications.to_sign(session, found, board), found)
+        queue_letter(session, notifications.build_signature_request(session, found, board), found)
     else:
         signing.make_final(session, actor, found)

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation.services import name_of
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.documents.screening import services as screening
@@ -20,7 +21,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db, editing
-from app.kernel.mail import outbox
+from app.kernel.mail.templating import queue_rendered
 from app.kernel.text.swedish import format_day, join_words
 from app.reporting.annual_report import notifications, queries
 from app.reporting.annual_report.domain import DocumentEvent, DocumentState
@@ -85,7 +86,7 @@ def send(
     files = [queries.best_file(session, found), *(report.file for report in found.audits)]
     for one in new:
         found.sendings.append(_mail(session, found, one, files, message))
-    what = notifications.name_papers(found, found.title)
+    what = notifications.format_title_with_audits(found, found.title)
     register.register_record(
         session,
         actor=actor,
@@ -112,7 +113,7 @@ def _name_attachments(files: list[FileVersion]) -> Iterator[str]:
 def _mail(
     session: Session, found: YearDocument, to: Recipient, files: list[FileVersion], message: str
 ) -> YearSending:
-    heading, body = notifications.covering(
+    email = notifications.render_cover_note(
         session,
         found,
         db.or_404(found.adopted_on),
@@ -121,11 +122,11 @@ def _mail(
         message=message,
         seal_note=sealing.explain_seal(files),
     )
-    queued = outbox.queue_mail(
+    queued = queue_rendered(
         session,
-        recipient=to.address,
-        heading=heading,
-        body=body,
+        email,
+        sender=name_of(session),
+        address=to.address,
         subject_type=found.__tablename__,
         subject_id=found.id,
         attachments=[

@@ -111,7 +111,7 @@ def sign_on_paper(
     for who in chosen:
         _add(found, who, SignatureAnswer.PAPER, actor.name, day, stored.id)
     note(session, actor, found, "signed_on_paper", f"registrerade underskrift på papper av {names}")
-    notice = notifications.signed_on_paper(session, found, chosen, day, actor.name)
+    notice = notifications.build_paper_signature_notice(session, found, chosen, day, actor.name)
     queue_letter(session, notice, found)
     _finish(session, actor, found)
 

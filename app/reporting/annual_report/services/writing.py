@@ -293,7 +293,9 @@ def begin_correction(
     session.add(made)
     sentence = f"började på en rättad version av den från {made.replaces}: {reason.strip()}"
     note(session, actor, made, "begun", sentence, reason=reason.strip())
-    queue_letter(session, notifications.withdrawn(old, queries.withdrawn(session, made)), old)
+    queue_letter(
+        session, notifications.build_correction_notice(old, queries.withdrawn(session, made)), old
+    )
     if old.kind is PaperKind.ANNUAL and old.signed_on:
         unmark_duty(session, actor=actor, year=old.year + 1, kind=DutyKind.ANNUAL_REPORT)
     return made

@@ -65,7 +65,7 @@ def ask(session: Session, *, actor: Actor, example: GoodExample, chair: bool = F
     whom = "ordföranden" if chair else "en kollega"
     _advance(session, actor, example, Event.ASK, f"bad {whom} läsa exemplet")
     example.asks_chair = chair
-    notifications.mail_asked(session, actor, example, readers)
+    notifications.queue_review_request(session, actor, example, readers)
 
 
 def answer(
@@ -88,7 +88,7 @@ def answer(
     example.read_by_id, example.remark = actor.person_id, remark
     if recognisable:
         _advance(session, actor, example, Event.RETURN, "svarade att någon kan kännas igen")
-        notifications.mail_returned(session, actor, example)
+        notifications.queue_example_returned(session, actor, example)
     else:
         _advance(session, actor, example, Event.PASS, "svarade att ingen kan kännas igen")
 

@@ -19,7 +19,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.mail import outbox
-from app.site.record_requests import domain, queries
+from app.kernel.mail.templating import Email, format_body, queue_rendered, render_email, render_text
+from app.site.record_requests import documents, domain, queries
 from app.site.record_requests.domain import Outcome, Step, Upload
 from app.site.record_requests.models import RecordRequest, RequestedRecord
 
@@ -165,19 +166,13 @@ def update_case(session: Session, actor: Actor, request: RecordRequest) -> None:
 
 
 def send_email(
-    session: Session,
-    request: RecordRequest,
-    heading: str,
-    body: str,
-    attached: Sequence[FileVersion],
+    session: Session, request: RecordRequest, email: Email, attached: Sequence[FileVersion]
 ) -> None:
-    if seal_note := sealing.explain_seal(attached):
-        body = f"{body.rstrip()}\n\n{seal_note}\n"
-    outbox.queue_mail(
+    queue_rendered(
         session,
-        recipient=request.email,
-        heading=f"{heading}, dnr {request.case.number}",
-        body=body,
+        email.with_paragraphs(sealing.explain_seal(attached)),
+        sender=documents.format_sender(session),
+        address=request.email,
         subject_type=RecordRequest.__tablename__,
         subject_id=request.id,
         attachments=[outbox.to_attachment(file) for file in attached],

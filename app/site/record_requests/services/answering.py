@@ -89,7 +89,7 @@ def answer_request(
         .values(given_on=request.answered_on)
     )
     numbers = [record.number for record in given]
-    text = documents.build_answer(session, request, answer, numbers)
+    email = documents.build_answer(session, request, answer, numbers)
     copies = services.store_uploads(session, actor, uploads)
     letter = files.store(
         session,
@@ -98,7 +98,7 @@ def answer_request(
         title=_HEADING,
         filename=f"Svar {clock.today()}.txt",
         media_type="text/plain",
-        content=text.encode("utf-8-sig"),
+        content=documents.format_answer(session, email).encode("utf-8-sig"),
     )
     label = domain.OUTCOME_LABELS[answer.outcome].lower()
     whole = [file for record in given for file in list_files(record)]
@@ -116,7 +116,7 @@ def answer_request(
         session, actor, request, RecordDirection.OUT, _HEADING, attached=[letter, *copies]
     )
     if answer.delivery is Delivery.EMAIL:
-        services.send_email(session, request, _HEADING, text, [*whole, *copies])
+        services.send_email(session, request, email, [*whole, *copies])
 
 
 def _check_attachments(given: Sequence[Record], uploads: Sequence[Upload]) -> None:

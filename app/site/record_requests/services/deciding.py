@@ -100,8 +100,8 @@ def send_decision(
         session, actor, request, RecordDirection.OUT, _HEADING, attached=[document]
     )
     if delivery is Delivery.EMAIL:
-        note = documents.build_cover_note(session, request)
-        services.send_email(session, request, _HEADING, note, [document])
+        note = documents.build_cover_note(request)
+        services.send_email(session, request, note, [document])
 
 
 def _get_decision(session: Session, request: RecordRequest, key: str) -> Decision:

@@ -71,7 +71,7 @@ def test_rule_f22_a_term_that_has_ended_blocks_nothing(db_session, world, clock)
     found = make.adopted(db_session, world)
     make.on_paper(db_session, world, found, slice(4))
     signing.finish_after_ended_terms(db_session)
-    assert [one.who for one in notifications.awaited(db_session, TODAY)] == ["Mats Lundvall"]
+    assert [one.who for one in notifications.list_awaited(db_session, TODAY)] == ["Mats Lundvall"]
     last = db_session.scalars(select(Seat).filter_by(person_id=world.board_users[4].person_id))
     last.one().valid_to = TODAY
     clock.move(days=1)
@@ -154,7 +154,7 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     unread = office.post(late.request.path, data={"do": "remove", "version": "1"})
     assert "Åtgärden utfördes inte" in office.get(unread.location).words
     db_session.expire_all()
-    waiting = notifications.awaited(db_session, TODAY)
+    waiting = notifications.list_awaited(db_session, TODAY)
     assert [one.who for one in waiting] == [one.name for one in world.members[1:]]
     assert "har inte fått ert beslut" in waiting[0].letter(TODAY).text
     assert (
@@ -306,7 +306,7 @@ def test_an_unsigned_report_is_corrected_too(db_session, world, director):
     at = {"document_id": make.adopted(db_session, world).id, "reason": "Fel i not 2"}
     made = writing.begin_correction(db_session, actor=director, **at)
     assert queries.find(db_session, PaperKind.ANNUAL, 2016) is made
-    assert notifications.awaited(db_session, TODAY) == []
+    assert notifications.list_awaited(db_session, TODAY) == []
 
 
 def test_verifying_passes_a_report_that_waits_for_its_signatures(db_session, world):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import date
+from types import SimpleNamespace
 
 import pytest
 
@@ -11,12 +12,11 @@ from app.funding.applications.domain.tailoring import TailoredForm
 from app.funding.applying.domain.completions import (
     Letter,
     check_request,
-    reminder_text,
-    request_text,
     suggested_due,
     titles,
 )
 from app.kernel.core.errors import DomainError
+from app.kernel.mail.templating import render_email
 
 TODAY = date(2017, 2, 15)
 DUE = date(2017, 3, 1)
@@ -107,19 +107,35 @@ def test_two_weeks_are_suggested_past_days_off(today, day):
 class TestMails:
     letter = Letter(DUE, [("Budget", "Lokaler saknas."), ("Bilagor", "Intyget.")], "Ring.", "LÄNK")
 
+    def render_request(self, request):
+        application = SimpleNamespace(name="Språket", moved_in=False)
+        return render_email(
+            "funding/applying/email/completion_request.txt",
+            application=application,
+            request=request,
+            lead_in="Inledning.",
+            attachments=[],
+        ).text
+
     def test_the_request_has_every_point_and_the_way_to_answer(self):
-        text = request_text(self.letter)
+        text = self.render_request(self.letter)
         assert text.startswith(
-            "För att kunna bereda ansökan behöver vi att ni kompletterar följande senast den "
-            "1 mars 2017."
+            "Inledning.\n\nBudget\nLokaler saknas.\n\nBilagor\nIntyget.\n\nRing."
         )
-        assert "Budget\nLokaler saknas.\n\nBilagor\nIntyget.\n\nRing." in text
         assert "LÄNK" in text
 
     def test_a_request_without_a_message_leaves_no_hole(self):
-        text = request_text(Letter(DUE, [("Budget", "Lokaler saknas.")], "", "LÄNK"))
+        text = self.render_request(Letter(DUE, [("Budget", "Lokaler saknas.")], "", "LÄNK"))
         assert "\n\n\n" not in text
 
-    def test_the_reminders_say_whether_the_day_has_passed(self):
-        assert "ska vara hos oss senast den 1 mars 2017" in reminder_text(self.letter, late=False)
-        assert "skulle ha kommit senast den 1 mars 2017" in reminder_text(self.letter, late=True)
+    @pytest.mark.parametrize(
+        ("is_late", "verb"), [(False, "ska vara hos oss"), (True, "skulle ha kommit")]
+    )
+    def test_the_reminder_says_whether_the_day_has_passed(self, is_late, verb):
+        email = render_email(
+            "funding/casework/email/completion_reminder.txt",
+            name="Språket",
+            request=self.letter,
+            is_late=is_late,
+        )
+        assert f"{verb} senast den 1 mars 2017" in email.text
