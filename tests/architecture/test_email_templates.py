@@ -40,7 +40,7 @@ def test_each_call_gives_exactly_the_names_that_its_template_uses():
 def test_each_email_has_a_subject_and_a_footer():
     for template in {name for function, name, _ in list_calls() if function == "render_email"}:
         blocks = {node.target.name for node in parse(template).find_all(nodes.AssignBlock)}
-        assert blocks >= {"subject"}, template
+        assert blocks >= {"subject", "reason"}, template
 
 
 def test_every_template_is_used():

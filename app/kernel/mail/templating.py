@@ -26,7 +26,7 @@ class Email:
 
     subject: str
     text: str
-    reason: str  # completes the footer's sentence about why the recipient gets it
+    reason: str  # completes the footer: "Du får det här meddelandet eftersom …"
     greeting: str = ""  # replaces "Hej" and the recipient's name
 
     def with_paragraphs(self, *paragraphs: str) -> Self:
@@ -64,7 +64,7 @@ def render_email(template: str, /, **context: object) -> Email:
     return Email(
         subject=_clean_subject(variables["subject"]),
         text=str(module).strip(),
-        reason=variables.get("reason", "").strip(),
+        reason=variables["reason"].strip(),
         greeting=variables.get("greeting", ""),
     )
 

@@ -22,7 +22,7 @@ def test_the_layout_adds_greeting_sign_off_and_footer():
 
     assert format_body(email, sender="Förbundet", name="Asta") == (
         "Hej Asta\n\nText.\n\nLänk.\n\nMed vänlig hälsning\nFörbundet\n\n"
-        "--\nDu får det här brevet för att du är ledamot.\n"
+        "--\nDu får det här meddelandet eftersom du är ledamot.\n"
     )
     assert format_body(email, sender="Förbundet").startswith("Hej\n\nText.")
 
