@@ -62,6 +62,7 @@ def last_sent_by(session: Session, actor: Actor) -> Application | None:
     return session.scalar(sent.order_by(Application.id.desc()).limit(1))
 
 
+# The application's page hides e-mails with this subject, also stored ones.
 INVITED = "Du är inbjuden till en ansökan"
 """The heading of a mail that is to one person, and no message to the others."""
 

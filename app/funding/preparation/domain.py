@@ -125,6 +125,7 @@ SENTENCES = {
 """What is said when something about the preparation is refused."""
 
 
+# The application's page hides e-mails whose subjects begin like this, also stored ones.
 TO_GROUP = "Att yttra sig om: "
 TO_GROUP_NO_MORE = "Inget yttrande behövs: "
 """How the headings begin of mails to those who prepare; the applicant's page leaves them out."""

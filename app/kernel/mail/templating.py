@@ -6,7 +6,7 @@ A template sets ``subject`` and ``reason``, and what it prints is the text of th
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import cache
+from functools import cache, partial
 from typing import Self
 
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
@@ -50,6 +50,7 @@ def _environment() -> Environment:
         capfirst=swedish.capfirst,
         datetime=swedish.format_datetime,
         day=swedish.format_day,
+        day_month=partial(swedish.format_day, pattern="d MMMM"),
         join_words=swedish.join_words,
         kronor=format_kronor,
         mask=mask_personal_numbers,
