@@ -11,18 +11,9 @@ from enum import StrEnum
 from app.funding.agreements.domain import AgreementState
 from app.funding.applications import domain
 from app.funding.applying.domain import Promise
+from app.kernel.text.stepper import Step
 
 _S, _E = domain.ApplicationState, domain.ApplicationEvent
-
-
-@dataclass(frozen=True, slots=True)
-class Step:
-    """One step of the whole life; ``state`` is done, current, coming or skipped."""
-
-    label: str
-    state: str
-    day: date | None = None
-    note: str = ""
 
 
 @dataclass(frozen=True, slots=True)

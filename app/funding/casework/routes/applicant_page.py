@@ -1,6 +1,5 @@
 """The applicant's own page of one application, and what the applicant has been told."""
 
-from collections.abc import Iterable
 from textwrap import shorten
 from typing import Any
 
@@ -25,7 +24,7 @@ from app.funding.applying.domain.checks import SectionState
 from app.funding.applying.services.declines import may_decline
 from app.funding.applying.services.submissions import Checked, check, is_late, promised
 from app.funding.casework.domain import journey
-from app.funding.casework.domain.journey import Act, NextStep, Seen, Step
+from app.funding.casework.domain.journey import Act, NextStep, Seen
 from app.funding.casework.queries import workspace
 from app.funding.casework.queries.lists import open_calls
 from app.funding.initiatives import routes as initiative_routes
@@ -37,7 +36,6 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
-from app.kernel.http import ui
 from app.kernel.http.web import ViewResponse
 
 STATE_MARKS = {
@@ -119,7 +117,7 @@ def applicant_page(
         application=application,
         word=journey.status_word(seen),
         mark=_mark(application, act),
-        steps=step_rows(journey.applicants_steps(seen)),
+        steps=journey.applicants_steps(seen),
         next=step or _next(session, application, act, seen, leads=leads),
         outcome=OUTCOME_SENTENCES[application.outcome].format(body=body_name)
         if application.outcome
@@ -201,19 +199,6 @@ def _seen(
         last_decision=decided.kind if decided else None,
         letter_sent=ruling_queries.sent_letter(session, application.id) is not None,
     )
-
-
-def step_rows(steps: Iterable[Step]) -> list[dict[str, str]]:
-    """Return steps as the component ``stepper`` wants them."""
-    return [
-        {
-            "label": one.label,
-            "state": one.state,
-            "date": ui.day_and_month(one.day),
-            "note": one.note,
-        }
-        for one in steps
-    ]
 
 
 def question_rows(session: Session, application_id: int) -> list[dict[str, str]]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from flask import make_response, redirect, render_template, url_for
@@ -37,7 +38,6 @@ from app.funding.casework.routes.applicant_page import (
     applicant_page,
     people,
     question_rows,
-    step_rows,
 )
 from app.funding.initiatives import routes as initiative_routes
 from app.funding.preparation import queries as preparation_queries
@@ -55,6 +55,7 @@ from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires, url_if_allowed
 from app.kernel.http.web import ViewResponse
+from app.kernel.text.stepper import Step
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
@@ -63,7 +64,7 @@ if TYPE_CHECKING:
 _BREAK = ("Överenskommelse", "Överens\u00adkommelse")  # where the longest word may be broken
 
 
-def _steps(application: Application, access: Access, progress: Handled) -> list[dict[str, str]]:
+def _steps(application: Application, access: Access, progress: Handled) -> list[Step]:
     made = steps(
         Way(
             state=application.state,
@@ -76,7 +77,7 @@ def _steps(application: Application, access: Access, progress: Handled) -> list[
             completion_open=access.completion_open,
         )
     )
-    return [{**row, "label": row["label"].replace(*_BREAK)} for row in step_rows(made)]
+    return [replace(step, label=step.label.replace(*_BREAK)) for step in made]
 
 
 def _next(

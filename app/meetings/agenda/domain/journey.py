@@ -7,22 +7,13 @@ from datetime import date, time
 from typing import Any
 
 from app.kernel.text.sensitive import SensitiveFinding, scan_data, secrecy_findings
+from app.kernel.text.stepper import Step
 from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.agenda import domain
 from app.meetings.agenda.domain import MeetingEvent, MeetingState
 from app.meetings.agenda.domain.agenda import ItemKind
 
 _S, _E = MeetingState, MeetingEvent
-
-
-@dataclass(frozen=True, slots=True)
-class Step:
-    """One step of the whole life; ``state`` is done, current, coming or skipped."""
-
-    label: str
-    state: str
-    day: date | None = None
-    at_latest: bool = False
 
 
 # The label of each step, and the event whose day stands under it when it has been taken.

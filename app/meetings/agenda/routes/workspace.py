@@ -19,6 +19,7 @@ from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import ViewResponse, redirect_to
 from app.kernel.mail.statuses import UNDELIVERED_STATES
+from app.kernel.text.stepper import Step
 from app.meetings.agenda import domain, policies, queries, services
 from app.meetings.agenda.domain import MeetingState, Panel, PanelLack, journey
 from app.meetings.agenda.domain.agenda import KIND_WORDS
@@ -110,7 +111,7 @@ def workspace(day: date) -> ViewResponse:
     )
 
 
-def _steps(whole: MeetingWhole, days: int | None) -> list[dict[str, str]]:
+def _steps(whole: MeetingWhole, days: int | None) -> tuple[Step, ...]:
     """Return the steps of a meeting, with the days of what has been done and of what comes."""
     taken = {event: clock.local_date(at) for event, at in whole.story.taken.items()}
     if whole.summonses and whole.summonses[0].outside_on:
@@ -118,21 +119,13 @@ def _steps(whole: MeetingWhole, days: int | None) -> list[dict[str, str]]:
     is_afterwards = whole.meeting.case.opened_on > whole.meeting.held_on
     if is_afterwards:  # when it was entered says nothing about its planning
         taken.pop(domain.MeetingEvent.BEGIN_AGENDA, None)
-    made = journey.steps(
+    return journey.steps(
         whole.meeting.state,
         planned_on=None if is_afterwards else whole.meeting.case.opened_on,
         held_on=whole.meeting.day,
         summons_days=days,
         taken=taken,
     )
-    return [
-        {
-            "label": step.label,
-            "state": step.state,
-            "date": ("senast " if step.at_latest else "") + ui.day_and_month(step.day),
-        }
-        for step in made
-    ]
 
 
 def _added_late(items: Sequence[ItemRow]) -> dict[int, str]:
