@@ -14,9 +14,6 @@ POSTING_DAYS = 2
 NOTABLE = timedelta(minutes=15)  # a pause as long as this is told one by one
 
 SENTENCES = {
-    "posting.not_attested": (
-        "Protokollet är inte justerat. Anslaget sätts upp när alla har justerat."
-    ),
     "posting.before_attestation": (
         "Anslaget kan inte ha satts upp före den {day}, då protokollet blev justerat. "
         "Kontrollera datumet."

@@ -30,10 +30,6 @@ class NewList(NamedTuple):
 Value: TypeAlias = "str | int | bool | Mapping[str, Value] | Sequence[Value] | None"
 
 BLOCK_KEYS = ("mellanrubrik", "stycke", "punkt")
-BLOCK_EXTRA_KEYS = (
-    *("utseende", "nummer", "niva", "tabell", "bokmarke", "uppstallning", "poster"),
-    *("bild", "ny_sida", "bokstav"),
-)
 
 
 class Empty(Enum):

@@ -38,7 +38,6 @@ _FLAGS = {
     RowWeight.SUM: {"summa": True},
 }
 _MAX_COLUMNS_WITH_BARS = 4  # of numbers; more leave no room for bars
-_MONEY = {Unit.ORE, Unit.ORE_AS_TKR}
 _LISTED, _DEEPEST = 2, 4  # levels of headings: in the contents, and at all
 
 

@@ -378,8 +378,6 @@ SENTENCES = {
     "underskrift. Underteckna där, eller återkalla begäran först.",
     "signing.not_open": "Begäran om underskrift är redan avslutad.",
     "signing.not_offered": "Det här sättet att underteckna är inte aktiverat.",
-    "signing.already_open": "En begäran om underskrift är redan skickad. Underteckna hos tjänsten, "
-    "eller återkalla begäran och försök igen.",
     "signing.unreadable": "Svaret från {service} går inte att läsa. Försök igen.",
     "signing.not_from_service": "Svaret är inte undertecknat av {service} och tas därför inte "
     "emot.",

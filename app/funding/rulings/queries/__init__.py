@@ -242,15 +242,6 @@ def _ruled_in_one(session: Session, application_id: int) -> bool:
     return session.scalar(ruled.limit(1)) is not None
 
 
-def recorded(session: Session, case_id: int) -> Sequence[RecordedDecision]:
-    """Return the §§ about a case that attested minutes have sent back, the latest first."""
-    return session.scalars(
-        select(RecordedDecision)
-        .where(RecordedDecision.case_id == case_id)
-        .order_by(RecordedDecision.meeting_on.desc(), RecordedDecision.id.desc())
-    ).all()
-
-
 def recorded_by(session: Session, record_id: int) -> RecordedDecision | None:
     """Return the § of a record, or None."""
     return session.scalar(select(RecordedDecision).where(RecordedDecision.record_id == record_id))

@@ -214,9 +214,3 @@ def undecided(facts: MinutesFacts) -> list[ParagraphFacts]:
         if (is_unread(facts, one) and one.outcome is Outcome.NONE and one.kind in ASKS_FOR_DECISION)
         or _disagrees(facts, one)
     ]
-
-
-def first_unfinished(facts: MinutesFacts) -> int:
-    """Return the place to begin writing at: the first § that is not done, else the first."""
-    undone = (p.place for p in facts.paragraphs if mark_of(facts, p).state != "done")
-    return next(undone, 1)

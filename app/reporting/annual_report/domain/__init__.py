@@ -246,7 +246,6 @@ SENTENCES = {
     "year_document.no_cause": "Skriv varför dokumentet rättas.",
     "year_document.replaced": "Dokumentet är ersatt av en rättad version. Ladda om sidan.",
     "year_document.no_meeting": "Välj ett av styrelsens kommande sammanträden.",
-    "year_document.no_paragraph": "Ingen justerad paragraf väntar på att läsas.",
     "year_document.not_awaited": (
         "Underskriften kan inte lämnas. Den är redan lämnad, eller så är årsredovisningen inte "
         "fastställd eller redan färdig."

@@ -19,10 +19,15 @@ from app.documents.kinds import (
     DocumentKind,
 )
 from app.documents.kinds.meetings import PARAGRAPHS
-from app.documents.word.vocabulary import BLOCK_EXTRA_KEYS, Entry, Flag, Group, Rows, Text
+from app.documents.word.vocabulary import Entry, Flag, Group, Rows, Text
 
 ROOT = Path(__file__).parents[4] / "docs_templates"
 every_kind = pytest.mark.parametrize("kind", KINDS.values(), ids=list(KINDS))
+
+BLOCK_EXTRA_KEYS = (
+    *("utseende", "nummer", "niva", "tabell", "bokmarke", "uppstallning", "poster"),
+    *("bild", "ny_sida", "bokstav"),
+)
 
 
 def sample(kind: DocumentKind) -> dict[str, Any]:

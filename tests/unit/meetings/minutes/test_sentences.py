@@ -33,7 +33,7 @@ from app.meetings.minutes.domain.terms import (
     runs_label,
     span_label,
 )
-from app.meetings.minutes.domain.wall import first_unfinished, mark_of
+from app.meetings.minutes.domain.wall import mark_of
 from tests.unit.meetings.minutes.people import (
     ANNELI,
     CHAIR,
@@ -349,9 +349,6 @@ def test_every_paragraph_has_a_mark_for_how_far_it_has_come() -> None:
         "klar",
         "inte beslutsför",
     ]
-    assert first_unfinished(facts) == 1
-    done = minutes(board(), paragraphs=[paragraph(1, clauses=("bevilja",))])
-    assert first_unfinished(done) == 1
 
 
 def test_the_facts_know_their_own_people_and_paragraphs() -> None:
