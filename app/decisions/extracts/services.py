@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import in_text
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.decisions.extracts import queries
 from app.decisions.extracts.domain import Decided, Letter, Way
 from app.decisions.extracts.models import Dispatch, DispatchRecipient
+from app.decisions.extracts.notifications import render_extract_email
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.kernel.core import clock
@@ -23,7 +23,6 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.kernel.mail import outbox
-from app.kernel.mail.templating import format_body, render_email
 from app.kernel.text import parsing
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import queries as agenda_queries
@@ -204,21 +203,21 @@ def _letter(
     numbers: Sequence[int],
 ) -> Letter:
     head = organisation.get_association(session)
-    email = render_email(
-        "decisions/extracts/email/extract.txt",
-        paragraphs=[
+    return render_extract_email(
+        [
             Decided(row["nummer"], row["rubrik"], row["beslut_inledning"], tuple(row["beslut"]))
             for row in queries.frozen_rows(version)
             if row["tal"] in numbers
         ],
-        association=head,
-        body=in_text(meeting.body.name),
+        association=head.name,
+        telephone=head.telephone,
+        address=head.email,
+        body_name=meeting.body.name,
         span=extract.paragraphs,
         held_on=meeting.held_on,
         attested_on=max(attestation.attested_on for attestation in version.attestations),
         how_to_appeal=organisation.charter(session).how_to_appeal,
     )
-    return Letter(email.subject, format_body(email, sender=head.name))
 
 
 def _names(lines: Iterable[DispatchRecipient]) -> str:

@@ -16,10 +16,10 @@ from app.decisions.extracts.domain import (
     Suggestion,
     Way,
     is_applicant,
-    letter,
     state_of,
     suggest,
 )
+from app.decisions.extracts.notifications import render_extract_email
 
 KNOWN = [
     Known("Åsa Öberg", "Norrsele kommun", "asa@norrsele.example"),
@@ -95,16 +95,17 @@ def test_what_is_not_needed_or_comes_by_a_decision_letter_is_not_waited_for() ->
     assert set(MARKS) == set(State) - by_mail
 
 
-def written(*paragraphs: Decided, contact: str = "Ring kansliet.", body: str = "Styrelsen"):
-    return letter(
+def written(*paragraphs: Decided, contact: str = "0950-123 45", body: str = "Styrelsen"):
+    return render_extract_email(
         paragraphs,
         association="Samordningsförbundet Älvbygden",
         body_name=body,
         span="§§ 5–6",
         held_on=date(2016, 11, 18),
         attested_on=date(2016, 11, 21),
-        appeal_text="Skriv till förvaltningsrätten.",
-        contact=contact,
+        how_to_appeal="Skriv till förvaltningsrätten.",
+        telephone=contact,
+        address="",
     )
 
 
@@ -123,7 +124,7 @@ def test_the_mail_tells_what_was_decided_in_which_paragraph() -> None:
     )
     assert "\n§ 7 Information\n" in made.body
     assert "Protokollet justerades den 21 november 2016." in made.body
-    assert made.body.endswith("Med vänlig hälsning\nSamordningsförbundet Älvbygden\n")
+    assert "Med vänlig hälsning\nSamordningsförbundet Älvbygden\n\n--\n" in made.body
 
 
 def test_the_mail_about_a_paragraph_without_a_decision_does_not_tell_how_to_appeal() -> None:
