@@ -43,7 +43,7 @@ def test_an_invitation_is_a_mail_and_without_a_mail_server_a_link_shown_once(
     [mail] = outbox()
     assert mail.recipient == "bo@alvbygden.example"
     assert link in mail.body
-    assert f"{office.name} har gett dig en inloggning till" in mail.body
+    assert f"{office.name} har gett dig ett konto hos" in mail.body
     assert "Samordningsförbundet Älvbygden" in mail.heading
     assert link.rpartition("/")[2] not in {
         i.token_hash for i in db_session.scalars(select(Invitation))

@@ -229,7 +229,9 @@ def test_who_has_not_answered_is_reminded_once_and_then_it_lapses(
     clock.stop("2017-02-20T08:00")
     services.watch_deadlines(db_session)
     services.watch_deadlines(db_session)
-    assert [mail.heading for mail in outbox()[5:]] == [f"Påminnelse: {asked.heading}"] * 2
+    assert [mail.heading for mail in outbox()[5:]] == [
+        f"Påminnelse om beslut per capsulam, svara senast 22 februari: {asked.heading}"
+    ] * 2
     clock.stop("2017-02-22T23:00")
     services.watch_deadlines(db_session)
     assert asked.state is PcState.ASKED

@@ -16,7 +16,7 @@ from app.kernel.core.errors import DomainError
 from tests.factories.people import create_login, create_person, create_seat
 
 YESTERDAY, TODAY = date(2017, 2, 14), date(2017, 2, 15)
-ASKED = "Svara på en fråga: Medfinansiering av föräldrakurs"
+ASKED = "Beslut per capsulam, svara senast 22 februari: Medfinansiering av föräldrakurs"
 PATH = "/per-capsulam"
 
 

@@ -106,7 +106,7 @@ def test_a_late_contribution_is_a_task_until_it_has_come_and_can_be_reminded_of(
 
     _, mail = outbox()
     assert (mail.recipient, len(mail.attachments)) == ("k@norrsele.example", 1)
-    assert "150\xa0000\xa0kr av ert bidrag" in mail.body
+    assert "150\xa0000\xa0kr av ert medlemsbidrag" in mail.body
     desk.fill(home)
     assert task not in desk.client.get("/oversikt").words
     desk.send(f"{home}/paminn", desk.sent | {"version": 5, "email": "k@norrsele.example"})

@@ -209,9 +209,9 @@ def test_an_offered_agreement_can_be_taken_back_and_given_up(
     db_session.expire_all()
     assert row.state is AgreementState.GIVEN_UP
     assert [mail.heading for mail in outbox()][-4:] == [
-        "Överenskommelse om insatsen Vägen vidare",
+        "Överenskommelse att underteckna: Vägen vidare",
         "Överenskommelsen om insatsen Vägen vidare är återkallad",
-        "Överenskommelse om insatsen Vägen vidare",
+        "Överenskommelse att underteckna: Vägen vidare",
         "Överenskommelsen om insatsen Vägen vidare är återkallad",
     ]
     _agreed(office, application)

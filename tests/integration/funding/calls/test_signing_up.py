@@ -184,7 +184,7 @@ class TestNothingIsGivenAway:
         known = ask(client, call, email=world.director.email)
         assert known.headers["Location"] == unknown.headers["Location"]
         mail = outbox()[1]
-        assert "Du har redan en inloggning" in mail.body
+        assert "Du har redan ett konto" in mail.body
         assert f"/ansokningar/ny?utlysning={call.id}" in mail.body
         assert db_session.scalars(select(SignUp.token_hash).order_by(SignUp.id)).all()[1] is None
 

@@ -181,7 +181,7 @@ def test_a_new_owner_takes_over_and_the_old_one_is_let_go(story, outbox):
         story.office.get(f"/ansokningar/{made.id}/overenskommelse/word")
     )
     to_tove = [one for one in outbox() if one.recipient == tove["email"]]
-    assert to_tove[0].heading == "Överenskommelse om insatsen Vägen vidare"
+    assert to_tove[0].heading == "Överenskommelse att underteckna: Vägen vidare"
     assert "tillbaka den till kansli@alvbygden.example" in to_tove[0].body
     assert any("/inbjudan/" in one.body for one in to_tove)
     assert f"/insatser/{found.id}" in to_tove[-1].body

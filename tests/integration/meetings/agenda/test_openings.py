@@ -207,7 +207,7 @@ class TestReminder:
         }
 
         def reminders():
-            return [m for m in outbox() if m.subject_type == summoning.ABOUT]
+            return [m for m in outbox() if m.subject_type == summoning.REMINDER_SUBJECT_TYPE]
 
         for early in ("2017-02-20T12:00", "2017-02-21T06:30"):
             clock.stop(early)
@@ -267,7 +267,7 @@ class TestReminder:
         clock.stop("2017-02-22T08:00")
         summoning.remind_unopened(db_session)
 
-        (one,) = [m for m in outbox() if m.subject_type == summoning.ABOUT]
+        (one,) = [m for m in outbox() if m.subject_type == summoning.REMINDER_SUBJECT_TYPE]
         assert one.recipient == world.board_users[4].person.email
         assert (
             db_session.scalars(
@@ -288,6 +288,8 @@ class TestReminder:
         clock.stop("2017-02-22T08:00")
         summoning.remind_unopened(db_session)
 
-        reminded = {m.recipient for m in outbox() if m.subject_type == summoning.ABOUT}
+        reminded = {
+            m.recipient for m in outbox() if m.subject_type == summoning.REMINDER_SUBJECT_TYPE
+        }
         assert world.board_users[3].person.email in reminded
         assert person.email not in reminded

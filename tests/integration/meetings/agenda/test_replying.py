@@ -170,7 +170,10 @@ class TestSubstitutes:
             regular.person.email,
         ]
         asked, told = mails
-        assert asked.heading == "Kan du tjänstgöra? Styrelsens sammanträde 2017-02-24"
+        assert (
+            asked.heading
+            == "Förfrågan om tjänstgöring, svara snarast: Styrelsens sammanträde 2017-02-24"
+        )
         assert "Kent Arvidsson kan inte komma till styrelsens sammanträde" in asked.body
         token = replying.token_for(summoned.id, substitute.person_id, summoned.held_on)
         assert link_of(token) in asked.body
@@ -243,7 +246,7 @@ class TestSubstitutes:
         assert new_mail(outbox, before) == [
             (
                 substitute.person.email,
-                "Du behöver inte tjänstgöra. Styrelsens sammanträde 2017-02-24",
+                "Du behöver inte tjänstgöra: Styrelsens sammanträde 2017-02-24",
             )
         ]
         say(regular, NO)

@@ -81,7 +81,7 @@ class TestRequest:
         found = create_application(db_session, state=S.SUBMITTED, on_paper=True)
         ask(found)
         assert [mail.recipient for mail in outbox()] == ["fatima@medlefors.example"]
-        assert "Länken kräver en inloggning" in outbox()[0].body
+        assert "Länken kräver ett konto" in outbox()[0].body
 
     def test_one_on_paper_that_names_nobody_gets_it_at_the_organisation(
         self, db_session, ask, outbox

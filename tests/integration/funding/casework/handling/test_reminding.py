@@ -149,7 +149,7 @@ def test_rule_agr_an_unsigned_agreement_is_reminded_of(db_session, world, make, 
     agreement_services.offer_agreement(db_session, actor=director, application_id=found.id)
     sent = len(outbox())
     assert letters("02-28 09:00", "03-01 09:00", "03-15 09:00") == [sent, sent + 1, sent + 2]
-    assert "Se till att överenskommelsen" in outbox()[-1].heading
+    assert "underteckna överenskommelsen" in outbox()[-1].heading
 
 
 def test_the_office_hears_of_several_things_in_one_letter(db_session, world, clock, outbox):
