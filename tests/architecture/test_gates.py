@@ -96,7 +96,8 @@ def test_a_good_page_passes():
 
 def test_the_page_lint_leaves_retired_words_in_users_text_alone():
     text = '<div class="prose"><h2>Pengar</h2></div><p>Läge</p><a href="/finns">Huvudman</a>'
-    assert read(GOOD.format(f"{text}<h2>Pengar till föreningar</h2>")) == []
+    column = '<fieldset class="mapping"><label>Huvudman <input></label></fieldset>'
+    assert read(GOOD.format(f"{text}{column}<h2>Pengar till föreningar</h2>")) == []
 
 
 @pytest.mark.parametrize("name", BAD_PAGES)

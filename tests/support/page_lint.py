@@ -38,7 +38,7 @@ _RETIRED_LABELS = {
     "Ärendenummer": "Diarienummer",
 }
 _LABEL_TAGS = {"button", "caption", "dt", "h1", "h2", "h3", "label", "legend", "summary"}
-_USERS_TEXT_CLASSES = {"document", "prose"}
+_USERS_TEXT_CLASSES = {"document", "mapping", "prose"}
 
 Resolves = Callable[[str, str], bool]
 
@@ -198,7 +198,7 @@ def _words(root: Element, *, foreign_words: bool) -> Iterator[str]:
 
 
 def _find_retired_labels(element: Element, *, in_menu: bool = False) -> Iterator[str]:
-    """Compare whole labels only, and skip documents and running text, which users write."""
+    """Compare whole labels only, and skip users' text: documents, prose and a file's columns."""
     classes = set(element.get("class", "").split())
     if not isinstance(element.tag, str) or classes & _USERS_TEXT_CLASSES:
         return

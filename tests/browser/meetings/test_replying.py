@@ -92,7 +92,7 @@ def test_a_no_from_the_letter_asks_the_substitute_whose_yes_is_foreseen(
     maj.get_by_label("Kommer", exact=True).check()
     maj.get_by_role("button", name="Spara svaret").click()
     expect(maj.get_by_role("heading", level=1)).to_have_text(re.compile("^Svar på kallelsen"))
-    expect(maj.get_by_text("antecknat av Maj Lindell")).to_be_visible()
+    expect(maj.get_by_text("registrerat av Maj Lindell")).to_be_visible()
 
 
 def test_by_keyboard_alone_the_letter_is_answered(address: str, open_page: Any, app: Any) -> None:

@@ -43,7 +43,7 @@ def test_the_office_sends_what_the_register_suggests(db_session, decided, world,
     after = office.get(PAGE)
 
     assert sent.location.endswith(PAGE)
-    assert "Utdraget skickas med e-post till en adress. Ett meddelande väntar" in after.words
+    assert "Utdraget skickas med e-post till en adress. Ett brev väntar" in after.words
     assert "Skickas strax" in after.words
     assert "E-post att skriva ut och posta" in after.words
     assert "Behövs inte: Utdraget finns i ärendets akt." in after.words
@@ -188,7 +188,7 @@ def test_the_case_shows_what_was_sent_about_it(db_session, decided, world, as_us
     words = office.get(f"/diarium/{case_id}").words
 
     assert "Åsa Öberg, Norrsele kommun, § 5" in words
-    assert "E-post att posta" in words
+    assert "Brev att posta" in words
 
 
 @pytest.mark.parametrize("path", [PAGE, SEND])

@@ -145,7 +145,7 @@ def test_a_substitute_without_a_login_is_named_and_not_called_in(
             voter_id=asked.voters[4].id,
             person_id=substitute.person_id,
         )
-    assert refused.value.details == {"name": substitute.person.name, "what": "användarkonto"}
+    assert refused.value.details == {"name": substitute.person.name, "what": "konto"}
 
 
 def test_the_successor_comes_before_the_substitute_who_was_called_in(
@@ -273,7 +273,7 @@ def test_who_cannot_be_asked_is_named_before_a_question_is_sent(
     world.board_users[3].person.email = ""
     db_session.flush()
     found = draft()
-    told = "Det saknas för Kent Arvidsson (inloggning) och Mia Brolin (e-postadress)."
+    told = "Det saknas för Kent Arvidsson (konto) och Mia Brolin (e-postadress)."
     assert told in office.get(f"{PATH}/{found.id}").words
     refused = office.post(f"{PATH}/{found.id}/skicka", data={"nobody_recused": "y"})
     assert refused.status_code == 422
@@ -349,7 +349,7 @@ class TestThePages:
         appoint("Per Ny", 4, login=False)
         assert "Se till att Per Ny kan svara på frågan" in office.get("/oversikt/att-gora").words
         page = office.get(f"{PATH}/{asked.id}")
-        assert "Per Ny är ny i styrelsen men saknar inloggning." in page.words
+        assert "Per Ny är ny i styrelsen men saknar konto." in page.words
 
     def test_who_is_new_and_ready_is_no_task(self, world, office, asked, end_seat, appoint):
         end_seat(world.board_users[4])

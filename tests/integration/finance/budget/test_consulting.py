@@ -52,7 +52,10 @@ def test_members_answer_once_each_and_the_board_gets_the_views_as_an_annex(
     assert (
         "skickades ut" in answer(desk.client, typed, stance="agrees", answered_on="1/2 2017").words
     )
-    assert "har varit" in answer(desk.client, typed, stance="agrees", answered_on="16/2 2017").words
+    assert (
+        "eller ett tidigare"
+        in answer(desk.client, typed, stance="agrees", answered_on="16/2 2017").words
+    )
     answer(desk.client, typed, stance="agrees")
     assert "redan svarat" in desk.send(ACT, {"do": "ta-tillbaka"}).words
     assert desk.client.get(f"{HOME}/svar.docx").data.startswith(b"PK")

@@ -256,7 +256,7 @@ def test_the_board_gives_less_time_than_was_asked(story):
     assert "slutar den 30 september 2020" in story.office.post(f"{here}/forslag", data=typed).words
 
     assert story.decide(made, ends_on=date(2020, 9, 30))[-1] == "i övrigt avslå ansökan"
-    assert "till en del" in story.office.get(f"{here}/beslutsmeddelande").words
+    assert "delvis bevilja" in story.office.get(f"{here}/beslutsmeddelande").words
     agreement = story.agree(made)
 
     assert story.initiative.ends_on == date(2020, 9, 30)

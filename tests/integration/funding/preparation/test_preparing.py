@@ -272,7 +272,7 @@ def test_rule_k12_the_board_gets_hints_of_who_may_be_recused(db_session, world):
     (hints,) = [found for found in recusal_hints(db_session, made.case_id) if found]
     reasons = {hint.name: hint.reason for hint in hints}
     assert "arbetar hos Medlefors folkhögskola, som är sökande" in reasons["Bo Almqvist"]
-    assert "Älvby kommun är huvudman" in reasons["Mia Brolin"]
+    assert "Älvby kommun är insatsägare" in reasons["Mia Brolin"]
     assert "Kent Arvidsson" not in reasons
     assert recusal_hints(db_session, 999_999) == [()]
 

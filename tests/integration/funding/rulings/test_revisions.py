@@ -180,7 +180,7 @@ def test_another_paragraph_changes_only_the_citation(db_session, world):
     context = agreements.agreement_context(db_session, application, agreement)
     assert plain(context["beslutet"]) == "§ 12 den 24 mars 2017"
     opening = letters.letter(db_session, application)[1]["inledning"]
-    assert opening.startswith("Arbetsutskottet har beslutat att delvis bevilja er ansökan.")
+    assert opening.startswith("Arbetsutskottet har beslutat att bevilja er ansökan.")
     assert [row.body_name for row in open_data.granted(db_session)] == ["Arbetsutskottet"]
     rows = extracts.list_decision_letters(db_session, [application.case_id])
     assert [row.sent_at is not None for row in rows] == [True, False]

@@ -225,7 +225,7 @@ class TestOffice:
         office.post(address, data={"answer": "absent", "comment": "Ringde"})
 
         words = office.get(f"{DAY}/svar").words
-        assert "antecknat av Maj Lindell" in words
+        assert "registrerat av Maj Lindell" in words
         assert "Hans Jonsered är frågad" in words
         assert "Tillfrågad om att tjänstgöra för Kent Arvidsson" in words
         assert "Ringde" in words

@@ -133,7 +133,7 @@ BAD: list[tuple[Callable[[Document], None], str]] = [
     # Names that lead nowhere, or twice to the same.
     (again("people"), "].key: nyckeln finns redan i listan. Behåll en av dem."),
     (again("people"), "]: personen finns redan i listan."),
-    (again("cases"), "$.cases[2].number: ärendenumret finns redan i listan."),
+    (again("cases"), "$.cases[2].number: diarienumret finns redan i listan."),
     (
         at("meeting", "convener", to="ingen"),
         "$.meeting.convener: väntade en nyckel ur $.people, fann ingen.",
@@ -328,7 +328,7 @@ def test_a_case_number_that_is_something_else_here_is_refused(db_session, attest
 
     said = problems(db_session, attested)
 
-    expected = f"ärendenumret {number} är redan ett annat ärende här: Annat."
+    expected = f"diarienumret {number} är redan ett annat ärende här: Annat."
     assert said == [f"$.cases[0].number: {expected}"]
 
 

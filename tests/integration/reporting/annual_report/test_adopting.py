@@ -59,7 +59,9 @@ def test_rule_dec_the_attested_minutes_adopt_it(office, db_session, world, direc
     assert found.state is DocumentState.PROPOSED
     cycle.freeze_and_sign.__wrapped__(db_session, world, meeting)
     assert (found.state, found.adopted_on) == (DocumentState.ADOPTED, date(2017, 2, 24))
-    asked = [one for one in outbox() if one.heading == "Underteckna: Årsredovisning 2016"]
+    asked = [
+        one for one in outbox() if one.heading == "Underteckna inom en vecka: Årsredovisning 2016"
+    ]
     assert len(asked) == 5
     assert f"{REPORT}/skriv-under" in asked[0].body
     make.decide(db_session, found, Verdict.REFER_BACK)

@@ -57,7 +57,7 @@ def test_a_bundle_is_saved_once_corrected_and_removed(db_session, client, direct
     stale = client.get(first).form()
     assert send(client, first, {}).status_code == 303
     send(client, first, {"women-1.ongoing-5": "1", "women-1.ongoing-0": "2"})
-    assert "står kvar" in client.post(first, data=stale, follow_redirects=True).words
+    assert "finns kvar" in client.post(first, data=stale, follow_redirects=True).words
     both = client.post(first, data=stale | {"version": stale["version"].split()[0]})
     assert (both.status_code, f"Kvinnor: {FIRST.text} På din sida" in both.words) == (409, True)
     send(client, new, TYPED)

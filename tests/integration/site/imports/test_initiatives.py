@@ -69,7 +69,7 @@ def test_they_count_at_once_raise_nothing_and_can_be_taken_back(
 
     take_back(office, done)
     told = office.get(done.request.path).words
-    assert "flyttade in beviljade insatser (4 nya rader)" in told
+    assert "importerade beviljade insatser (4 nya rader)" in told
     assert "ångrade importen 2025-11-03 av beviljade insatser" in told
     assert (frame(db_session), register.find_case(db_session, "2024-31")) == ({}, None)
     assert db_session.scalar(select(func.count(Application.id))) == 0

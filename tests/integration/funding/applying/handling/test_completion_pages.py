@@ -68,7 +68,7 @@ class TestCompletion:
         answer = office.post(address, data=office.get(address).form() | {"point_budget": "Mer."})
         words = office.get(answer.headers["Location"]).words
         assert outbox() == []
-        assert "inget meddelanden har skickats" in words
+        assert "ingen e-post har skickats" in words
         assert "Begäran är skickad" not in words
 
     def test_an_open_request_is_shown_instead_of_a_second(self, office, make, ask):

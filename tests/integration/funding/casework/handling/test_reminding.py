@@ -75,7 +75,7 @@ def test_the_office_sends_one_itself_and_sees_what_was_sent(browser, make, ask, 
     about = f"completion_request:{ask(make()).id}"
     page = browser.get(PAGE).words
     assert "Kompletteringen" in page
-    assert "Går 2017-02-27" in page
+    assert "Skickas 2017-02-27" in page
 
     page = post(browser, "skicka", om=about)
     assert "Påminnelsen är skickad till en person." in page
