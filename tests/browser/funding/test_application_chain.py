@@ -360,7 +360,7 @@ def write_the_letter(helena):
     helena.link("Skriv beslutsmeddelandet", "Beslutsmeddelande om")
     helena.told(LETTER)
     with helena.page.expect_download() as taken:
-        helena.page.get_by_role("link", name="Meddelandet i Word").click()
+        helena.page.get_by_role("link", name="Brevet i Word").click()
     assert LETTER in text_of(taken.value.path().read_bytes())
     helena.press(re.compile("^Skicka till"), "Beslutsmeddelande om")
 

@@ -45,7 +45,7 @@ def test_the_office_sends_what_the_register_suggests(db_session, decided, world,
     assert sent.location.endswith(PAGE)
     assert "Utdraget skickas med e-post till en adress. Ett brev väntar" in after.words
     assert "Skickas strax" in after.words
-    assert "E-post att skriva ut och posta" in after.words
+    assert "Brev att skriva ut och posta" in after.words
     assert "Behövs inte: Utdraget finns i ärendets akt." in after.words
     assert len(outbox()) == 1
     made = db_session.scalars(select(Dispatch).order_by(Dispatch.id)).first()

@@ -151,7 +151,7 @@ class TestOwnPage:
             queue_mail(
                 db_session,
                 recipient="x@y.example",
-                heading=f"E-post {number}",
+                heading=f"Brev {number}",
                 body="Hej\n\nx\n\n--\n",
                 subject_type="application",
                 subject_id=application.id,

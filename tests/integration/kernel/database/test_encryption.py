@@ -13,7 +13,7 @@ from app.kernel.mail import outbox as mail_outbox
 from app.kernel.mail.outbox import OutboxMessage
 
 
-def queue(session, body, heading="Ditt konto"):
+def queue(session, body, heading="Din inloggning"):
     made = mail_outbox.queue_mail(
         session, recipient="bo@alvbygden.example", heading=heading, body=body,
         subject_type="invitation", subject_id=1,

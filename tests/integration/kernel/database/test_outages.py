@@ -148,7 +148,7 @@ def test_a_database_that_another_program_holds_is_busy(make_app, tmp_path, monke
 
 
 def test_what_people_wrote_does_not_follow_a_fault_into_the_log(small, caplog):
-    small.test_client().get("/fraga/SELECT 'ett meddelande' FROM finns_inte")
+    small.test_client().get("/fraga/SELECT 'ett brev' FROM finns_inte")
 
     assert "Databasen saknar något" in caplog.text
     assert not any(isinstance(r.exc_info, SQLAlchemyError) for r in caplog.records)

@@ -80,7 +80,7 @@ def silent_port():
         ((200, b"ok\nmer", {}), HealthState.OK, "svarar."),
         ((200, b"<h1>Parkerad</h1>", {}), HealthState.STOPPED, "Något annat än Klubba"),
         ((404, b"", {}), HealthState.STOPPED, "Något annat än Klubba"),
-        ((503, b"", {}), HealthState.STOPPED, "webben är stängt"),
+        ((503, b"", {}), HealthState.STOPPED, "webben är stängd"),
         (
             (301, b"", {"Location": "https://ny.example/"}),
             HealthState.WARNING,

@@ -143,7 +143,7 @@ def test_secrecy_is_tried_anew_at_every_request(
 
 
 def test_what_cannot_be_attached_is_handed_over(office, add_record, ask, outbox, monkeypatch):
-    paper, large = add_record("E-post"), add_record("Bok", "Lång text")
+    paper, large = add_record("Brev"), add_record("Bok", "Lång text")
     request, page = ask(paper, large)
     form = BY_EMAIL | {"outcome": "given", "record_ids": [paper.id, large.id]}
     assert office.post(f"{page}/svar", data=form).status_code == 422
@@ -237,7 +237,7 @@ def test_a_withdrawn_request_is_closed(office, ask, as_user, world):
 def test_a_record_is_not_erased_while_a_request_waits_and_is_listed_as_erased_afterwards(
     office, db_session, director, add_record, ask
 ):
-    lease, paper = add_record("Hyresavtal", "Hyra"), add_record("E-post")
+    lease, paper = add_record("Hyresavtal", "Hyra"), add_record("Brev")
     request, page = ask(lease, paper)
     own = {"actor": director, "ground": GROUND}
     for service, target in (

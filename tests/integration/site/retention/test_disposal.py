@@ -48,7 +48,7 @@ NAME = "Påhittsdotter"
 def add_letter(db_session, director):
     """Register a letter with a file in a case of its own, closed unless told otherwise."""
 
-    def add(content="E-post", *, kind="handling", is_closed=True):
+    def add(content="Brev", *, kind="handling", is_closed=True):
         case = register.open_case(db_session, actor=director, heading="Fråga")
         names = {"title": content, "filename": "brev.txt", "media_type": "text/plain"}
         file = files.store(db_session, actor=director, kind=kind, content=content.encode(), **names)
@@ -89,7 +89,7 @@ def dispose_all(db_session, world, director, clock):
 def test_rule_o7_nothing_goes_without_a_term_and_a_person(
     office, db_session, world, director, sign_in, clock, add_letter, outbox
 ):
-    letter, spared = add_letter(f"E-post från {NAME}"), add_letter()
+    letter, spared = add_letter(f"Brev från {NAME}"), add_letter()
     ongoing = add_letter(is_closed=False)
     page = f"{PATH}/ovriga-arenden/gallra"
     with pytest.raises(DomainError, match="no_term"):
@@ -221,11 +221,11 @@ def test_what_is_asked_for_or_belongs_to_a_matter_is_not_due(
     free, awaited = add_letter("Ett"), add_letter("Två")
     application = create_application(db_session, state=ApplicationState.SUBMITTED)
     register.register_record(
-        db_session, actor=director, case_id=application.case_id, content="E-post"
+        db_session, actor=director, case_id=application.case_id, content="Brev"
     )
     register.close_case(db_session, actor=director, case_id=application.case_id)
     request = requests.receive_request(
-        db_session, actor=director, received_on=date(2017, 2, 15), subject="Meddelandet"
+        db_session, actor=director, received_on=date(2017, 2, 15), subject="Brevet"
     )
     requests.add_records(db_session, actor=director, request_id=request.id, record_ids=[awaited.id])
 

@@ -51,11 +51,11 @@ def download(browser):
 
 def register_file(session, content):
     case = register.open_case(session, actor=None, heading="Lokaler")
-    names = {"kind": "handling", "title": "E-post", "filename": "brev.pdf", "media_type": PDF}
+    names = {"kind": "handling", "title": "Brev", "filename": "brev.pdf", "media_type": PDF}
     file = files.store(session, actor=None, content=content, **names)
     own = {"actor": None, "case_id": case.id, "file_version_ids": [file.id]}
     return register.register_record(
-        session, content="E-post", direction=RecordDirection.IN, counterpart="Kommunen", **own
+        session, content="Brev", direction=RecordDirection.IN, counterpart="Kommunen", **own
     )
 
 

@@ -69,14 +69,14 @@ def test_typed_words_wait_for_a_tick_and_only_organisations_are_named(
     office, db_session, world, add_record
 ):
     member = world.members[0].name
-    records = add_record("Yttrande", member), add_record("E-post")
+    records = add_record("Yttrande", member), add_record("Brev")
     hidden = [PublicRow("2017/0002-1", DAY), PublicRow("2017/0001-1", DAY)]
     assert queries.list_public_rows(db_session, 2017) == hidden
 
     tick(office, *records)
 
     assert queries.list_public_rows(db_session, 2017) == [
-        PublicRow("2017/0002-1", DAY, "Inkommen", "", "E-post"),
+        PublicRow("2017/0002-1", DAY, "Inkommen", "", "Brev"),
         PublicRow("2017/0001-1", DAY, "Inkommen", member, "Yttrande"),
     ]
     tick(office)
@@ -95,9 +95,9 @@ def test_a_mark_or_a_personnummer_beats_the_tick(office, db_session, director, a
 
 
 def test_a_tick_approves_only_the_words_that_the_page_showed(office, db_session, add_record):
-    record = add_record("E-post")
+    record = add_record("Brev")
     form = office.get(REVIEW).form() | {"record_ids": record.id}
-    record.content = "E-post om Annas sjukdom"
+    record.content = "Brev om Annas sjukdom"
 
     assert office.post(REVIEW, data=form).status_code == 422
     assert not record.is_public
@@ -114,10 +114,10 @@ def test_what_klubba_worded_is_shown_at_once(db_session, world):
 def test_a_correction_or_an_erasure_takes_the_words_off_the_web(
     office, db_session, director, add_record
 ):
-    corrected, erased = add_record("E-post"), add_record("Intyg")
+    corrected, erased = add_record("Brev"), add_record("Intyg")
     tick(office, corrected, erased)
 
-    facts = RecordFacts(RecordDirection.IN, DAY, "Anna", "E-post om Anna")
+    facts = RecordFacts(RecordDirection.IN, DAY, "Anna", "Brev om Anna")
     register.correct_record(
         db_session, actor=director, case_id=corrected.case_id, serial=1, facts=facts
     )

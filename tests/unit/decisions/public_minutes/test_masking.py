@@ -147,7 +147,7 @@ def test_what_the_address_of_a_link_tells_is_found_and_the_search_has_only_words
 
 def test_rule_gdpr_a_link_goes_with_its_masked_words():
     data = public(
-        paragraph(bakgrund=parse_prose("[Meddelandet](https://x.se/stina-ek) kom", marked=True))
+        paragraph(bakgrund=parse_prose("[Brevet](https://x.se/stina-ek) kom", marked=True))
     )
 
     assert "stina-ek" not in str(masked(data, held(mask(0, 6, Kind.PERSONAL_DATA))))
