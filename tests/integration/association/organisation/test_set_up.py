@@ -111,7 +111,7 @@ def test_one_thing_per_page_and_everything_is_made_at_the_end(
     form = {"email": DIRECTOR["email"], "password": PASSWORD}
     assert client.post("/logga-in", data=form).location == "/oversikt"
     page = client.get("/forbundet")
-    assert "Maj Lindell lade upp Samordningsförbundet Älvbygden" in page.words
+    assert "Maj Lindell skapade Samordningsförbundet Älvbygden" in page.words
     assert [m.name for m in queries.members(db_session)][-1] == "Norrsele kommun"
     assert queries.board(db_session).name == "Förbundsstyrelsen"
     assert queries.notice_boards(db_session)[0].digital

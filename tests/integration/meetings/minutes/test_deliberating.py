@@ -48,7 +48,7 @@ def test_a_motion_is_written_changed_and_told_in_the_log(opened: SeedMeeting) ->
     sentences = [event.sentence for event in audit_log.list_entries(opened.session, paragraph)]
     assert sentences == [
         f"ändrade ett yrkande i ”{paragraph.heading}”",
-        f"skrev in ett yrkande i ”{paragraph.heading}”",
+        f"antecknade ett yrkande i ”{paragraph.heading}”",
     ]
     latest = audit_log.list_entries(opened.session, paragraph)[0]
     assert latest.details["replaced"] == [
