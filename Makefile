@@ -1,5 +1,5 @@
 .DEFAULT_GOAL := help
-.PHONY: help run backup test test-system test-all sure sure-static types lint bench kills newest mutants lock update advisories docs migration first-migration release install base dev
+.PHONY: help run backup test test-system test-all sure sure-static types lint bench kills newest mutants lock update advisories docs handbook-pictures migration first-migration release install base dev
 PYTHON ?= python3
 PYTEST_WORKERS ?= 2
 export PYTHON
@@ -63,6 +63,9 @@ mutants: dev  ## Run mutation tests on the domain code: make mutants m="register
 
 docs: dev  ## Regenerate the generated pages of docs/reference/
 	$(BIN)/python -m app.devtools.docs
+
+handbook-pictures: dev  ## Take the pictures in docs/handbok/bilder from the demonstration (needs chromium)
+	$(BIN)/python -m app.devtools.screenshots handbook
 
 migration: dev  ## Generate the next migration from the models: make migration m="add case number"
 	$(BIN)/python scripts/migration.py "$(m)" $(renamed)

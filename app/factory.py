@@ -67,6 +67,7 @@ from app.reporting.year_end import wiring as year_end
 from app.site.archive import wiring as archive
 from app.site.dashboard import wiring as dashboard
 from app.site.erasure import wiring as erasure
+from app.site.handbook import wiring as handbook
 from app.site.imports import wiring as imports
 from app.site.personal_data import wiring as personal_data
 from app.site.public import wiring as public
@@ -135,6 +136,7 @@ PACKAGES = (
     search,
     imports,
     erasure,
+    handbook,
 )
 
 

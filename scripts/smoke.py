@@ -41,6 +41,7 @@ def main(*, installed: bool) -> None:
         with serve(start, folder, environment) as address:
             answered = time.monotonic()
             log_in(address)
+            _read_handbook(address)
             _write_minutes(command, folder, environment)
     print(
         f"{' '.join(start)}: installed in {ready - began:.0f} s, answered after "
@@ -100,6 +101,13 @@ def log_in(address: str) -> None:
     with browser.open(f"{address}/logga-in", form) as page:
         if "Logga ut" not in page.read().decode():
             sys.exit("The demonstration's director could not log in.")
+
+
+def _read_handbook(address: str) -> None:
+    """Fetch the index and a picture, which raises if the package lacks them."""
+    browser = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    for path in ("/hjalp", "/hjalp/bilder/protokoll.webp"):
+        browser.open(address + path).close()
 
 
 def _write_minutes(command: Path, folder: Path, environment: dict[str, str]) -> None:

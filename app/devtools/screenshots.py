@@ -1,10 +1,12 @@
-"""Pictures of the demonstration for the README: ``python -m app.devtools.screenshots``.
+"""Pictures of the demonstration: ``python -m app.devtools.screenshots [readme|handbook]``.
 
 Needs the developer's packages and a chromium; the pictures come out the same on the same machine.
 """
 
 from __future__ import annotations
 
+import argparse
+import io
 import os
 import shutil
 import sys
@@ -14,9 +16,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import datetime, timedelta
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from flask import Flask
+from PIL import Image
 from werkzeug.serving import make_server
 
 from app.config import ROOT
@@ -24,9 +27,11 @@ from app.devtools import bench, seed_people
 from app.devtools.demo import loading
 from app.kernel.core import clock
 from app.kernel.health import heartbeat
+from app.site.handbook.domain.chapters import PICTURE_HEIGHT, PICTURE_WIDTH
+from app.site.handbook.queries import PICTURE_FOLDER
 
 if TYPE_CHECKING:
-    from playwright.sync_api import Page
+    from playwright.sync_api import Browser, Page
 
 TODAY = datetime(2018, 10, 17, 9, 40, tzinfo=clock.STOCKHOLM)
 FOLDER = ROOT / "docs" / "images"
@@ -41,15 +46,61 @@ PICTURES = (
 _BROWSERS = ("chromium", "chromium-browser", "google-chrome")
 
 
+class Shot(NamedTuple):
+    """A picture in the handbook. The ids in the paths are those of the demonstration."""
+
+    name: str
+    login: str
+    path: str
+    scroll_to: str = ""  # a CSS selector
+
+
+HANDBOOK_PICTURES = (
+    Shot("oversikt", "helena", "/oversikt"),
+    Shot("forbundet", "helena", "/forbundet"),
+    Shot("sammantrade", "helena", "/sammantraden/2018-11-23"),
+    Shot("dagordning", "helena", "/sammantraden/2018-11-23/dagordning"),
+    Shot("kallelse", "helena", "/sammantraden/2018-11-23/kallelse"),
+    Shot("protokoll", "helena", "/sammantraden/2018-10-17/protokoll/skriv"),
+    Shot("justering", "jonas", "/sammantraden/2018-10-05/justering"),
+    Shot("anslag", "helena", "/sammantraden/2018-10-02/anslag"),
+    Shot("expediering", "helena", "/sammantraden/2016-11-18/expediering"),
+    Shot("diarium", "helena", "/diarium"),
+    Shot("arende", "helena", "/diarium/9"),
+    Shot("handlingar", "karin", "/sammantraden/2018-10-26/las-handlingar"),
+    Shot("justera", "karin", "/sammantraden/2018-10-05/justering", scroll_to="#justera"),
+    Shot("yttrande", "hakan", "/ansokningar/6/beredning/yttrande", scroll_to="main form"),
+    Shot("sok-medel", "", "/sok-medel/1"),
+    Shot("ansokan", "fatima", "/ansokningar/10"),
+    Shot("utlysning", "helena", "/ansokningar/utlysningar/1"),
+    Shot("handlaggning", "helena", "/ansokningar/9"),
+    Shot("forslag", "helena", "/ansokningar/5/forslag"),
+    Shot("overenskommelse", "helena", "/ansokningar/2/overenskommelse"),
+    Shot("rapporter", "helena", "/rapporter"),
+    Shot("utbetalningar", "helena", "/utbetalningar"),
+    Shot("budget", "helena", "/budget/2019"),
+    Shot("bokforing", "helena", "/bokforing"),
+    Shot("aret", "helena", "/aret/2019"),
+    Shot("revision", "margareta", "/aret/2017/revision"),
+    Shot("mal", "helena", "/mal/2018"),
+    Shot("enkat", "helena", "/enkater/2018/3"),
+    Shot("import", "helena", "/forbundet/flytta-in"),
+    Shot("mallar", "helena", "/forbundet/brevpapper"),
+)
+
+
 def main() -> None:
-    """Make every picture anew."""
-    FOLDER.mkdir(parents=True, exist_ok=True)
+    """Take the pictures of the README or of the handbook."""
+    parser = argparse.ArgumentParser()
+    parser.add_argument("target", nargs="?", choices=("readme", "handbook"), default="readme")
+    take = _take_handbook_pictures if parser.parse_args().target == "handbook" else _take
     with (
         tempfile.TemporaryDirectory() as folder,
         clock.frozen_at(TODAY),
         _serving(_demonstration(Path(folder))) as address,
+        _launch_chromium() as chromium,
     ):
-        _take(address)
+        take(chromium, address)
 
 
 def _demonstration(folder: Path) -> Flask:
@@ -76,28 +127,57 @@ def _serving(app: Flask) -> Iterator[str]:
         app.extensions["engine"].dispose()
 
 
-def _take(address: str) -> None:
+@contextmanager
+def _launch_chromium() -> Iterator[Browser]:
     from playwright.sync_api import sync_playwright  # noqa: PLC0415 -- only developers have it
 
     path = next(filter(None, map(shutil.which, _BROWSERS)), None)
     if path is None:
         sys.exit("No chromium was found on this machine.")
-    with sync_playwright() as playwright:
-        chromium = playwright.chromium.launch(
+    with (
+        sync_playwright() as playwright,
+        playwright.chromium.launch(
             executable_path=path, args=["--no-sandbox", "--disable-gpu", "--lang=sv-SE"]
-        )
-        for name, who, page_path in PICTURES:
-            page = chromium.new_page(
-                base_url=address, locale="sv-SE", viewport={"width": WIDTH, "height": HEIGHT}
-            )
-            if who:
-                _log_in(page, who)
-            if name == "editor":
-                _write(page)
-            page.goto(page_path, wait_until="networkidle")
-            page.screenshot(path=FOLDER / f"{name}.png")
-            print(FOLDER / f"{name}.png")
-        chromium.close()
+        ) as chromium,
+    ):
+        yield chromium
+
+
+def _open_page(chromium: Browser, address: str, login: str, width: int, height: int) -> Page:
+    page = chromium.new_page(
+        base_url=address, locale="sv-SE", viewport={"width": width, "height": height}
+    )
+    if login:
+        _log_in(page, login)
+    return page
+
+
+def _take(chromium: Browser, address: str) -> None:
+    FOLDER.mkdir(parents=True, exist_ok=True)
+    for name, who, page_path in PICTURES:
+        page = _open_page(chromium, address, who, WIDTH, HEIGHT)
+        if name == "editor":
+            _write(page)
+        page.goto(page_path, wait_until="networkidle")
+        page.screenshot(path=FOLDER / f"{name}.png")
+        print(FOLDER / f"{name}.png")
+
+
+def _take_handbook_pictures(chromium: Browser, address: str) -> None:
+    pages = {
+        login: _open_page(chromium, address, login, PICTURE_WIDTH, PICTURE_HEIGHT)
+        for login in {shot.login for shot in HANDBOOK_PICTURES}
+    }
+    for shot in HANDBOOK_PICTURES:
+        page = pages[shot.login]
+        response = page.goto(shot.path, wait_until="networkidle")
+        if response is None or not response.ok:
+            sys.exit(f"{shot.path} did not open for the picture {shot.name}.")
+        if shot.scroll_to:
+            page.locator(shot.scroll_to).first.evaluate("element => element.scrollIntoView()")
+        file = PICTURE_FOLDER / f"{shot.name}.webp"
+        Image.open(io.BytesIO(page.screenshot())).save(file, quality=70, method=6)
+        print(file)
 
 
 def _write(page: Page) -> None:

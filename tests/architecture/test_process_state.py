@@ -23,6 +23,7 @@ SHARED = {
         kernel/database/exchange/__init__:build_schema kernel/ops/schema:head_revision
         kernel/database/exchange/transfer:_unique_keys kernel/health/conditions:_component_names
         kernel/database/s3_storage:_get_api_loader kernel/mail/templating:_environment
+        site/handbook/queries:load_chapter site/handbook/queries:load_search_index
         kernel/text/lemmas:_dictionary site/archive/documents:_environment
         site/archive/services/__init__:_grammar site/imports/queries:_models
         site/personal_data/queries:named_by site/personal_data/queries:way

@@ -373,6 +373,8 @@ BY_ENDPOINT: dict[str, Maker] = {
     "by_link.papers": lambda _session: [{"meeting_id": 1, "token": _TOKEN}],
     "by_link.annex": lambda _session: [{"meeting_id": 1, "token": _TOKEN, "number": 1}],
     "opinion_link.attachment": lambda _session: [{"token": _TOKEN, "file_id": 1}],
+    "handbook.chapter": lambda _session: [{"name": "protokoll"}],
+    "handbook.picture": lambda _session: [{"name": "protokoll"}],
     "minutes.call": _called,
     "minutes.motion": _acts(Motion),
     "minutes.proposition": _acts(Proposition),
@@ -386,6 +388,7 @@ BY_ENDPOINT: dict[str, Maker] = {
 # The same page with another question in its address.
 WITH_A_QUESTION = {
     **samples_after.WITH_A_QUESTION,
+    "handbook.index": ("?q=justera", "?q=giraff"),
     "meetings.index": ("?ar=2016", "?ar=1999"),
     "registry.index": ("?text=finns+inte", "?state=late"),
     "meetings.agenda": ("?under=ovriga",),

@@ -1,0 +1,1 @@
+"""The Swedish handbook at /hjalp, rendered from the Markdown files in docs/handbok."""
