@@ -48,7 +48,7 @@ def test_the_office_gives_an_application_to_a_group(client, sign_in, db_session,
     assert "0 av 5 har svarat" in client.get(answered.location).words
     mails = outbox()
     assert len(mails) == 5
-    assert mails[0].heading == "Att yttra sig om: Vägen vidare"
+    assert mails[0].heading == "Att yttra sig om: Vägen vidare, svara senast 20 februari"
     assert "senast den 20 februari 2017" in mails[0].body
     assert client.get(re.findall(r"/svara/yttrande/\S+", mails[0].body)[0]).status_code == 200
 

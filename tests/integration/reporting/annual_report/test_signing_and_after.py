@@ -156,7 +156,7 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     db_session.expire_all()
     waiting = notifications.list_awaited(db_session, TODAY)
     assert [one.who for one in waiting] == [one.name for one in world.members[1:]]
-    assert "har inte fått ert beslut" in waiting[0].letter(TODAY).text
+    assert "har inte fått ert beslut" in waiting[0].letter(TODAY).email.text
     assert (
         refusal(
             audits.take_audit, found, **BY_AUDITOR | {"file": make.SCAN}, replaces_id=found.audit_id
