@@ -18,7 +18,7 @@ ATTESTATION = (
     "förbundets verksamhet har gått, av årets resultat och av den ekonomiska ställningen."
 )
 EDITION = 2  # the first printed the goals thrice, and a table for each question of the surveys
-_ENDED = "Undertecknar inte: uppdraget har upphört"
+_ENDED = "Skriver inte under: uppdraget har upphört"
 
 
 def paper(
@@ -90,10 +90,13 @@ def _function(signer: Signatory | YearSignature) -> str:
 
 
 def how(one: YearSignature) -> str:
-    """Return how somebody signed, or why she did not."""
+    """Return how somebody signed, or why she did not.
+
+    `klubba verify` compares these words with those in finished files, so they must not change.
+    """
     if one.way is SignatureAnswer.EXCUSED:
-        return f"Undertecknar inte: {one.how}"
+        return f"Skriver inte under: {one.how}"
     way = (
         "på papper" if one.way is SignatureAnswer.PAPER else f"digitalt {assurance_words(one.how)}"
     )
-    return f"Undertecknade {one.signed_on.isoformat()} {way}"
+    return f"Skrev under {one.signed_on.isoformat()} {way}"

@@ -43,8 +43,8 @@ def test_a_year_goes_from_an_empty_budget_to_a_signed_annual_report(open_house, 
         "Resultatet blev 100 000 kr",
         "950 000",  # what was typed in the budget
         "Fastställd av styrelsen",
-        "Undertecknade 2018-03-16 digitalt",
-        "Undertecknade 2018-03-16 på papper",
+        "Skrev under 2018-03-16 digitalt",
+        "Skrev under 2018-03-16 på papper",
     ):
         assert expected in words
 

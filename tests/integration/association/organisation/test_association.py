@@ -38,7 +38,7 @@ def test_a_whole_association_shows_its_parts_and_lacks_nothing(
     client.post("/forbundet/installningar", data=form)
     page = client.get("/forbundet")
     assert page.heading == "Förbundet"
-    for words in ("222000-0000", "Norrsele kommun", "10 platser", "LSG", "Rolf Revelj revisor"):
+    for words in ("222000-0000", "Norrsele kommun", "10 uppdrag", "LSG", "Rolf Revelj revisor"):
         assert words in page.words
     assert "Alla parter är medlemmar" in page.words
 

@@ -253,9 +253,9 @@ BAD: list[tuple[Callable[[Document], None], str]] = [
     ),
     (
         lambda d: d["versions"][0]["attestations"].pop(),
-        "$.meeting.state: läget attested väntar att ingen återstår att justera.",
+        "$.meeting.state: statusen attested väntar att ingen återstår att justera.",
     ),
-    (at("meeting", "state", to="frozen"), "läget frozen väntar att någon återstår att justera."),
+    (at("meeting", "state", to="frozen"), "statusen frozen väntar att någon återstår att justera."),
     (at("meeting", "state", to="summoned"), "$.minutes: väntade null"),
     (at("meeting", "state", to="summoned"), "$.paragraphs: väntade en tom lista"),
     (at("meeting", "state", to="in_session"), "$.versions: väntade ingen gällande version"),

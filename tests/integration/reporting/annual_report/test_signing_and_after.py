@@ -58,7 +58,7 @@ def test_rule_f22_the_regulars_sign_with_their_function(office, browser_of, db_s
     assert {one.sha256 for one in found.signatures} == {found.frozen.sha256}
     printed = str(found.final.data)
     assert "'funktion': 'Ordförande'" in printed
-    for words in ("på papper", "inte: bortrest", "§ 7 den 15"):
+    for words in ("på papper", "under: bortrest", "§ 7 den 15"):
         assert words in printed
     assert queries.sealed(db_session, found).sealed
     assert calendar.duty_row(db_session, 2017, DutyKind.ANNUAL_REPORT).done_on == TODAY
@@ -79,7 +79,7 @@ def test_rule_f22_a_term_that_has_ended_blocks_nothing(db_session, world, clock)
     assert (found.state, found.signed_on) == (DocumentState.SIGNED, TODAY)
     gone = found.final.data["underskrifter"][-1]
     assert gone["namn"] == "Mats Lundvall"
-    assert gone["undertecknat"] == "Undertecknar inte: uppdraget har upphört"
+    assert gone["undertecknat"] == "Skriver inte under: uppdraget har upphört"
 
 
 def test_what_the_office_notes_is_checked_and_can_be_taken_back(

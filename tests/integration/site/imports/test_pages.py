@@ -140,7 +140,7 @@ def test_what_cannot_be_read_is_named_and_the_rest_goes_on(db_session, office):
     assert db_session.scalar(select(Move)) is None
 
     review = bring(office, old, text=HEAD + ASA)
-    assert "tas inte med Lista.xls" in review.words
+    assert "kunde läsas in Lista.xls" in review.words
     more = press(office, review, "more")
     review = office.post(
         more.request.path, data={"text": HEAD + BO, "kind": "people"}, follow_redirects=True

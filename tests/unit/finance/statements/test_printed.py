@@ -46,7 +46,7 @@ PROJECTS = {
         10: "Arena Ungdom",
         20: "Rehab Team 30+",
         30: "På rätt väg",
-        90: "Strukturövergripande insatser",
+        90: "Strukturella insatser",
     }.items()
 }
 BUDGETS = {

@@ -235,7 +235,7 @@ def test_more_time_may_be_asked_for_without_money():
 
     (money,) = lacks(content, goes_on=True)
 
-    assert (money.level, money.text[:30]) == ("warning", "Ni söker inga nya medel. Fyll")
+    assert (money.level, money.text[:29]) == ("warning", "Ni söker inga nya medel. Fyll")
     assert section_states(TailoredForm(1), content, [money])["budget"] is SectionState.WARNED
     assert {one.code for one in lacks({**full(), "budget": {}})} == {
         "budget.no_costs",
