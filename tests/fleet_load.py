@@ -23,6 +23,7 @@ from app.devtools.bench import crawl
 from app.devtools.demo import loading
 from app.fleet.worker import LONGEST_REST
 from app.kernel.database import db
+from app.kernel.database.audit_chain import SEAL_INTERVAL
 from app.kernel.jobs import worker
 from app.kernel.jobs.changes import read_change_mark
 from app.kernel.mail.transport import create_mailer
@@ -34,6 +35,8 @@ from tests.support.fleets import Fleet
 
 PAGES, SAMPLES = 40, 2000
 MAX_GB, MAX_P95_RATIO, MAX_IDLE_PERCENT = 2.5, 1.5, 5
+# The worker is not idle until it has sealed the last rows of each audit log.
+FOLLOW_UP_SECONDS = SEAL_INTERVAL.total_seconds() + 150
 
 
 class Director:
@@ -121,6 +124,12 @@ def _processor_seconds(pid: int) -> float:
     return sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK")
 
 
+def _measure_cpu_percent(pid: int, seconds: float) -> float:
+    before = _processor_seconds(pid)
+    time.sleep(seconds)
+    return 100 * (_processor_seconds(pid) - before) / seconds
+
+
 def _report(what: str, value: float, limit: float, note: str = "") -> bool:
     click.echo(f"{what}: {value:.2f} (limit {limit}): {'yes' if value <= limit else 'NO'}. {note}")
     return value <= limit
@@ -164,17 +173,16 @@ def measure(folder: Path, count: int) -> bool:
             for _ in range(SAMPLES)
         ]
         alone, together = (statistics.quantiles(ms, n=20)[-1] for ms in zip(*pairs, strict=True))
-        time.sleep(75)  # the last reads wrote to the logins, which the worker follows up
-        before = _processor_seconds(background.pid)
-        time.sleep(LONGEST_REST)
-        idle = 100 * (_processor_seconds(background.pid) - before) / LONGEST_REST
+        follow_up = _measure_cpu_percent(background.pid, FOLLOW_UP_SECONDS)
+        idle = _measure_cpu_percent(background.pid, LONGEST_REST)
         web_gb = max(map(_peak_gb, descendants.children(web.pid)))
         times = f"{together:.1f} ms against {alone:.1f} ms alone."
+        follow_up_note = f"{follow_up:.1f} % in the {FOLLOW_UP_SECONDS:.0f} s after the last page."
         verdicts = [
             _report("web process, GB", web_gb, MAX_GB),
             _report("worker, GB", _peak_gb(background.pid), MAX_GB),
             _report("the meeting page's p95, times", together / alone, MAX_P95_RATIO, times),
-            _report("idle worker, % of a core", idle, MAX_IDLE_PERCENT),
+            _report("idle worker, % of a core", idle, MAX_IDLE_PERCENT, follow_up_note),
         ]
     errors = [line for line in (folder / "log").read_text().splitlines() if " ERROR " in line]
     click.echo("\n".join([f"{len(errors)} errors in the log.", *errors[:5]]))
