@@ -53,7 +53,7 @@ class _Commands(FlaskGroup):
 def main() -> None:
     """Agenda, summons, minutes and notice board of a samordningsförbund.
 
-    Everything is kept in the folder that KLUBBA_HOME names.
+    Data is stored in the folder that KLUBBA_HOME names.
     """
 
 
@@ -61,7 +61,9 @@ def main() -> None:
 main.params = [option for option in main.params if option.name == "version"]
 main.params.append(
     click.Option(
-        ["--for", "association"], metavar="NAME", help="Work for one association of a fleet."
+        ["--for", "association"],
+        metavar="NAME",
+        help="Run the command for one association of a fleet.",
     )
 )
 for command in (running.run, running.prepare, running.web, fleet.commands):

@@ -67,7 +67,7 @@ def _run_for(tenant: Tenant, arguments: Sequence[str]) -> int:
 
 @click.group("fleet")
 def commands() -> None:
-    """Many associations at one operator (KLUBBA_FLEET)."""
+    """Host many associations (KLUBBA_FLEET)."""
     # As for Ctrl-C, so that a lost terminal undoes a half-done add or leave.
     for signum in (signal.SIGHUP, signal.SIGTERM):
         if signal.getsignal(signum) is not signal.SIG_IGN:  # nohup
@@ -201,9 +201,9 @@ def leave(name: str, directory: Path) -> None:
 
 
 @click.command("worker")
-@click.option("--pause", default=5.0, help="Seconds between looks at each association.")
+@click.option("--pause", default=5.0, help="Seconds between polls of each association.")
 def worker(pause: float) -> None:
-    """Send mail and do what is due for every association, until stopped."""
+    """Send e-mail and run background jobs for every association, until stopped."""
     from app.fleet.worker import FleetWorker
     from app.kernel.http import logs
     from app.kernel.jobs.worker import watch_stop_signals

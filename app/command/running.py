@@ -34,7 +34,7 @@ _PATIENCE = 5.0  # seconds that a server which was just told to stop may keep it
 @click.option(
     "--port", envvar="PORT", type=click.IntRange(1, _LAST_PORT), default=8000, show_default=True
 )
-@click.option("--empty", is_flag=True, help="Begin with an association of your own.")
+@click.option("--empty", is_flag=True, help="Start without the demonstration.")
 @click.pass_context
 def run(context: click.Context, port: int, *, empty: bool) -> None:
     """Start Klubba here; the first time with a demonstration association.

@@ -4,29 +4,29 @@ Each text is the first sentence of the command's own help. A test keeps the two 
 """
 
 SUMMARIES = {
-    "accounts": "Användarkonton.",
-    "application": "Whole applications (docs/reference/application.schema.json).",
-    "approvers": "Attestanter.",
-    "archive": "Archive packages of attested documents.",
-    "audit": "The log's chain of seals, and everything that can be verified.",
-    "backup": "Copy database and files to the new directory TARGET; people may go on writing.",
-    "bench": "Measure pages and documents against their floors.",
-    "books": "The books that somebody else keeps.",
-    "check": "Say how the installation is, part by part; exit 1 when something stands still.",
-    "db": "The database and its migrations.",
+    "accounts": "Manage user accounts.",
+    "application": "Export and import applications as JSON (docs/reference/application.schema.json).",
+    "approvers": "Manage the approvers of payments.",
+    "archive": "Export and verify archive packages.",
+    "audit": "Seal and verify the audit log, and audit decisions.",
+    "backup": "Back up database and files to the new directory TARGET, without downtime.",
+    "bench": "Benchmark pages and documents against their baselines.",
+    "books": "Inspect bookkeeping files.",
+    "check": "Run the health checks; exit 1 if any fails.",
+    "db": "Migrate or copy the database.",
     "demo": "Load the demonstration association into an empty database.",
     "demo-code": (
         "Print the code that the demonstration's authenticator app shows now, the same for all."
     ),
-    "documents": "The Word documents and their templates.",
-    "import": "Move in an office's own lists and papers; all or nothing.",
+    "documents": "Render Word documents and manage their templates.",
+    "import": "Import an office's existing lists and documents; all or nothing.",
     "ledger": "Show a year's budget, grants, payments, books and forecast for each activity.",
-    "meeting": "Whole meetings as files (docs/reference/meeting.schema.json).",
+    "meeting": "Export and import meetings as JSON (docs/reference/meeting.schema.json).",
     "restore": (
-        "Put the backup SOURCE back, into an empty database and an empty directory or bucket."
+        "Restore the backup SOURCE into an empty database and an empty directory or bucket."
     ),
-    "sealing": "The seal of the association.",
-    "search": "The index of the search.",
-    "set-up-code": "Print the code that lets somebody set up the association in production.",
-    "worker": "Send mail and do what is due, until stopped.",
+    "sealing": "Manage the association's PDF seal.",
+    "search": "Manage the search index.",
+    "set-up-code": "Print the code that first-time setup asks for in production.",
+    "worker": "Send e-mail and run background jobs, until stopped.",
 }

@@ -12,7 +12,7 @@ from app.kernel.database import db
 
 @click.command("demo")
 @click.option("--if-empty", is_flag=True, help="Do nothing when there is an association.")
-@click.option("--in-production", is_flag=True, help="Load it although everybody knows its logins.")
+@click.option("--in-production", is_flag=True, help="Load it even though its passwords are public.")
 def run_demo(*, if_empty: bool, in_production: bool) -> None:
     """Load the demonstration association into an empty database."""
     with db.new_session() as session:
@@ -54,7 +54,7 @@ def demo_code() -> None:
 
 @click.command("bench")
 def run_bench() -> None:
-    """Measure pages and documents against their floors."""
+    """Benchmark pages and documents against their baselines."""
     from app.devtools.bench import report  # noqa: PLC0415 -- takes memory that no worker needs
 
     report.main()

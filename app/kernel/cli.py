@@ -32,7 +32,7 @@ from app.kernel.text.json_files import ImportRefused
 from app.kernel.text.lemmas import load_dictionary as read_dictionary
 from app.kernel.text.swedish import format_datetime
 
-db_commands = AppGroup("db", help="The database and its migrations.")
+db_commands = AppGroup("db", help="Migrate or copy the database.")
 
 
 @db_commands.command("upgrade")
@@ -50,7 +50,7 @@ def upgrade(revision: str) -> None:
 @click.command("worker")
 @click.option("--pause", default=5.0, help="Seconds between rounds.")
 def run_worker(pause: float) -> None:
-    """Send mail and do what is due, until stopped."""
+    """Send e-mail and run background jobs, until stopped."""
     schema.exit_on_mismatch(settings().database_url)
     app = current_app._get_current_object()  # type: ignore[attr-defined]  # noqa: SLF001 -- Flask's documented way
     threading.Thread(target=heartbeat.monitor_forever, args=(app,), daemon=True).start()
@@ -58,14 +58,12 @@ def run_worker(pause: float) -> None:
     worker.run(app, settings(), pause=pause)
 
 
-audit_commands = AppGroup(
-    "audit", help="The log's chain of seals, and everything that can be verified."
-)
+audit_commands = AppGroup("audit", help="Seal and verify the audit log, and audit decisions.")
 
 
 @audit_commands.command("verify")
 @click.option("--json", "as_json", is_flag=True, help="Write the result as JSON.")
-@click.option("--head", default="", help="A seal kept elsewhere, that must stand in the chain.")
+@click.option("--head", default="", help="A seal stored elsewhere, which must be in the chain.")
 def verify(as_json: bool, head: str) -> None:  # noqa: FBT001 -- click gives it so
     """Verify the log, the files, the signatures, the seals and the notices; exit 1 at a finding."""
     with db.new_session(read_only=True) as session:
@@ -119,7 +117,7 @@ def _format_report_json(
 
 @audit_commands.command("head")
 def show_head() -> None:
-    """Print the newest seal, to be kept outside the system."""
+    """Print the audit log's latest seal, to be stored off the server."""
     with db.new_session(read_only=True) as session:
         click.echo(_format_head(audit_chain.get_head(session)))
 
@@ -140,11 +138,11 @@ def seal_now() -> None:
 
 @click.command("backup")
 @click.argument("target", type=click.Path(path_type=Path), required=False)
-@click.option("--allow-missing", is_flag=True, help="Copy although files of the rows are lost.")
+@click.option("--allow-missing", is_flag=True, help="Back up even if stored files are missing.")
 def backup_command(target: Path | None, allow_missing: bool) -> None:  # noqa: FBT001 -- click gives it so
-    """Copy database and files to the new directory TARGET; people may go on writing.
+    """Back up database and files to the new directory TARGET, without downtime.
 
-    Without TARGET, it is named after the moment and lies in backup/ among the data.
+    The default TARGET is a timestamped directory under backup/ in the data folder.
     """
     target = target or get_home() / "backup" / f"klubba-{clock.local_now():%Y%m%d-%H%M%S}"
     storage_dir = settings().storage_dir
@@ -197,9 +195,9 @@ def _describe_backup(manifest: backup.Manifest) -> str:
 @click.option("--verify", is_flag=True, help="Verify log, files, signatures and secret afterwards.")
 @click.option("--moved", is_flag=True, help="In a fleet: accept a backup from another address.")
 def restore_command(source: Path, *, verify: bool, moved: bool) -> None:
-    """Put the backup SOURCE back, into an empty database and an empty directory or bucket.
+    """Restore the backup SOURCE into an empty database and an empty directory or bucket.
 
-    A backup of an older version is upgraded; one of SQLite can be put back in PostgreSQL.
+    A backup of an older version is upgraded; a SQLite backup can be restored to PostgreSQL.
     """
     if settings().fleet_name and not moved:
         _refuse_other_address(backup.read_manifest(source).url)
@@ -273,9 +271,9 @@ _LABEL_WIDTH = max(len(mark) for mark in _STATE_LABELS.values())
 
 @click.command("check")
 @with_appcontext
-@click.option("--json", "as_json", is_flag=True, help="Answer as JSON, for monitoring.")
+@click.option("--json", "as_json", is_flag=True, help="Print JSON, for monitoring.")
 def check(as_json: bool) -> None:  # noqa: FBT001 -- click gives it so
-    """Say how the installation is, part by part; exit 1 when something stands still."""
+    """Run the health checks; exit 1 if any fails."""
     results = conditions.run_checks()
     stopped = conditions.filter_stopped(results)
     if as_json:

@@ -12,13 +12,13 @@ from app.association.accounts.services import factors
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
 
-accounts = AppGroup("accounts", help="Användarkonton.")
+accounts = AppGroup("accounts", help="Manage user accounts.")
 
 
 @accounts.command("invite")
 @click.argument("email")
 def invite(email: str) -> None:
-    """Print a one-time link for the person with EMAIL, when nobody can log in any longer."""
+    """Print a one-time invitation link for EMAIL, for when nobody can log in."""
     with _for_person(email) as (session, found):
         link = services.invite(session, actor=None, person_id=found.id, email=email.strip())
     click.echo(link)
@@ -27,9 +27,9 @@ def invite(email: str) -> None:
 @accounts.command("reset-second-factor")
 @click.argument("email")
 def reset_second_factor(email: str) -> None:
-    """Remove the second factors of the person with EMAIL, who has lost them and has nobody to ask.
+    """Remove the second factors of EMAIL, for when nobody in Klubba can do it.
 
-    It is logged, the person gets a letter, and signatures tell of it for a year.
+    The reset is logged, e-mailed to the person, and noted on their signatures for a year.
     """
     with _for_person(email) as (session, found):
         factors.reset_second_factor(session, actor=None, person_id=found.id)

@@ -49,7 +49,7 @@ def init_app(app: Flask) -> None:
 
 @click.command("set-up-code")
 def set_up_code() -> None:
-    """Print the code that lets somebody set up the association in production."""
+    """Print the code that first-time setup asks for in production."""
     with db.new_session(read_only=True) as session:
         if queries.find_association(session) is not None:
             raise click.ClickException("Förbundet är redan skapat.")

@@ -14,7 +14,7 @@ from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import db
 from app.kernel.text import parsing
 
-commands = AppGroup("documents", help="The Word documents and their templates.")
+commands = AppGroup("documents", help="Render Word documents and manage their templates.")
 _MEETING_SLUG = re.compile(r"(\d{4}-\d\d-\d\d)-[a-z0-9-]+")
 
 _AFTER_IMPORT = (
@@ -46,7 +46,7 @@ class MeetingDay(click.ParamType[dt.date]):
 
 @commands.command("check")
 def check() -> None:
-    """Say what is wrong with the Word templates; exit 1 when something is.
+    """Validate the Word templates; exit 1 on an error.
 
     Fields that the delivered template prints and yours lacks are warnings, and do not fail.
     """
@@ -123,7 +123,7 @@ def restyle(kinds: tuple[str, ...]) -> None:
     """Copy Word templates to a folder of your own, to be restyled in Word.
 
     KIND is for instance "protokoll"; without one, all are copied. A template in that folder is
-    used instead of the delivered one. What is there already stays as it is.
+    used instead of the delivered one. Existing files are not overwritten.
     """
     try:
         for name in kinds or KINDS:
@@ -134,7 +134,7 @@ def restyle(kinds: tuple[str, ...]) -> None:
 
 @commands.command("render")
 @click.argument("kind")
-@click.option("--meeting", "day", type=MeetingDay(), required=True, help="The day of the meeting.")
+@click.option("--meeting", "day", type=MeetingDay(), required=True, help="The date of the meeting.")
 @click.option("--paragraph", type=int, help="The number of one §.")
 @click.option("--out", type=click.Path(file_okay=False, path_type=Path), required=True)
 def render(kind: str, day: dt.date, paragraph: int | None, out: Path) -> None:

@@ -10,12 +10,12 @@ from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
 from app.kernel.http import ui
 
-commands = AppGroup("sealing", help="The seal of the association.")
+commands = AppGroup("sealing", help="Manage the association's PDF seal.")
 
 
 @commands.command("init")
 def init() -> None:
-    """Make a certificate authority and a seal of one's own, unless there is a key already."""
+    """Create a self-signed certificate authority and seal, unless a key exists."""
     try:
         with db.new_session(read_only=True) as session:
             click.echo(services.prepare_key(session))
@@ -26,7 +26,7 @@ def init() -> None:
 @commands.command("check")
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 def check(file: Path) -> None:
-    """Say whether a PDF has the association's seal and is unchanged; exit 1 when not."""
+    """Verify that a PDF has the association's seal and is unchanged; exit 1 if not."""
     try:
         seal = services.check_seal(file.read_bytes())
     except DomainError as error:

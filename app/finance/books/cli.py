@@ -16,14 +16,14 @@ from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.money import format_kronor, to_kronor
 from app.kernel.text import unread
 
-commands = AppGroup("books", help="The books that somebody else keeps.")
+commands = AppGroup("books", help="Inspect bookkeeping files.")
 
 
 @commands.command("read")
 @click.argument("file", type=click.File("rb"))
 @click.option("--json", "as_json", is_flag=True, help="Show it as JSON.")
 def read(file: IO[bytes], *, as_json: bool) -> None:
-    """Show what is understood of a SIE file or a balance list. - is standard input."""
+    """Parse and print a SIE file or a balance list. - is standard input."""
     try:
         parsed = documents.read(file.read(MAX_UPLOAD_SIZE + 1))
     except DomainError as error:

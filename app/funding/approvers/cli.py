@@ -7,7 +7,7 @@ from app.funding.approvers import services
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
 
-approvers = AppGroup("approvers", help="Attestanter.")
+approvers = AppGroup("approvers", help="Manage the approvers of payments.")
 
 
 @approvers.command("confirm")

@@ -12,7 +12,8 @@ from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import db
 
 commands = AppGroup(
-    "application", help="Whole applications (docs/reference/application.schema.json)."
+    "application",
+    help="Export and import applications as JSON (docs/reference/application.schema.json).",
 )
 
 
@@ -33,7 +34,7 @@ def export(name: str) -> None:
 @commands.command("import")
 @click.argument("file", type=click.File("rb"))
 def import_file(file: BinaryIO) -> None:
-    """Read an application from FILE ("-" is standard input); all of it or nothing."""
+    """Import an application from FILE ("-" is standard input), in one transaction."""
     with cli.import_transaction() as session:
         made = exchange.import_application(session, actor=None, content=file)
         name = made.name

@@ -15,7 +15,9 @@ from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import db
 from app.meetings.minutes import exchange
 
-commands = AppGroup("meeting", help="Whole meetings as files (docs/reference/meeting.schema.json).")
+commands = AppGroup(
+    "meeting", help="Export and import meetings as JSON (docs/reference/meeting.schema.json)."
+)
 
 
 @commands.command("export")
@@ -45,7 +47,7 @@ def _body_id(session: Session, name: str | None) -> int | None:
 @commands.command("import")
 @click.argument("file", type=click.File("rb"))
 def import_file(file: BinaryIO) -> None:
-    """Read a meeting from FILE ("-" is standard input); all of it or nothing."""
+    """Import a meeting from FILE ("-" is standard input), in one transaction."""
     with cli.import_transaction() as session:
         made = exchange.import_meeting(session, actor=None, content=file)
         day = made.held_on.isoformat()

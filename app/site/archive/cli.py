@@ -11,7 +11,7 @@ from app.kernel.database import db
 from app.kernel.text.swedish import pluralize
 from app.site.archive import services
 
-commands = AppGroup("archive", help="Archive packages of attested documents.")
+commands = AppGroup("archive", help="Export and verify archive packages.")
 
 
 @commands.command("export")
@@ -19,11 +19,13 @@ commands = AppGroup("archive", help="Archive packages of attested documents.")
 @click.option(
     "--out", type=click.Path(file_okay=False, path_type=Path),
     default=lambda: get_home() / "arkiv", show_default="arkiv/ among the data",
-    help="The directory that the package is put in.",
+    help="The output directory.",
 )  # fmt: skip
-@click.option("--incomplete", is_flag=True, help="Make it although PDFs are missing; it says so.")
+@click.option(
+    "--incomplete", is_flag=True, help="Write it even if PDFs are missing, and note that in it."
+)
 def export(year: int, out: Path, incomplete: bool) -> None:  # noqa: FBT001 -- click gives it so
-    """Write the package of YEAR; PDFs that nobody has made are made first."""
+    """Write the archive package for YEAR, creating missing PDFs first."""
     made = services.prepare(year)
     if made:
         click.echo(f"Gjorde {made} arkivexemplar.")

@@ -38,7 +38,7 @@ class _Kinds(AppGroup):
         return super().resolve_command(ctx, args)
 
 
-commands = _Kinds("import", help="Move in an office's own lists and papers; all or nothing.")
+commands = _Kinds("import", help="Import an office's existing lists and documents; all or nothing.")
 
 _MANY = 4  # rows with the same mark
 _NOTHING = "Ingenting har sparats. Rätta eller utelämna filen, eller använd sidan Importera."
@@ -55,21 +55,21 @@ def _add_command(kind: Kind) -> None:
         required=True,
         type=click.Path(exists=True, allow_dash=True, path_type=Path),
     )
-    @click.option("--check", is_flag=True, help="Show what was understood, and save nothing.")
+    @click.option("--check", is_flag=True, help="Preview the import without saving.")
     @click.option("--json", "as_json", is_flag=True, help="Show it as JSON; implies --check.")
     @click.option(
         "--column",
         "columns",
         multiple=True,
         metavar="NAME=MEANING",
-        help="Say what a column holds, or 'none'. --check shows the suggestions.",
+        help="Map a column to a field, or 'none'. --check shows the suggestions.",
     )
     @click.option(
         "--value",
         "values",
         multiple=True,
         metavar="TEXT=MEANING",
-        help="Say what a status, a heading or a sheet's name means.",
+        help="Map a status, a heading or a sheet's name to its meaning.",
     )
     def command(
         files: Sequence[Path],

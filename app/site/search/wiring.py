@@ -39,12 +39,12 @@ def read_scans() -> None:
 
 
 _REPORT_EVERY = 20
-commands = AppGroup("search", help="The index of the search.")
+commands = AppGroup("search", help="Manage the search index.")
 
 
 @commands.command("fill")
 def fill() -> None:
-    """Take in everything that the index lacks, and try unread files again."""
+    """Index everything that is missing, and retry files that could not be read."""
     from app.site.search.services import reading  # noqa: PLC0415
 
     click.echo(f"Sökningen har gått igenom {services.fill()} poster som inte var med.")
