@@ -5,7 +5,9 @@ Each text is the first sentence of the command's own help. A test keeps the two 
 
 SUMMARIES = {
     "accounts": "Manage user accounts.",
-    "application": "Export and import applications as JSON (docs/reference/application.schema.json).",
+    "application": (
+        "Export and import applications as JSON (docs/reference/application.schema.json)."
+    ),
     "approvers": "Manage the approvers of payments.",
     "archive": "Export and verify archive packages.",
     "audit": "Seal and verify the audit log, and audit decisions.",
