@@ -88,6 +88,11 @@ class Visitor:
         assert self.client.post(path, base_url=self.base_url, data=form).status_code in {200, 303}
 
 
+def list_crossings(visitor, fleet, other):
+    foreign = (MARKERS[other], f"//{other}.localhost", str(fleet.homes / other))
+    return [place for place, text in visitor.words.items() if any(w in text for w in foreign)]
+
+
 def test_no_page_file_or_email_has_the_other_associations_words(demonstrated, fleet, serve):
     for name, marker in MARKERS.items():
         home = fleet.write(name)
@@ -118,8 +123,7 @@ def test_no_page_file_or_email_has_the_other_associations_words(demonstrated, fl
 
     for name, other in ("ab", "ba"):
         words = visitors[name].words
-        foreign = (MARKERS[other], f"//{other}.localhost", str(fleet.homes / other))
-        assert [place for place, text in words.items() if any(w in text for w in foreign)] == []
+        assert list_crossings(visitors[name], fleet, other) == []
         marked = [place for place, text in words.items() if MARKERS[name] in text]
         assert len(marked) > 200
         assert any(place.endswith(".eml") for place in marked)
@@ -129,3 +133,8 @@ def test_no_page_file_or_email_has_the_other_associations_words(demonstrated, fl
     cookie = visitors["a"].client.get_cookie("klubba", domain="a.localhost")
     visitors["b"].client.set_cookie("klubba", cookie.value, domain="b.localhost")
     assert visitors["b"].get("/oversikt").location.startswith("/logga-in")
+
+    # A planted fault: b's login page is rendered by a's application, as a shared cache would do.
+    visitors["b"].client = dispatcher.apps["a"].test_client()
+    visitors["b"].get("/logga-in")
+    assert list_crossings(visitors["b"], fleet, "a") == ["/logga-in"]
