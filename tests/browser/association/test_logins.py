@@ -103,5 +103,5 @@ def test_a_login_that_lapses_while_one_writes_loses_nothing(
     office.fill("E-postadress", "helena@klubba.example")
     office.fill("Lösenord", HELENAS)
     office.press("Logga in och fortsätt", "Du är inloggad igen")
-    office.press("Spara texten", "Eva Ek")
+    office.press("Spara din text", "Eva Ek")
     office.told("rektor")

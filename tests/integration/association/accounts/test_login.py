@@ -305,7 +305,7 @@ def test_what_was_written_when_the_login_lapsed_comes_back_to_be_saved(
     again = wrong.form("/logga-in-igen") | {"again-password": factory.PASSWORD}
     page = client.post("/logga-in-igen", data=again)
     assert page.heading == "Du är inloggad igen"
-    assert "Spara texten" in page.words
+    assert "Spara din text" in page.words
     assert "En annan person" not in page.words
     saved = client.post("/forbundet/personer/ny", data=page.form("/forbundet/personer/ny"))
     assert saved.status_code == 303
@@ -324,7 +324,7 @@ def test_somebody_else_who_logs_in_is_told_whose_text_it_was(
     page = client.post("/logga-in-igen", data=form | entered)
     assert "Texten skrevs av en annan användare" in page.words
     assert "Spara texten som Bo Berg" in page.words
-    assert "Spara texten" not in page.words
+    assert "Spara din text" not in page.words
 
 
 def test_an_act_without_text_can_be_finished_after_the_login(client: HtmlClient, asa: User) -> None:

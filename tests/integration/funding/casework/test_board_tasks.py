@@ -53,7 +53,7 @@ def test_each_step_after_the_board_waits_in_turn(app, db_session, world):
     meeting = board.opened(db_session, world, board.placed(db_session, world, application))
     earlier_release.attest_as_text(db_session, world, meeting, application.case_id, ["bevilja"])
     (text,) = _texts(app, db_session, actor)
-    assert text.startswith("Ange vad § ")
+    assert text.startswith("Ange beslutet i § ")
     grant = board.ruling(db_session, application)
     decisions.state_and_confirm(db_session, world, application.case_id, grant)
     assert _texts(app, db_session, actor) == [

@@ -95,7 +95,7 @@ def test_a_report_is_written_returned_accepted_and_corrected(
 
     assert "Granska lägesrapporten om Vägen vidare" in clerk.get("/", follow_redirects=True).words
     read_before = clerk.get(first).form(first)
-    assert "Skriv varför" in submit(clerk, first, {"do": "return"}, first).words
+    assert "Ange skälet" in submit(clerk, first, {"do": "return"}, first).words
     assert (
         "Återsänd"
         in submit(clerk, first, {"do": "return", "reason": "En man saknas."}, first).words

@@ -151,7 +151,7 @@ def test_a_checksum_holds_also_when_the_letters_have_been_recoded_or_destroyed()
 
     destroyed = read(_summed("cp437").decode(errors="replace").encode())
     assert destroyed.checksum is None
-    assert "förstörda" in destroyed.remarks[0]
+    assert "felkodade" in destroyed.remarks[0]
 
 
 @pytest.mark.parametrize(
