@@ -69,7 +69,7 @@ def closed() -> ViewResponse:
 @requires(domain.READ_REGISTER)
 def of_meetings() -> ViewResponse:
     """List the cases that keep summonses and minutes."""
-    return _list_page(CaseFilter(), "Sammanträdesärenden", empty="Inga sammanträden är planerade")
+    return _list_page(CaseFilter(), "Mötesärenden", empty="Inga sammanträden är planerade")
 
 
 @pages.get("/oregistrerat")
@@ -91,7 +91,7 @@ def _tabs() -> dict[str, ColumnElement[bool]]:
     return {
         "Pågående": (Case.state == CaseState.OPEN) & ~meetings,
         "Avslutade": (Case.state == CaseState.CLOSED) & ~meetings,
-        "Sammanträdesärenden": meetings,
+        "Mötesärenden": meetings,
         "Att diarieföra": queries.one_of(services.unregistered_cases()),
     }
 

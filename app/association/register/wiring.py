@@ -10,7 +10,7 @@ from app.kernel.http import menu
 _TABS = (
     ("Pågående", "registry.ongoing", ()),
     ("Avslutade", "registry.closed", ()),
-    ("Sammanträdesärenden", "registry.of_meetings", ()),
+    ("Mötesärenden", "registry.of_meetings", ()),
     ("Att diarieföra", "registry.unregistered", ()),
     ("Alla ärenden", "registry.index", ("registry.",)),
 )

@@ -55,7 +55,7 @@ def test_a_motion_is_written_shown_changed_moved_and_removed(
     page = office.get(ONE, follow_redirects=True)
     assert "Karin Wallmark yrkar bifall till förslaget." in page.words
     assert "Karin Wallmark och Göran Lidgren yrkar att beloppet halveras." in page.words
-    assert "Det står inte att ordföranden ställde proposition på" in page.words
+    assert "Det framgår inte att ordföranden ställde proposition på" in page.words
     first, second = (motion.id for motion in happened(opened).motions)
     office.post(f"{ONE}/yrkande/{second}/flytta", data={"do": "up"})
     office.post(f"{ONE}/yrkande/{first}/flytta", data={"do": "up"})
