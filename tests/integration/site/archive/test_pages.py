@@ -82,7 +82,7 @@ def test_one_finding_is_told_in_the_singular(app, db_session, world, year):
 
     [task] = asked(app, db_session, cycle.office(world))
 
-    assert task.text.endswith("fann ett fel")
+    assert task.text.endswith("visade ett fel")
 
 
 def test_a_check_that_stopped_being_made_is_told(client, sign_in, db_session, world, clock):
