@@ -292,6 +292,7 @@ def _among(section: StatementSection | None, lines: Mapping[str, BookLine]) -> l
 
 
 def _named(name: str, among: list[BookLine]) -> str | None:
+    name = name.replace("strukturella", "strukturövergripande")  # bookkeepers write either
     named = [line.key for line in among if line.name.lower() == name] or _members(name, among)
     return named[0] if len(named) == 1 else None
 
