@@ -211,7 +211,7 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         ),
         Held("review_draft_request", "person_id", {"sent_at": "Fick utkastet"}, _MEETING),
         Held("review_draft_request", "sent_by_id", {"sent_at": "Skickade utkastet"}, _MEETING),
-        Held("review_refusal", "person_id", {"reason": "Undertecknar inte"}, _MEETING),
+        Held("review_refusal", "person_id", {"reason": "Justerar inte"}, _MEETING),
         Held("review_reminder", "person_id", {"sent_on": "Påmind"}, _MEETING),
         Held("correction", "made_by_id", {"should_be": "Rättelse"}, _MEETING),
         Held("signed_ruling", "stated_by_id", {"stated_at": "Angav ett beslut"}),
