@@ -49,9 +49,9 @@ _MICROSOFT = "https://login.microsoftonline.com/{tenant}/oauth2/v2.0/token"
 
 
 class SettingsError(click.ClickException, RuntimeError):
-    """The environment asks for something that the application refuses to start with.
+    """The environment has a setting that the application refuses to start with.
 
-    Commands and gunicorn print the sentence alone, each because of one of the bases.
+    The two base classes make click and gunicorn print the message without a traceback.
     """
 
 
@@ -156,10 +156,10 @@ class Settings:
 
 
 def _strict(env: Mapping[str, str]) -> bool:
-    """Say whether production is spelled as release 1 wanted it.
+    """Return whether KLUBBA_ENV is exactly "production", as release 1 required.
 
-    Otherwise it was taken for development. Such an installation still starts with what it has;
-    ``kernel.ops.startup`` refuses new ones.
+    Release 1 treated other spellings as development. Such an installation still starts with its
+    current settings; ``kernel.ops.startup`` refuses new ones.
     """
     return env.get("KLUBBA_ENV") == "production"
 
@@ -169,11 +169,11 @@ def _base_url(env: Mapping[str, str]) -> str:
     try:
         return environment.address(value)
     except ValueError:
-        return value  # told by ``kernel.ops.startup``
+        return value  # reported by ``kernel.ops.startup``
 
 
 def data_home(env: Mapping[str, str] = os.environ) -> Path:
-    """Return the folder of everything that this installation keeps: ``KLUBBA_HOME`` names it.
+    """Return the installation's data folder, which ``KLUBBA_HOME`` names.
 
     Without it a checkout keeps its data in ``var/``, and an installed program where the platform
     keeps the user's data. ``DATABASE_URL`` and ``KLUBBA_FILES`` may name other places for theirs.
@@ -188,7 +188,7 @@ def data_home(env: Mapping[str, str] = os.environ) -> Path:
 
 
 def make_private(folder: Path) -> None:
-    """Make a folder that its owner alone can read; one that exists stays as it is."""
+    """Create a folder that only its owner can read; an existing one is left unchanged."""
     try:
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     except OSError as error:
@@ -223,11 +223,11 @@ def _secret(env: Mapping[str, str], *, production: bool) -> str:
 
 
 def _kept_secret(home: Path) -> str:
-    """One secret per installation, kept among its data so that web and worker agree."""
+    """Return the secret in the data folder, creating it once so that web and worker agree."""
     make_private(home)
     path = home / "secret"
     if not path.exists():
-        # Whole or not there, whoever comes first; a temporary file is for its owner alone.
+        # The hard link is atomic, so the first process wins. Temporary files are owner-only.
         with tempfile.NamedTemporaryFile("w", dir=home) as new, suppress(FileExistsError):
             new.write(secrets.token_urlsafe(48))
             new.flush()
@@ -251,7 +251,7 @@ def _port(env: Mapping[str, str], name: str, default: int) -> int:
 
 
 def _proxies(env: Mapping[str, str]) -> int:
-    """How many proxies stand in front: only so many forwarded addresses are believed."""
+    """Return the number of proxies in front; only that many forwarded addresses are trusted."""
     value = env.get("KLUBBA_PROXIES", "0")
     if not value.isdigit():
         raise SettingsError(
@@ -272,6 +272,7 @@ def _seal(env: Mapping[str, str]) -> SealSettings:
 
 
 def _existing(env: Mapping[str, str], name: str) -> Path | None:
+    """Return the file that a variable names, or None if unset. The file must exist."""
     value = env.get(name, "")
     if not value:
         return None
@@ -310,8 +311,8 @@ def _password(env: Mapping[str, str], name: str) -> str:
 
 
 def _oauth(env: Mapping[str, str]) -> OAuthSettings:
-    """Return how tokens for the mail server are got; without a client id there are none."""
-    # Every name is asked for, whatever the others say: that is how the program knows its variables.
+    """Read the mail server's OAuth settings; they are empty without a client id."""
+    # Read every variable unconditionally: that is how the program learns their names.
     tenant = env.get("SMTP_OAUTH_TENANT", "")
     made = OAuthSettings(
         client_id=env.get("SMTP_OAUTH_CLIENT_ID", ""),
@@ -418,7 +419,7 @@ def _smtp_security(env: Mapping[str, str], *, production: bool) -> str:
 
 
 def _clock(env: Mapping[str, str], *, production: bool) -> datetime | None:
-    """A moment that the clock starts from, so that browser tests can move time."""
+    """Return the time that the clock starts from, so that browser tests can move time."""
     value = env.get("KLUBBA_CLOCK")
     if not value or production:
         return None

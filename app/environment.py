@@ -1,4 +1,4 @@
-"""What people write in the environment, read as they mean it; ``app.config`` asks here."""
+"""Lenient parsing and checking of environment variables, used by ``app.config``."""
 
 import os
 import re
@@ -30,8 +30,8 @@ HOW_TO_MAKE_ONE = (
     "python3 -c 'import secrets; print(secrets.token_urlsafe(48))'"
 )
 _BRIEF, _NEARLY = 4, 0.85  # a name as short as PORT is like many others
-_SIGNS = 7  # different ones, and different steps between them; random ones have many more
-# Words that stand where a secret should be written, in examples and in instructions.
+_SIGNS = 7  # characters, and steps between them; random secrets have many more
+# Placeholders for a secret, as found in examples and instructions.
 _TO_BE_REPLACED = re.compile(
     r"(change|replace)[ _-]?(me|this|with)|your[ _-]?secret|random[ _-]?characters|placeholder"
     r"|openssl|token_urlsafe|write[ _-]"
@@ -48,11 +48,11 @@ _SQLITE = re.compile(r"^sqlite(\+\w+)?:///")
 
 
 def tidy(env: MutableMapping[str, str]) -> None:
-    """Take away what a file of settings adds to values when a shell or a container reads it.
+    """Strip line ends, spaces and quotes from Klubba's variables, in place.
 
-    Windows' line ends, and spaces and quotes around, as systemd does: so every process means the
-    same, whoever starts it. Secrets lose line ends only; a place that exists under the very name
-    that is written is meant. A name without a value is as good as none.
+    A shell or container that reads a settings file may leave them in. They are removed as systemd
+    does, so that every process gets the same values however it is started. Secrets lose only line
+    ends. A path that exists exactly as written is kept. Empty variables are removed.
     """
     for name, value in list(env.items()):
         if not _OURS.fullmatch(name) or os.path.lexists(_SQLITE.sub("", value)):
@@ -79,20 +79,20 @@ def is_whole_fleet(env: Mapping[str, str]) -> bool:
 
 
 class WatchedEnvironment(dict[str, str]):
-    """An environment that notes which variables it is asked for."""
+    """An environment that records which variables are read."""
 
     def __init__(self, values: Mapping[str, str] | None = None) -> None:
         super().__init__(values or {})
         self.asked: set[str] = set()
 
     def get(self, key: str, default: Any = None) -> Any:
-        """Note the name and answer as an environment does."""
+        """Record the name and return its value."""
         self.asked.add(key)
         return super().get(key, default)
 
 
 def is_production(value: str) -> bool | None:
-    """Say whether KLUBBA_ENV means production; None when nobody can know what it means."""
+    """Return whether a KLUBBA_ENV value means production; None if it is not recognized."""
     word = value.strip(_AROUND).casefold()
     if word in _PRODUCTION:
         return True
@@ -100,9 +100,9 @@ def is_production(value: str) -> bool | None:
 
 
 def address(value: str) -> str:
-    """Write an address as browsers write an origin, so that every comparison agrees.
+    """Normalize a URL as browsers write an origin, so that URLs can be compared.
 
-    Small letters, å as xn--, no default port, no slash at the end; https when no scheme is written.
+    Lower case, å as xn--, no default port, no trailing slash; https when there is no scheme.
 
     Raises:
         ValueError: it is no address of a web site.
@@ -119,7 +119,7 @@ def address(value: str) -> str:
 
 
 def origin(value: str) -> str:
-    """Return scheme, host and port of an address, written alike; empty when it has none."""
+    """Return a URL's normalized scheme, host and port, or "" if it is invalid."""
     try:
         parts = urlsplit(address(value))
     except ValueError:
@@ -128,13 +128,13 @@ def origin(value: str) -> str:
 
 
 def is_local(value: str) -> bool:
-    """Say whether an address leads to whichever machine it is opened on."""
+    """Return whether a URL points at localhost."""
     host = urlsplit(value).hostname or ""
     return host in {"localhost", "::1"} or host.startswith("127.") or host.endswith(".localhost")
 
 
 def is_public(value: str) -> bool:
-    """Say whether an address can lead here from the internet, as far as its form tells."""
+    """Return whether a URL looks reachable from the internet, judging by its host."""
     host = urlsplit(value).hostname or ""
     try:
         return ip_address(host).is_global
@@ -155,10 +155,10 @@ def is_guessable(secret: str) -> bool:
 
 
 def misspelt(given: Iterable[str], known: Iterable[str]) -> dict[str, str]:
-    """Return the names that mean nothing, each with the one that is likely meant, or "".
+    """Map each unknown variable to the setting that is probably meant, or to "".
 
-    Other programs have variables too: a name that does not begin as ours is told only when it is
-    nearly one of ours that nobody has set.
+    Other programs have variables too, so a name without the KLUBBA_ prefix is reported only when it
+    closely resembles one of our settings that is not set.
     """
     names, there = {_short(name): name for name in known}, set(given)
     unset = [n for n in names.values() if n not in there and len(n) > _BRIEF and not _is_ours(n)]

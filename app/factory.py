@@ -203,7 +203,7 @@ def _configure(app: Flask, settings: Settings) -> None:
 
 
 def _developer_tools(app: Flask, settings: Settings) -> None:
-    """Commands for demonstration and measuring, and the style page in developer mode."""
+    """Register the demo and benchmark commands, and the style page in developer mode."""
     from app import devtools  # noqa: PLC0415 -- nothing else may import the developer's tools
 
     devtools.init_app(app, developer=settings.developer)

@@ -144,7 +144,7 @@ def _check_first_footer(path: Path) -> Iterator[str]:
 
 
 def _list_words(text: str) -> list[str]:
-    """Numbers are left out, since a page number is computed anew."""
+    """List a text's words without numbers, since page numbers are recomputed."""
     return re.findall(r"[^\W\d]+", text.casefold())
 
 

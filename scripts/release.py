@@ -48,7 +48,7 @@ def main(version: str) -> None:
 
 
 def refusal(version: str, current: str, changed: str) -> str:
-    """Say why no release can be made, or nothing; ``changed`` is what nobody has committed."""
+    """Return why no release can be made, or ""; ``changed`` is the uncommitted changes."""
     major, minor, _ = _parts(current)
     if not re.fullmatch(r"\d+\.\d+\.\d+", version) or _parts(version) <= _parts(current):
         return f"Say a version after {current}: make release version={major}.{minor + 1}.0"
@@ -63,7 +63,7 @@ def following(releases: Path) -> int:
 
 
 def pack(stored: Path, archive: Path) -> None:
-    """Pack what is stored, without the name of whoever makes the release."""
+    """Pack the stored files into an archive, without the local user's name."""
 
     def unnamed(member: tarfile.TarInfo) -> tarfile.TarInfo:
         member.uid = member.gid = 0
@@ -75,7 +75,7 @@ def pack(stored: Path, archive: Path) -> None:
 
 
 def gather(root: Path, version: str, today: date) -> None:
-    """Move what users must know to the top of CHANGELOG.md, and set the version."""
+    """Move the changelog fragments to the top of CHANGELOG.md, and set the version."""
     told = sorted((root / "changelog.d").glob("*.md"))
     changes = "\n\n".join(path.read_text("utf-8").strip() for path in told)
     section = f"## {version}, {today}\n\n{changes or 'Nothing to know or to do.'}\n\n"
@@ -92,7 +92,7 @@ def gather(root: Path, version: str, today: date) -> None:
 
 
 def store(stored: Path, work: Path) -> None:
-    """Keep the demonstration as an installation keeps it: backups, and exchanged files."""
+    """Store backups and exported files of the demo data, as an installation has them."""
     postgres.make_run_directory()
     try:
         addresses = {

@@ -1,6 +1,6 @@
-"""Does as the README says: starts Klubba with empty hands, logs in, writes minutes in Word.
+"""Smoke test of the README: start Klubba from scratch, log in, render minutes in Word.
 
-``smoke.py`` tries ``make run``; ``smoke.py installed`` the package, installed somewhere else.
+``smoke.py`` tests ``make run``; ``smoke.py installed`` tests the package, installed elsewhere.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ PARAGRAPHS = ("§ 57", "§ 70")
 
 
 def main(*, installed: bool) -> None:
-    """Try it, and say how long each part took."""
+    """Run the smoke test, and print how long each part took."""
     with tempfile.TemporaryDirectory(prefix="klubba på prov ") as name:
         folder = Path(name)
         began = time.monotonic()
@@ -91,7 +91,7 @@ def _address(run: subprocess.Popen[bytes], log: Path) -> str:
 
 
 def log_in(address: str) -> None:
-    """Log in as the director, and see that the next page greets her."""
+    """Log in as the director, and exit if that fails."""
     browser = urllib.request.build_opener(
         urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor(CookieJar())
     )

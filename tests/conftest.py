@@ -52,7 +52,7 @@ hypothesis_settings.load_profile("build")
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Make the directory that the worker processes share; read what is read once per process."""
+    """Create the shared run directory, apply fast test settings and warm up caches."""
     postgres.make_run_directory()
     db.PRAGMAS = (*db.PRAGMAS, "synchronous=OFF")  # no test waits for a power cut
     db.QUERY_CACHE_SIZE = 5000  # tests ask every question that there is
@@ -62,12 +62,12 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_collection() -> None:
-    """Look for no garbage while modules and tests are made: they stay until the end."""
+    """Disable garbage collection while collecting: those objects live until the end."""
     gc.disable()
 
 
 def pytest_collection_finish() -> None:
-    """Spare the garbage collector those modules and tests from now on too."""
+    """Freeze the collected objects and turn garbage collection back on."""
     gc.freeze()
     gc.set_threshold(20_000)
     gc.enable()
@@ -108,7 +108,7 @@ def pytest_addoption(parser: pytest.Parser, pluginmanager: pytest.PytestPluginMa
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
-    """Let every test in tests/integration have its database, or both."""
+    """Parametrize each test that uses a database with the database kinds it runs on."""
     if "database_kind" in metafunc.fixturenames:
         kinds = [
             pytest.param(kind, marks=pytest.mark.postgres) if kind == "postgresql" else kind
@@ -171,7 +171,7 @@ def settings_for(url: str, folder: Path, **values: Any) -> Settings:
 
 @pytest.fixture
 def monkeypatch() -> Iterator[pytest.MonkeyPatch]:
-    """Pytest's own, but kept factories are told when it is used."""
+    """Pytest's monkeypatch, wrapped so that cached factories know when it is in use."""
     with kept.patching() as patch:
         yield patch
 
@@ -258,7 +258,7 @@ def new_client(app: Flask, db_session: Session) -> Callable[[], HtmlClient]:
 
 
 def browser_of(app: Flask, session: Session) -> HtmlClient:
-    """Return a client that commits the test's session before it asks."""
+    """Return a client that commits the test's session before each request."""
     made = app.test_client()
     assert isinstance(made, HtmlClient)
     made.prepared = lambda: session
@@ -279,7 +279,7 @@ def sign_in(db_session: Session) -> SignIn:
 
 
 class Clock:
-    """The hand that a test moves time with."""
+    """Lets a test stop the application's clock and move it."""
 
     def __init__(self, stack: ExitStack) -> None:
         self._stack = stack
@@ -313,7 +313,7 @@ def clock() -> Iterator[Clock]:
 def counting(app: Flask, db_session: Session) -> Callable[[], AbstractContextManager[list[str]]]:
     """``with counting() as seen:`` fills ``seen`` with the SQL statements of the block.
 
-    What the test has prepared is written before.
+    The test's pending changes are committed first.
     """
 
     def begin() -> AbstractContextManager[list[str]]:

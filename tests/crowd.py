@@ -31,7 +31,7 @@ _MINUTE = 60
 
 
 def _ask(port: int, address: str, body: str | None = None) -> str:
-    """Return a page, or where a form leads; each request has its own connection, as from nginx."""
+    """Return the page or the redirect URL, using a new connection each time as nginx does."""
     with closing(http.client.HTTPConnection("127.0.0.1", port, timeout=60)) as connection:
         connection.request("POST" if body else "GET", address, body, _HEADERS)
         answer = connection.getresponse()
@@ -51,7 +51,7 @@ def _answer(port: int, path: str, number: int) -> None:
 
 
 def crowd(app: Flask, many: int, at_once: int) -> tuple[list[list[int]], float]:
-    """Return the counts of each question after so many have answered, and the seconds it took."""
+    """Answer a survey concurrently; return the counts per question and the seconds taken."""
     with app.app_context(), db.new_session() as session:
         with db.committing(session):
             people.make_association(session)
@@ -88,7 +88,7 @@ def main(answers: int, kinds: tuple[str, ...]) -> None:
 
 
 def _processor_seconds() -> float:
-    """Return what the servers that have ended used; they are children of a child of ours."""
+    """Return the CPU seconds used by finished servers, which are our grandchildren."""
     told = [Path(f"/proc/{child}/stat").read_text() for child in descendants.children(os.getpid())]
     ticks = sum(int(one) for line in told for one in line.rpartition(")")[2].split()[13:15])
     return ticks / os.sysconf("SC_CLK_TCK")

@@ -119,7 +119,7 @@ def _peak_gb(pid: int) -> float:
 
 
 def _processor_seconds(pid: int) -> float:
-    """Those of the process and of the programs that it has run."""
+    """Return the CPU seconds of the process and of its finished children."""
     fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
     return sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK")
 

@@ -15,7 +15,7 @@ from app.command.summaries import SUMMARIES
 
 
 def _create_app() -> Flask:
-    gc.disable()  # what is loaded stays: to look for garbage in it only slows the start
+    gc.disable()  # Loaded modules are never freed, so collecting only slows the start.
     try:
         from app import create_app  # noqa: PLC0415 -- the version must be told at once
 
@@ -40,7 +40,7 @@ class _Commands(FlaskGroup):
         return super().get_command(ctx, name)
 
     def invoke(self, ctx: click.Context) -> Any:
-        """Do what is asked for; what a disk or a database refuses with is told in one line."""
+        """Run the command, reporting a disk or database outage as a one-line error."""
         environment.tidy(os.environ)
         with explain_outages():
             if (association := ctx.params.pop("association", None)) is not None:
@@ -57,7 +57,7 @@ def main() -> None:
     """
 
 
-# The framework's own, which would name another program or need another package.
+# Drop Flask's own options, which would name another program or need another package.
 main.params = [option for option in main.params if option.name == "version"]
 main.params.append(
     click.Option(

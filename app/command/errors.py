@@ -1,4 +1,4 @@
-"""Turns what a disk or a database refuses with into one line on the terminal."""
+"""Reports disk and database outages as one line on the terminal."""
 
 import os
 from collections.abc import Iterator

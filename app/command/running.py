@@ -119,7 +119,7 @@ def _run_web(app: Flask) -> None:
 
 
 def _refuse_taken(port: int, *, patience: float = 0.0) -> None:
-    """Refuse a port that another program has; one that is just ending gets some seconds."""
+    """Raise ClickException if the port is still in use after ``wait_seconds``."""
     until = time.monotonic() + patience
     while _taken(port):
         if time.monotonic() >= until:
@@ -159,7 +159,7 @@ def _serve(context: click.Context, app: Flask, port: int) -> int:
 
 
 def _start(processes: list[BaseProcess], work: Callable[[], object]) -> None:
-    """Fork a part that only this process stops: Ctrl-C in the terminal does not reach it."""
+    """Fork a child that only this process stops: Ctrl-C does not reach it."""
     stop_signals = {signal.SIGINT, signal.SIGTERM}
 
     def work_detached() -> None:

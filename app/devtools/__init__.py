@@ -1,4 +1,4 @@
-"""Demonstration data, benchmarks and the style page; nobody imports it."""
+"""Developer tools: demo data, benchmarks and the style guide. Nothing imports it."""
 
 import click
 from flask import Flask

@@ -94,7 +94,7 @@ def written(app: Flask) -> dict[Path, str]:
 
 
 def differences(app: Flask, root: Path = ROOT) -> list[str]:
-    """List the committed documents that are not what the code says now."""
+    """List the committed documents that differ from what the code generates."""
     wanted = written(app)
     kept = {path.relative_to(root) for path in (root / "docs/reference/state").glob("*.md")}
     stale = [f"{path} is no longer written" for path in sorted(kept - wanted.keys())]

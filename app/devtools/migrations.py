@@ -31,7 +31,7 @@ _EMPTY: tuple[tuple[type[sa.types.TypeEngine[Any]], str], ...] = (
 
 
 class Undecidable(Exception):  # noqa: N818 -- an answer: a sentence for the one who asked
-    """No value is right for the rows that are there; the text says what to do instead."""
+    """No value suits the existing rows; the message says what to do instead."""
 
 
 @comparators.dispatch_for("table")
@@ -43,7 +43,7 @@ def compare_constraints(
     found: sa.Table | None,
     wanted: sa.Table | None,
 ) -> None:
-    """Note what Alembic does not see between the migrated database and the models."""
+    """Add the CHECK and foreign key name changes that Alembic does not detect."""
     if found is not None and wanted is not None:
         altered.ops += [*_changed_checks(found, wanted), *_renamed_keys(found, wanted)]
 
@@ -59,7 +59,7 @@ def _changed_checks(found: sa.Table, wanted: sa.Table) -> Iterator[ops.MigrateOp
 
 
 def _renamed_keys(found: sa.Table, wanted: sa.Table) -> Iterator[ops.MigrateOperation]:
-    """Make anew the foreign keys that only have another name, as when their column was renamed."""
+    """Recreate foreign keys whose name alone has changed, as after a column rename."""
     before = {_pointing(key): key for key in found.foreign_key_constraints}
     for key in sorted(wanted.foreign_key_constraints, key=_pointing):
         was = before.get(_pointing(key))
@@ -82,7 +82,7 @@ def _words(check: sa.CheckConstraint) -> str:
 
 
 def give_values(script: ops.MigrationScript, models: sa.MetaData) -> list[str]:
-    """Let rows that are there have a value before a column forbids NULL; return what they get.
+    """Backfill existing rows before a column becomes NOT NULL; return notes on the values.
 
     Raises:
         Undecidable: when a new column of the models has no value that suits every row.
@@ -103,7 +103,7 @@ def give_values(script: ops.MigrationScript, models: sa.MetaData) -> list[str]:
 
 
 class Rename(NamedTuple):
-    """A column whose name has changed: nothing in the models tells it from one gone and one new."""
+    """A renamed column, which the models cannot tell from one dropped and one added."""
 
     table: str
     old: str
@@ -111,7 +111,7 @@ class Rename(NamedTuple):
 
     @classmethod
     def read(cls, written: str) -> Self:
-        """Read "table.old:new".
+        """Parse "table.old:new".
 
         Raises:
             Undecidable: when it says something else.
@@ -121,13 +121,13 @@ class Rename(NamedTuple):
         raise Undecidable(f'{written} names no column. Write renamed="table.old:new".')
 
     def statement(self, *, back: bool = False) -> str:
-        """Return it in SQL as both databases take it; what stands in the column stays."""
+        """Return the rename as SQL for both databases; the column's data is kept."""
         old, new = (self.new, self.old) if back else (self.old, self.new)
         return f"ALTER TABLE {self.table} RENAME COLUMN {old} TO {new}"
 
 
 def rename(script: ops.MigrationScript, renames: Sequence[Rename]) -> None:
-    """Let columns have their new names before everything else, and lose them last of all."""
+    """Rename columns first in the upgrade, and back again last in the downgrade."""
     if script.upgrade_ops and script.downgrade_ops:
         script.upgrade_ops.ops[:0] = [ops.ExecuteSQLOp(one.statement()) for one in renames]
         script.downgrade_ops.ops += [
@@ -136,7 +136,7 @@ def rename(script: ops.MigrationScript, renames: Sequence[Rename]) -> None:
 
 
 def risks(script: ops.MigrationScript) -> Iterator[str]:
-    """Yield what is lost from a database with rows, and what stops its upgrade."""
+    """Yield warnings on data that the migration drops and rows that could block it."""
     steps = script.upgrade_ops.ops if script.upgrade_ops else []
     made = {step.table_name for step in steps if isinstance(step, ops.CreateTableOp)}
     for step in steps:
@@ -164,7 +164,7 @@ def _risks_of(altered: ops.ModifyTableOps) -> Iterator[str]:
 def _in_turn(
     altered: ops.ModifyTableOps, models: sa.MetaData | None, said: list[str]
 ) -> Iterator[ops.MigrateOperation]:
-    """Part the changes of a table: new columns without demands, the values, then the demands."""
+    """Split a table's changes into nullable columns, backfill, and then constraints."""
     table = altered.table_name
     first = [s for s in altered.ops if isinstance(s, ops.AddColumnOp | ops.DropConstraintOp)]
     rest = [step for step in altered.ops if step not in first]
@@ -233,7 +233,7 @@ def _refuse_undecidable(column: sa.Column[Any]) -> None:
 
 
 def _refusing(column: sa.Column[Any], value: str) -> str | None:
-    """Return the name of a CHECK about this column alone that does not take the value."""
+    """Find a CHECK on this column alone that rejects the value."""
     with closing(sqlite3.connect(":memory:")) as database:
         for name, check in _checks(column.table).items():
             asked = f"SELECT {_words(check)} FROM (SELECT {value} AS {column.name})"  # noqa: S608 -- the models' words
@@ -247,7 +247,7 @@ def _refusing(column: sa.Column[Any], value: str) -> str | None:
 
 
 def _value(column: sa.Column[Any], checks: Iterable[ops.CreateCheckConstraintOp]) -> str | None:
-    """Return in SQL what old rows get: the model's default, the first allowed, or what is empty."""
+    """Return the SQL value for existing rows: the default, first allowed, or empty value."""
     default = column.default
     if default is not None and default.is_scalar:
         return _literal(column, default.arg)  # type: ignore[attr-defined]

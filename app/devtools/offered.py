@@ -1,7 +1,7 @@
-"""The public interface of a release, which must keep working (docs/development/releasing.md).
+"""A release's public interface, which must keep working (docs/compatibility.md).
 
-``python -m app.devtools.offered NUMBER`` writes it beside what that release stored; the tests hold
-every later version against it.
+``python -m app.devtools.offered NUMBER`` writes it beside that release's stored data; the tests
+compare every later version with it.
 """
 
 import io
@@ -35,7 +35,7 @@ _HOUSEKEEPING = {"HEAD", "OPTIONS"}
 
 
 def offered(app: Flask) -> dict[str, Any]:
-    """Return everything that somebody outside may have written down, as plain data."""
+    """Return the URLs, commands, variables and templates that outsiders may rely on."""
     return {
         "addresses": dict(_addresses(app)),
         "commands": dict(_commands(app.cli, "")),
@@ -59,7 +59,7 @@ def offered(app: Flask) -> dict[str, Any]:
 
 
 def _addresses(app: Flask) -> Iterator[tuple[str, dict[str, Any]]]:
-    """Yield each address with its methods and examples that can be asked for."""
+    """Yield each URL rule with its methods and example URLs."""
     found: dict[str, tuple[set[str], list[str]]] = {}
     for rule in app.url_map.iter_rules():
         methods, _ = found.setdefault(rule.rule, (set(), _examples(rule)))
@@ -108,7 +108,7 @@ def variables() -> list[str]:
 
 
 def templates() -> bytes:
-    """Return the Word templates and their examples as one archive, as an office may have them."""
+    """Zip the Word templates and their samples, as an office may have them."""
     archive = io.BytesIO()
     with zipfile.ZipFile(archive, "w", zipfile.ZIP_DEFLATED) as file:
         for kind in KINDS.values():
@@ -118,7 +118,7 @@ def templates() -> bytes:
 
 
 def write(number: int, folder: Path = RELEASES) -> None:
-    """Write what the present version offers, as release ``number``."""
+    """Write the current version's public interface and templates as release ``number``."""
     with tempfile.TemporaryDirectory() as scratch:
         app = create_app(Settings("sqlite://", "x" * 40, Path(scratch)))
     text = json.dumps(offered(app), ensure_ascii=False, indent=1, sort_keys=True)
@@ -128,7 +128,7 @@ def write(number: int, folder: Path = RELEASES) -> None:
 
 
 def read(path: Path) -> Mapping[str, Any]:
-    """Return what a release offered."""
+    """Read the public interface that was recorded for a release."""
     found: dict[str, Any] = json.loads(path.read_text("utf-8"))
     return found
 

@@ -1,4 +1,4 @@
-"""Who may reach which address: every route and every role, from the running application."""
+"""The permission matrix: every route against every role, from the running application."""
 
 import csv
 import io
@@ -16,14 +16,14 @@ _DEVELOPER = "style_guide."
 
 
 def actors() -> dict[str, Actor | None]:
-    """Return somebody of every role, and nobody."""
+    """Build an actor for every role, plus None for an anonymous visitor."""
     found: dict[str, Actor | None] = {ANONYMOUS: None}
     found |= {role.value: Actor(1, 1, role.value, frozenset({(role, 1)})) for role in Role}
     return found
 
 
 def routes(app: Flask) -> Iterator[tuple[Rule, str, Permission]]:
-    """Yield every route with its methods and the permission at its gate, in the order of path."""
+    """Yield every route with its methods and required permission, ordered by path."""
     for rule in sorted(app.url_map.iter_rules(), key=lambda r: (r.rule, r.endpoint)):
         if rule.endpoint == "static" or rule.endpoint.startswith(_DEVELOPER):
             continue
@@ -32,7 +32,7 @@ def routes(app: Flask) -> Iterator[tuple[Rule, str, Permission]]:
 
 
 def as_csv(app: Flask) -> str:
-    """Return the matrix as CSV: what the gate lets through before any object is looked at."""
+    """Render as CSV which roles pass each route's permission, before object checks."""
     text = io.StringIO()
     rows = csv.writer(text, lineterminator="\n")
     people = actors()

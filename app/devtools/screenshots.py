@@ -90,7 +90,7 @@ HANDBOOK_PICTURES = (
 
 
 def main() -> None:
-    """Take the pictures of the README or of the handbook."""
+    """Regenerate every screenshot."""
     parser = argparse.ArgumentParser()
     parser.add_argument("target", nargs="?", choices=("readme", "handbook"), default="readme")
     take = _take_handbook_pictures if parser.parse_args().target == "handbook" else _take

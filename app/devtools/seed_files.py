@@ -15,12 +15,12 @@ Row = TypeVar("Row")
 
 
 def read(name: str) -> dict[str, Any]:
-    """Return what one of the files says."""
+    """Read a TOML file from ``demonstration/``."""
     return tomllib.loads((ROOT / "demonstration" / f"{name}.toml").read_text(encoding="utf-8"))
 
 
 def row_of(kind: type[Row], table: dict[str, Any]) -> Row:
-    """Return a table as a dataclass, with each value as its field's type says."""
+    """Convert a TOML table to a dataclass, coercing each value to its field's type."""
     types = get_type_hints(kind)
     return kind(**{name: _typed(types[name], value) for name, value in table.items()})
 

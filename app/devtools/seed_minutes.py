@@ -31,7 +31,7 @@ class SeedAnnex:
 
 @dataclass(frozen=True, slots=True)
 class SeedParagraph:
-    """One § with what stood on the agenda and what the minutes say."""
+    """One § with its agenda text and its text in the minutes."""
 
     number: int
     heading: str

@@ -128,7 +128,7 @@ def mark_attendance(cast: Cast, meeting: Meeting) -> None:
 
 
 def write(cast: Cast, meeting: Meeting) -> None:
-    """Write what every § says."""
+    """Write the seeded text of every §."""
     rows = queries.paragraphs_of(cast.session, meeting.id)
     for row, paragraph in zip(rows, seed.PARAGRAPHS, strict=True):
         writing.save_paragraph(

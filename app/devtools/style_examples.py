@@ -69,7 +69,7 @@ MARKS = (
 
 
 def _rows(keys: str, *rows: tuple[object, ...], **same: str) -> tuple[dict[str, object], ...]:
-    """Return a table as components take it: a dictionary a row, with what all of them share."""
+    """Build a dictionary per row for a component, adding the values that all share."""
     return tuple(dict(zip(keys.split(), row, strict=True), **same) for row in rows)
 
 

@@ -103,7 +103,7 @@ def index() -> str:
 @blueprint.post("/")
 @requires(PUBLIC)
 def nothing() -> web.ViewResponse:
-    """Take any form of the style page, keep nothing, and answer as a real page would."""
+    """Accept any style guide form, store nothing, and respond as a real page would."""
     if "order" in request.form:
         return "", 204
     if web.wants_json():
@@ -130,7 +130,7 @@ def whole_page(page: str) -> str:
 @blueprint.get("/fel/<code>")
 @requires(PUBLIC)
 def error_page(code: str) -> str:
-    """Show an error page with what it would know."""
+    """Show an error page with example context."""
     if code not in style_examples.ERRORS:
         abort(404)
     return render_template(f"errors/{code}.html", **style_examples.ERRORS[code])

@@ -99,6 +99,7 @@ def _creating_folder(folder: Path) -> Iterator[None]:
 
 
 def _fill(tenant: Tenant, newcomer: Newcomer, run: RunCommand) -> None:
+    """Migrate the new database or restore the handover, then check the bucket and seal."""
     settings, command = tenant.require_settings(), ["db", "upgrade"]
     if newcomer.handover:
         source = newcomer.backup or newcomer.handover / handover.BACKUP
@@ -135,7 +136,7 @@ def leave(tenant: Tenant, folder: Path, run: RunCommand) -> Path:
 
 @contextmanager
 def _closing(file: Path) -> Iterator[Path]:
-    """Rename the file, which stops new work, and wait for all who are in ``Tenant.hold_open``."""
+    """Rename the file, which stops new work, and wait for ``Tenant.hold_open`` blocks."""
     closed_file = file.with_name(f"{file.name}.left-{clock.local_now():%Y%m%d-%H%M%S}")
     if not os.access(file.parent, os.W_OK):
         raise SettingsError(f"Programmets användare får inte skriva i {file.parent}.")

@@ -94,7 +94,7 @@ class Register:
         return self.folder / f"{name}.env"
 
     def list_tenants(self) -> list[Tenant]:
-        """Return every association by name. Those that share what must be their own are refused."""
+        """Return all associations by name; any that share a resource get a problem."""
         names = sorted(file.stem for file in self.folder.glob("[!.]*.env") if file.stem != COMMON)
         return refuse_sharing([self._read_tenant(name) for name in names])
 
@@ -149,13 +149,16 @@ class Register:
 
 
 def refuse_bad_settings(settings: Settings) -> None:
-    """Raise SettingsError for what a new installation does not start with."""
+    """Raise SettingsError for settings that a new installation may not start with."""
     if problems := [problem for problem in startup.find_problems(settings) if problem.refused]:
         raise SettingsError(" ".join(f"{row.sentence} {row.advice}" for row in problems))
 
 
 def refuse_sharing(tenants: Iterable[Tenant]) -> list[Tenant]:
-    """Give a problem to all who share something, since nothing tells whose it is."""
+    """Mark every association that shares a host, database or other resource as faulty.
+
+    All of them are marked, since there is no way to know which one owns it.
+    """
     by_name = {tenant.name: tenant for tenant in tenants}
     owners = defaultdict(list)
     for tenant in by_name.values():

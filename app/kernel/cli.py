@@ -213,7 +213,10 @@ def restore_command(source: Path, *, verify: bool, moved: bool) -> None:
 
 
 def _refuse_other_address(url: str) -> None:
-    """One wrong folder name would put an authority's records under another's host name."""
+    """Refuse a backup that was taken at another host name.
+
+    One wrong folder name would put an authority's records under another's host name.
+    """
     if url and urlsplit(url).hostname != urlsplit(settings().base_url).hostname:
         raise click.ClickException(
             f"Säkerhetskopian togs på {url}, men det här förbundet finns på {settings().base_url}. "
@@ -248,6 +251,7 @@ def copy_database(url: str) -> None:
 
 
 def _verify_copy(session: Session, seal: str, problems: Sequence[CheckResult] = ()) -> None:
+    """Verify a restored or copied database, print the findings, and exit 1 if any."""
     report = audit_chain.verify(session)
     for finding in report.findings:
         click.echo(f"FEL {finding.place}: {finding.sentence}")

@@ -1,4 +1,4 @@
-"""The shape of the repository: each function takes a root and lists what breaks one rule."""
+"""Repository layout checks: each takes a root and lists the violations of one rule."""
 
 from __future__ import annotations
 
@@ -62,12 +62,12 @@ def _subpackages(folder: Path) -> list[str]:
 
 
 def strange_template_folders(root: Path = ROOT) -> list[str]:
-    """A template lies in the folder of a package, or in a shared one."""
+    """List templates that are in neither a package's folder nor a shared one."""
     return _files_outside(root / "templates", "*.*", [*SHARED_TEMPLATES, *packages(root)])
 
 
 def strange_test_folders(root: Path = ROOT) -> list[str]:
-    """Unit and integration tests lie in the folder of the package that they test."""
+    """List unit and integration tests outside the folder of the package they test."""
     return [
         f"{kind}/{name}"
         for kind in ("unit", "integration")
@@ -83,7 +83,7 @@ def _files_outside(folder: Path, pattern: str, allowed: list[str]) -> list[str]:
 
 
 def loose_modules(root: Path = ROOT) -> list[str]:
-    """An area holds only packages."""
+    """List modules directly under an area, which may hold only packages."""
     return [
         f"{area}/{path.name}"
         for area in areas(root)
@@ -93,7 +93,7 @@ def loose_modules(root: Path = ROOT) -> list[str]:
 
 
 def strange_modules(root: Path = ROOT) -> list[str]:
-    """A package holds the files of the architecture and no others."""
+    """List files in a package whose names the architecture does not allow."""
     return [
         f"{name}/{path.name}"
         for name in packages(root)
@@ -104,7 +104,7 @@ def strange_modules(root: Path = ROOT) -> list[str]:
 
 
 def foreign_templates(root: Path = ROOT) -> list[str]:
-    """A package renders its own templates and mails, by names that stand in its own files."""
+    """List template names in a package that are neither its own nor e-mail templates."""
     return [
         f"{path.relative_to(root)}:{line} {template}"
         for name in packages(root)
@@ -115,7 +115,7 @@ def foreign_templates(root: Path = ROOT) -> list[str]:
 
 
 def _templates_named(path: Path) -> Iterator[tuple[int, str]]:
-    """Yield every text that ends in .html; of a text with braces, what stands before them."""
+    """Yield (line, text) for each string ending in .html; f-string fields become "{}"."""
     tree = _tree(path, ".html")
     inside = {
         id(part)
@@ -152,7 +152,7 @@ def long_files(root: Path = ROOT) -> list[str]:
 
 
 def other_committers(root: Path = ROOT) -> list[str]:
-    """Only the kernel's db.py commits or rolls back."""
+    """List commit and rollback calls outside the kernel's db.py."""
     return [
         f"{path.relative_to(root)}:{node.lineno}"
         for path in sorted((root / "app").rglob("*.py"))
@@ -165,7 +165,7 @@ def other_committers(root: Path = ROOT) -> list[str]:
 
 
 def committing_services(root: Path = ROOT) -> list[str]:
-    """The request's transaction is opened by a route or a form, never by a service."""
+    """List services that open a transaction, which only routes and forms may do."""
     return [
         f"{path.relative_to(root)}:{call.lineno}"
         for path in sorted((root / "app").glob("*/*/**/*.py"))
@@ -175,9 +175,9 @@ def committing_services(root: Path = ROOT) -> list[str]:
 
 
 def trespassers(root: Path = ROOT) -> list[str]:
-    """Models, forms and routes are private to their package, with the exceptions of ``_may_see``.
+    """List imports of another package's private models, forms or routes.
 
-    A name that only a type annotation needs gives nothing away.
+    ``_may_see`` defines the exceptions. Imports used only for type annotations are allowed.
     """
     violations, owners = [], packages(root)
     for path in sorted((root / "app").rglob("*.py")):
@@ -206,7 +206,7 @@ def _may_see(importer: tuple[str, ...], owner: str, layer: str) -> bool:
 
 
 def upward_layers(root: Path = ROOT) -> list[str]:
-    """A query calls no service, and a model no query, whichever package that belongs to."""
+    """List imports of a higher layer (query to service, model to query) in any package."""
     owners = packages(root)
     return [
         f"{path.relative_to(root)}:{line} imports {module}"
@@ -219,7 +219,7 @@ def upward_layers(root: Path = ROOT) -> list[str]:
 
 
 def import_cycles(root: Path = ROOT) -> list[str]:
-    """Packages of an area may call each other, but no module is led back to itself by that."""
+    """List module import cycles between the packages of an area."""
     cycles = []
     for area in areas(root):
         graph = _import_graph(root, area)
@@ -259,7 +259,7 @@ def _reachable(graph: dict[str, set[str]], start: str) -> set[str]:
 
 
 def users_of_devtools(root: Path = ROOT) -> list[str]:
-    """Nobody but the application factory imports the developer's tools."""
+    """List imports of app.devtools from anywhere but the application factory."""
     return [
         f"{path.relative_to(root)}:{line}"
         for path in sorted((root / "app").rglob("*.py"))
@@ -271,7 +271,7 @@ def users_of_devtools(root: Path = ROOT) -> list[str]:
 
 
 def read_by_place(root: Path = ROOT) -> list[str]:
-    """A row from the database is read by its columns' names, unless it has three at most."""
+    """List database rows read by position; only unpacking up to three columns is allowed."""
     return [
         f"{path.relative_to(root)}:{place.lineno}"
         for path in sorted((root / "app").rglob("*.py"))
@@ -283,7 +283,7 @@ def read_by_place(root: Path = ROOT) -> list[str]:
 
 
 def _rows_in(function: ast.AST) -> Iterator[ast.expr]:
-    """Yield what one row of a statement is put in: by a loop, or by asking for one."""
+    """Yield the assignment and loop targets that receive one row of a query result."""
     results = set()
     for node in ast.walk(function):
         if isinstance(node, ast.Assign) and _ASKING.match(asked := ast.unparse(node.value)):
@@ -309,23 +309,23 @@ def _places(function: ast.AST, row: ast.expr) -> Iterator[ast.expr]:
 
 
 def left_behind(root: Path = ROOT) -> list[str]:
-    """Nothing says that it is not finished."""
+    """List comments that mark unfinished work."""
     return _lines_with(_LEFT_BEHIND, root, "app", "templates", "static", "migrations", "docs")
 
 
 def addresses(root: Path = ROOT) -> list[str]:
-    """No file holds a download address or a path of somebody's machine."""
+    """List lines that contain a download URL or a machine-specific path."""
     folders = ("app", "templates", "static", "migrations", "docs", "requirements", "scripts")
     return _lines_with(_ADDRESS, root, *folders)
 
 
 def inline(root: Path = ROOT) -> list[str]:
-    """Templates hold no inline styles or scripts, and trust no text to be HTML."""
+    """List template lines with inline styles or scripts, or text trusted as HTML."""
     return _lines_with(_INLINE, root, "templates")
 
 
 def codes_in(root: Path = ROOT) -> dict[str, str]:
-    """Return every error code that is raised, with the place of one."""
+    """Map each raised error code to the first file and line that raises it."""
     found: dict[str, str] = {}
     for path in sorted((root / "app").rglob("*.py")):
         for call in _calls(path, *CODED_ERRORS):
@@ -335,7 +335,7 @@ def codes_in(root: Path = ROOT) -> dict[str, str]:
 
 
 def named_rules(root: Path, folder: str, known: set[str]) -> dict[str, list[str]]:
-    """Return the rule ids that the folder's files name, and where."""
+    """Map each rule id cited in the folder's files to the files that cite it."""
     names = "|".join(sorted((re.escape(k) for k in known), key=len, reverse=True))
     pattern = re.compile(rf"(?<![\w])(?:rules?[ _])?({names})(?![\w])", re.IGNORECASE)
     found: dict[str, list[str]] = {}
@@ -365,7 +365,7 @@ def _lines_with(pattern: re.Pattern[str], root: Path, *folders: str) -> list[str
 
 
 def _tree(path: Path, *sought: str) -> ast.Module:
-    """Parse a file; one that has none of the sought words is taken for empty, which is quicker."""
+    """Parse a file; for speed, treat it as empty if it contains none of the keywords."""
     text = path.read_text()
     return ast.parse(text if not sought or any(word in text for word in sought) else "")
 
@@ -393,7 +393,7 @@ def _imports(path: Path, *sought: str) -> Iterator[tuple[int, str]]:
 
 
 def _running(node: ast.AST) -> Iterator[ast.AST]:
-    """Walk the statements, past the blocks that only a type checker reads."""
+    """Walk the statements, skipping ``if TYPE_CHECKING`` blocks."""
     yield node
     for child in ast.iter_child_nodes(node):
         typing = isinstance(child, ast.If) and getattr(child.test, "id", "") == "TYPE_CHECKING"

@@ -1,4 +1,4 @@
-"""``make advisories`` asks about every locked package, and never takes silence for a clean bill."""
+"""``make advisories`` checks every locked package and treats no answer as a failure."""
 
 import io
 import json

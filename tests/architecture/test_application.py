@@ -1,4 +1,4 @@
-"""What can only be seen on the running application: permissions and sentences."""
+"""Checks that need the running application: permissions and error messages."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ from tests.architecture import shape
 
 
 def endpoints_without_permission(app: Flask) -> list[str]:
-    """List the endpoints that do not say whom they are for."""
+    """List the endpoints that declare no permission."""
     rules = {rule.endpoint for rule in app.url_map.iter_rules()} - {"static"}
     return sorted(e for e in rules if not hasattr(app.view_functions[e], "permission"))
 
 
 def test_a_form_that_is_filled_from_what_is_stored_carries_a_version(app: Flask) -> None:
-    """Or an older page would put its values over what somebody else has saved (ADR 50)."""
+    """Otherwise a stale page would overwrite what somebody else has saved (ADR 50)."""
     unguarded = []
     for name, module in list(sys.modules.items()):
         source = inspect.getsource(module) if name.startswith("app.") else ""
@@ -63,7 +63,7 @@ def test_an_endpoint_without_permission_is_found():
 
 
 def codes_without_sentence(root: Path) -> dict[str, str]:
-    """Return the codes that are raised somewhere and that nobody meets as a sentence."""
+    """Map each raised error code that has no error message to where it is raised."""
     codes = shape.codes_in(root)
     return {code: codes[code] for code in sorted(codes.keys() - known_codes())}
 

@@ -1,4 +1,4 @@
-"""What is written from the code is committed as it is, and every rule is kept and proved."""
+"""Generated docs are up to date, and every rule is cited in the code and in a test."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def texts(folder: Path) -> list[str]:
 
 @cache
 def ids_named_in(folder: Path) -> frozenset[str]:
-    """Return the known rule ids that stand in comments, docstrings or names of tests."""
+    """Return the known rule ids cited in the folder's comments, docstrings or test names."""
     found: frozenset[str] = frozenset()
     for text in texts(folder):
         found |= rules.find_cited_ids(text) | set(KNOWN.findall(text))
@@ -84,7 +84,7 @@ def test_every_rule_is_named_where_it_is_kept_and_in_a_test(rule):
 
 
 def proved() -> frozenset[str]:
-    """Return the ids that the tests name, this folder aside."""
+    """Return the rule ids cited by the unit, integration and browser tests."""
     folders = [shape.ROOT / "tests" / name for name in ("unit", "integration", "browser")]
     return frozenset().union(*(ids_named_in(folder) for folder in folders))
 

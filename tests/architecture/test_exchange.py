@@ -1,4 +1,4 @@
-"""Nothing that is stored about a meeting or an application is forgotten in its file."""
+"""The export file of a meeting or an application covers everything stored about it."""
 
 from __future__ import annotations
 

@@ -263,7 +263,7 @@ def test_the_coverage_gate_wants_every_branch_of_the_rules():
 
 
 def script(name: str):
-    """Return a module of scripts/."""
+    """Import and return a module from scripts/."""
     spec = importlib.util.spec_from_file_location(name, shape.ROOT / "scripts" / f"{name}.py")
     assert spec is not None
     assert spec.loader is not None

@@ -59,7 +59,7 @@ def get_name(node):
 
 
 def is_state(value):
-    """An empty container is there to be filled."""
+    """Return whether the expression is a cache or an empty container waiting to be filled."""
     if isinstance(value, ast.Call):
         name = get_name(value)
         return name in CACHES | {"defaultdict"} or (name in CONTAINERS and not value.args)

@@ -1,4 +1,4 @@
-"""What people do on the pages, by the words they see: log in, fill in, press, look around."""
+"""Browser actions addressed by visible text: log in, fill in, press, check the page."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ OVERVIEW = re.compile(r"^Att göra$")
 
 
 def open_own(page: Page) -> None:
-    """Open what lies under one's own initials, the way out too."""
+    """Open the account and logout menu under the user's initials."""
     page.get_by_role("button", name=re.compile("konto och utloggning$")).click()
 
 
@@ -55,7 +55,7 @@ def association_only(session: Any) -> None:
 
 @dataclass
 class Visitor:
-    """One person in a browser of her or his own."""
+    """One user with a separate browser profile."""
 
     page: Page
     look: Look
@@ -67,12 +67,12 @@ class Visitor:
         return self.page.context
 
     def goto(self, address: str, heading: str | re.Pattern[str] = "") -> None:
-        """Type an address."""
+        """Open the URL and check the page."""
         self.page.goto(address)
         self.arrive(heading)
 
     def arrive(self, heading: str | re.Pattern[str] = "") -> None:
-        """See that the page has the heading, and look at it."""
+        """Wait for the page to load, assert its heading and run the page checks."""
         self.page.wait_for_load_state()  # costs nothing, where asking too early costs a second try
         if self._swaps:
             self.page.wait_for_function(_HAS_TURNED)
@@ -102,16 +102,16 @@ class Visitor:
         self.arrive(heading)
 
     def menu(self, name: str, heading: str = "") -> None:
-        """Go through a door of the main menu."""
+        """Follow a link in the main menu."""
         self._follow("Huvudmeny", name, heading)
 
     def place(self, door: str, name: str, heading: str = "") -> None:
-        """Go through a door, and on to another list behind it."""
+        """Open a section of the main menu, then a link in its submenu."""
         self._follow("Huvudmeny", door, "")
         self._follow(door, name, heading)
 
     def own(self, name: str) -> None:
-        """Go to what lies under one's own initials."""
+        """Follow a link in the user menu."""
         open_own(self.page)
         self._follow("Min meny", name, "")
 
@@ -133,7 +133,7 @@ class Visitor:
 
     @contextmanager
     def turning(self, heading: str | re.Pattern[str] = "") -> Iterator[None]:
-        """Wait for the page that comes of what is done inside, until it answers to keys."""
+        """Wait for the page that the enclosed action loads, until it is interactive."""
         if self._swaps:
             self.page.evaluate(_MARK_PAGE)
             yield
@@ -169,7 +169,7 @@ class Visitor:
         box.select_option(label=words)
 
     def told(self, text: str | re.Pattern[str]) -> None:
-        """See that the page says so."""
+        """Assert that the text is visible in the page's main part."""
         expect(self.page.get_by_role("main").get_by_text(text).first).to_be_visible()
 
     def log_in(self, key: str) -> None:
@@ -181,7 +181,7 @@ class Visitor:
         self.press("Logga in")
 
     def come_back(self, key: str) -> None:
-        """Log in without the browser's drawing the form, and open the page that it leads to."""
+        """Log in by a direct POST, without rendering the form, and follow the redirect."""
         requests = self.context.request
         token = re.search(r'name="csrf_token"[^>]* value="([^"]*)"', requests.get(LOGIN).text())
         assert token is not None
@@ -191,7 +191,7 @@ class Visitor:
         self.goto(answer.headers["location"])
 
     def confirm(self) -> None:
-        """Show again who one is, with the password and the demonstration's authenticator app."""
+        """Re-authenticate with the password and the demo's authenticator code."""
         self.fill("Ditt lösenord", PASSWORD)
         self.fill(
             "Kod från autentiseringsappen", strong.code_at(APP_SECRET, code_counter(clock.now()))
@@ -199,7 +199,7 @@ class Visitor:
 
 
 class House:
-    """Gives every person a browser of her or his own, against one server."""
+    """A factory of separate browser profiles, one per user, against one server."""
 
     def __init__(self, chromium: Browser, address: str, look: Look, *, scripts: bool) -> None:
         self.chromium = chromium
@@ -210,7 +210,7 @@ class House:
         self.contexts: list[BrowserContext] = []
 
     def visitor(self, key: str = "", *, width: int = 1280) -> Visitor:
-        """Open a browser, logged in when there is somebody to be."""
+        """Open a new browser profile, logged in as the demo user ``key`` if given."""
         context = self.chromium.new_context(
             base_url=self.address,
             viewport={"width": width, "height": browser.HEIGHT},
@@ -236,7 +236,7 @@ class House:
 
 
 def clauses(visitor: Visitor, texts: Iterable[str]) -> None:
-    """Write att-satser, adding rows as they are needed."""
+    """Fill in the decision clauses (att-satser), adding rows as needed."""
     page = visitor.page
     for closed in page.locator("details:not([open])").get_by_text("Lägg till en egen att").all():
         closed.click()
@@ -253,7 +253,7 @@ def clauses(visitor: Visitor, texts: Iterable[str]) -> None:
 
 
 def remove_clause(visitor: Visitor, number: int) -> None:
-    """Take away one att-sats."""
+    """Remove one decision clause (att-sats)."""
     page = visitor.page
     page.get_by_role("textbox", name=f"Att-sats {number}", exact=True).focus()
     button = page.get_by_role("button", name=f"Ta bort att-sats {number}", exact=True)
@@ -265,7 +265,7 @@ def remove_clause(visitor: Visitor, number: int) -> None:
 
 
 def hand_over(client: HtmlClient, app: Flask, context: BrowserContext) -> None:
-    """Give a browser the cookie that a client is signed in with."""
+    """Copy a signed-in test client's session cookie to a browser context."""
     name = app.config["SESSION_COOKIE_NAME"]
     cookie = client.get_cookie(name)
     assert cookie is not None

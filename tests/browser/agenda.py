@@ -12,7 +12,7 @@ from tests.browser.acts import Visitor
 
 @contextmanager
 def changing(visitor: Visitor) -> Iterator[None]:
-    """Wait until the server's answer to what is done inside is on the page."""
+    """Wait until the page shows the server's response to the enclosed action."""
     if not visitor.scripted:
         with visitor.turning("Dagordning"):
             yield

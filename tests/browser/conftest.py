@@ -32,8 +32,8 @@ expect.set_options(timeout=browser.PATIENCE)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Mark everything in this folder as driving chromium.
 
-    A browser on a busy machine has moments of its own: a test that fails gets a second try, and the
-    summary says so with the reason, since a fault that comes and goes is one all the same.
+    Browsers are flaky on a busy machine, so a failing test is retried once. The summary reports
+    each retry with its reason, since an intermittent fault is still a fault.
     """
     for item in items:
         if HERE in item.path.parents:
@@ -44,7 +44,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 @pytest.fixture(scope="session")
 def playwright() -> Iterator[Playwright]:
-    """What drives the browsers of this process."""
+    """The Playwright instance of this process."""
     with sync_playwright() as started:
         yield started
 
@@ -59,7 +59,7 @@ def chromium(playwright: Playwright) -> Iterator[Browser]:
 
 @pytest.fixture(scope="session")
 def whole_chromium(playwright: Playwright) -> Iterator[Browser]:
-    """The browser as people have it, for tests that the light one does not do justice."""
+    """The full chromium build, for tests that the light build cannot run faithfully."""
     opened = browser.launched(playwright, browser.WHOLE)
     yield opened
     opened.close()
@@ -156,7 +156,7 @@ def looks_with_scripts(tmp_path_factory: pytest.TempPathFactory) -> Looks:
 
 @pytest.fixture(scope="session")
 def looks_without(tmp_path_factory: pytest.TempPathFactory) -> Looks:
-    """The same without scripts; axe is one, and has seen the same pages."""
+    """The page checks without scripts; axe needs scripts and has seen the same pages."""
     return Looks(_seen(tmp_path_factory, "without"), with_axe=False, pictures=_pictures())
 
 
@@ -201,7 +201,7 @@ class Demonstration:
 
 @pytest.fixture(scope="session")
 def demonstration(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Demonstration]:
-    """The whole demonstration as it stands on ``demonstration.TODAY`` (stop the clock there)."""
+    """Serve the whole demo data as of ``demonstration.TODAY`` (stop the clock there)."""
     folder = tmp_path_factory.mktemp("demonstration")
     url, file = loaded.empty_file(folder)
     app = create_app(settings_for(url, folder))

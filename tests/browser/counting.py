@@ -26,7 +26,7 @@ from tests.support import browser
 
 @dataclass
 class Effort:
-    """Presses of the mouse, with each chosen file as one more, and page loads."""
+    """A count of clicks (each chosen file counts as one) and page loads."""
 
     clicks: int = 0
     pages: int = 0
@@ -36,7 +36,7 @@ class Effort:
 
 
 class Counter:
-    """Typing and choosing in a list cost nothing. No button or link is pressed by a key."""
+    """Counts a visitor's clicks and page loads; typing and list choices are not counted."""
 
     def __init__(self, visitor: Visitor) -> None:
         self._page, self._total = visitor.page, Effort()
@@ -93,7 +93,7 @@ class Installation:
                 process.communicate()
 
     def find_link(self, recipient: str, path: str) -> str:
-        """Wait for an e-mail to somebody with a link whose path begins so, and return the link."""
+        """Wait for an e-mail to the recipient and return its link that starts with ``path``."""
         pattern = re.compile(re.escape(self.address + path) + r"\S*")
         deadline = time.monotonic() + browser.PATIENCE / 1000
         while time.monotonic() < deadline:

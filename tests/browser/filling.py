@@ -80,7 +80,7 @@ def _answer(where: Locator, question: Field, value: Any) -> None:
 
 
 def _choose(where: Locator, label: Locator, words: str) -> None:
-    """Choose from a list, or among alternatives in sight."""
+    """Choose an option from a select list or from radio buttons."""
     if label.count() and label.first.evaluate("e => e.tagName") == "SELECT":
         label.select_option(label=words)
     else:

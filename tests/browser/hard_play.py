@@ -1,4 +1,4 @@
-"""The hard meeting as its secretary writes it on the pages, word for word as in the services."""
+"""Enter the hard meeting through the pages, with the same content as through the services."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def play(maj: Visitor, clock: Any) -> None:
 
 
 def call_the_roll(maj: Visitor) -> None:
-    """Call everybody; nobody serves for anybody before the first §."""
+    """Take the roll call; no substitute serves before the first §."""
     maj.goto(ATTENDANCE, "Närvaro")
     maj.link("Upprop", "Upprop")
     for name, answer in CALLED.items():
@@ -56,7 +56,7 @@ def call_the_roll(maj: Visitor) -> None:
 
 
 def say_who_is_elsewhere(maj: Visitor) -> None:
-    """Tell which decision allows distance, and that one is heard and not seen."""
+    """Enter the decision that allows remote attendance, and one audio-only participant."""
     maj.link("Ändra deltagande på distans", "Deltagande på distans")
     maj.fill("Beslutet som tillåter distans", "styrelsens beslut den 18 november 2016, § 62")
     maj.page.get_by_label("Jon Söderlind deltar", exact=True).select_option(
@@ -100,7 +100,7 @@ def confirm(maj: Visitor) -> None:
 
 
 def extension(maj: Visitor) -> None:
-    """Two are recused, and a third is tried and found not to be."""
+    """Record two recusals, and a third that is examined and rejected."""
     open_paragraph(maj, EXTENSION)
     recuse(
         maj,
@@ -150,7 +150,7 @@ def recuse(
 
 
 def exception(maj: Visitor, name: str, kind: str, heading: str, *, replaces: str = "") -> None:
-    """Write down what somebody did at one § only."""
+    """Record an attendance change that applies to one § only."""
     maj.goto(ATTENDANCE, "Närvaro")
     maj.link(re.compile(f"närvaroändring för {name}$"), f"Närvaroändringar för {name}")
     maj.choose(kind)
@@ -161,7 +161,7 @@ def exception(maj: Visitor, name: str, kind: str, heading: str, *, replaces: str
 
 
 def budget(maj: Visitor) -> None:
-    """A substitute in the vacant seat, from meeting mode; equal votes, decided by the chair."""
+    """Record in meeting mode a substitute in the vacant seat and a tie broken by the chair."""
     exception(maj, "Rut Boman", "Tjänstgjorde vid paragrafen", BUDGET, replaces="En vakant plats")
     take_up(maj, BUDGET)
     maj.link(re.compile("^Yrkande$"), "Anteckna ett yrkande")
@@ -210,7 +210,7 @@ def move(
     withdrawn: bool = False,
     more: bool,
 ) -> None:
-    """Write in a motion, and perhaps stay for the next."""
+    """Record a motion; with ``add_another``, stay on the form for the next one."""
     for name in movers:
         maj.choose(name)
     maj.page.get_by_role("radio", name=kind, exact=True).check()
@@ -226,7 +226,7 @@ def move(
 
 
 def put(maj: Visitor, asked: str, found: str) -> None:
-    """Write in how the chair put the question."""
+    """Record how the chair put the question and what the chair found."""
     maj.link(re.compile("^Proposition$"), "Anteckna en proposition")
     maj.choose(f"Proposition på {asked}: {found}.")
     maj.press(re.compile("^Spara propositionen$"), AT_PARAGRAPH)
@@ -241,7 +241,7 @@ def vote(
     abstains: Iterable[str] = (),
     labels: tuple[str, str] | None = None,
 ) -> None:
-    """Write in an open ballot: everybody yes, then those who are not."""
+    """Record an open ballot: mark everybody as yes, then the noes and abstentions."""
     maj.choose(f"Ja: {yes}. Nej: {no_means}.")
     if labels:
         maj.page.get_by_text("Med egna ord", exact=True).click()
@@ -288,7 +288,7 @@ def application(maj: Visitor) -> None:
 
 
 def election(maj: Visitor) -> None:
-    """Slips, equal votes, and the lot."""
+    """Record a secret ballot whose tie is decided by lot."""
     open_paragraph(maj, ELECTION)
     maj.link(re.compile("^Omröstning$"), "Anteckna en omröstning")
     maj.link("Val med slutna sedlar", "Anteckna en omröstning")
@@ -326,7 +326,6 @@ def premises(maj: Visitor) -> None:
 
 
 def close(maj: Visitor) -> None:
-    """End the meeting."""
     maj.link("Avsluta sammanträdet", "Avsluta sammanträdet")
     maj.fill("Sammanträdet avslutas kl.", "14:30")
     maj.press("Avsluta sammanträdet", "Protokoll")

@@ -60,12 +60,12 @@ def stored(app: Any) -> MinutesFacts:
 
 
 def heading(visitor: Visitor) -> Locator:
-    """Return the heading of the § that shows."""
+    """Return the locator of the current paragraph's heading."""
     return visitor.page.locator("[data-room-sheet] h2")
 
 
 def state(visitor: Visitor) -> Locator:
-    """Return the words that say what is saved."""
+    """Return the locator of the autosave status text."""
     return visitor.page.locator("[data-save-state]")
 
 
@@ -85,7 +85,7 @@ def nothing_is_kept(visitor: Visitor) -> None:
 
 
 def cut(visitor: Visitor) -> None:
-    """Let nothing that is sent arrive, not even what a page sends while it goes away."""
+    """Abort every POST request, including those sent while a page unloads."""
     visitor.context.route(
         "**/*",
         lambda route: route.abort() if route.request.method == "POST" else route.continue_(),
@@ -108,6 +108,6 @@ def enter(house: House, key: str = "helena", **options: Any) -> Visitor:
 
 
 def step(visitor: Visitor, name: str, place: int) -> None:
-    """Press a button that goes to another §, by script: the page is not loaded anew."""
+    """Press a button that switches paragraph by script, without a page load."""
     visitor.page.get_by_role("button", name=re.compile(name)).click()
     expect(heading(visitor)).to_have_text(seed_summons.ITEMS[place - 1].heading)

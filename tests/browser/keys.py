@@ -23,7 +23,7 @@ FAR = 60  # presses of Tab that somebody may need at most
 
 
 class Keys:
-    """Somebody's keyboard."""
+    """Keyboard-only control of a visitor's page."""
 
     def __init__(self, visitor: Visitor) -> None:
         self.visitor = visitor
@@ -34,12 +34,12 @@ class Keys:
         self.page.keyboard.press(key)
 
     def reach(self, role: Any, name: str | re.Pattern[str], *, within: Any = None) -> Locator:
-        """Tab to something that can be seen to have the focus."""
+        """Tab to the element with this role and name, and assert that its focus is visible."""
         wanted: Locator = (within or self.page).get_by_role(role, name=name).first
         return self.reach_this(wanted)
 
     def reach_this(self, wanted: Locator) -> Locator:
-        """Tab to one of the page's parts."""
+        """Tab to the element and assert that its focus is visible."""
         expect(wanted).to_be_visible()
         for _ in range(FAR):
             if wanted.evaluate(_FOCUSED):
@@ -88,7 +88,7 @@ class Keys:
         raise AssertionError((now, name))
 
     def write(self, label: str, text: str) -> None:
-        """Write in a field instead of what stood there."""
+        """Replace the text of the field with this label."""
         self.reach_this(self.visitor.field(label))
         self.press("Control+a")
         self.page.keyboard.type(text)

@@ -63,11 +63,11 @@ _JUDGE = """async ([options, parts]) => {
 
 @dataclass
 class Looks:
-    """Checks every page that is met, once in each shape, at the three widths.
+    """Checks each distinct page layout once, at the three widths.
 
-    Axe takes most of the time, and judges only parts whose like has not passed in this run:
-    ``parts.js`` says what makes two alike. ``seen`` is a folder with what has passed, for all
-    processes of a run.
+    Axe takes most of the time, so it only checks parts unlike any that passed in this run;
+    ``parts.js`` defines when two parts are alike. ``seen`` is a folder, shared by all processes of
+    a run, that records what has passed.
     """
 
     seen: Path
@@ -78,7 +78,7 @@ class Looks:
     def __call__(self, page: Page, *, leaving: bool = False) -> None:
         """Check the page at every width, unless the same one has been checked.
 
-        The window gets its size back, except for somebody who is leaving the page.
+        The viewport size is restored unless ``leaving`` is set.
         """
         shape, title, heading = page.evaluate(_SHAPE)
         with self.first(_address(page), shape) as new:
@@ -119,7 +119,7 @@ class Looks:
 
     @contextmanager
     def first(self, *words: str) -> Iterator[bool]:
-        """Tell whether no page of this shape has passed in this run; it has when the block ends."""
+        """Yield whether this page shape is unchecked in this run; mark it passed afterwards."""
         passed = self.seen / hashlib.sha256("\n".join(words).encode()).hexdigest()
         yield not passed.exists()
         passed.touch()  # not after a failure: the second try has to look again
@@ -138,6 +138,6 @@ class Looks:
 
 
 def _address(page: Page) -> str:
-    """Return the page's path as that of any row and any day."""
+    """Return the page's path with ids and dates replaced by a placeholder."""
     path = re.sub(r"[?#].*", "", page.url.split("/", 3)[-1])
     return re.sub(r"[^/]*\d[^/]*", "n", path)

@@ -1,4 +1,4 @@
-"""Addresses of every page of the demonstration, made from the application's own url map."""
+"""Sample URLs for every page of the demo, built from the application's URL map."""
 
 from __future__ import annotations
 
@@ -54,13 +54,13 @@ Maker = Callable[[Session], Iterable[Values]]
 
 # Pages of an association that is not set up yet; test_set_up walks through them.
 BEFORE_THE_START = {"association.set_up", "association.set_up_step", "association.set_up_check"}
-# A page that only somebody who has got a letter sees; a broken link is what is seen here.
+# Pages reached only through an e-mailed token are sampled with an invalid one.
 _TOKEN = "a" * 43
 
 
 @dataclass(frozen=True)
 class Address:
-    """One address of one route."""
+    """One sample URL of one route."""
 
     endpoint: str
     path: str
@@ -97,7 +97,7 @@ def _items(session: Session) -> Iterator[Values]:
 
 
 def _of(model: Any, argument: str, column: str = "id") -> Maker:
-    """Return the first row of a model in every meeting that has one."""
+    """Build a sampler that yields the model's first row in every meeting that has one."""
 
     def make(session: Session) -> Iterator[Values]:
         for meeting in meetings(session):
@@ -123,7 +123,7 @@ def _attendances(session: Session) -> Iterator[Values]:
 
 
 def _called(session: Session) -> Iterator[Values]:
-    """Somebody with a seat and a substitute, while the roll can be called."""
+    """Yield a regular member and a substitute of a meeting whose roll can be called."""
     for capacity in (Capacity.REGULAR, Capacity.SUBSTITUTE):
         rows = select(Attendance, Meeting).join(Meeting, Meeting.id == Attendance.meeting_id)
         for row, meeting in session.execute(rows.where(Attendance.capacity == capacity)):
@@ -140,7 +140,7 @@ def _places(session: Session) -> Iterator[Values]:
 
 
 def _acts(model: Any) -> Maker:
-    """Return the page of something new at one § of a meeting, and that of every row."""
+    """Build a sampler for a paragraph's form for a new row, and for each existing row."""
 
     def make(session: Session) -> Iterator[Values]:
         for meeting in _in(session, MeetingState.IN_SESSION, MeetingState.MINUTES_DRAFTING):
@@ -385,7 +385,7 @@ BY_ENDPOINT: dict[str, Maker] = {
     # A file only exists once the worker has made one; the page that leads to it is always there.
     "packets.packet_file": lambda _session: [],
 }
-# The same page with another question in its address.
+# Query strings that give other variants of the same page.
 WITH_A_QUESTION = {
     **samples_after.WITH_A_QUESTION,
     "handbook.index": ("?q=justera", "?q=giraff"),
@@ -398,7 +398,7 @@ WITH_A_QUESTION = {
 
 
 def routes(app: Flask) -> list[Rule]:
-    """Return every route that answers GET, but not those before the start and static files."""
+    """Return every GET route except set-up pages, static files and the style guide."""
     return [
         rule
         for rule in app.url_map.iter_rules()
@@ -409,14 +409,14 @@ def routes(app: Flask) -> list[Rule]:
 
 
 def maker_of(rule: Rule) -> Maker | None:
-    """Return what makes sample values for a route."""
+    """Return the function that yields sample arguments for a route, if there is one."""
     # A value with a default is part of the address without it.
     arguments = frozenset(rule.arguments) - frozenset(rule.defaults or {})
     return BY_ENDPOINT.get(rule.endpoint) or BY_ARGUMENTS.get(arguments)
 
 
 def addresses(app: Flask) -> list[Address]:
-    """Return every address of every page of the demonstration in the application's database."""
+    """Return the sample URLs of every page, for the demo data in the app's database."""
     found: dict[str, Address] = {}
     with app.app_context(), db.new_session(read_only=True) as session:
         adapter = app.url_map.bind("127.0.0.1")

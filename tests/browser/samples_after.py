@@ -1,4 +1,4 @@
-"""Addresses that lie in files of their own, one for each part of the program."""
+"""Collects the URL samplers that are defined in one module per feature."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of the pages about what waits for a meeting, and of decisions between meetings."""
+"""Sample URLs for waiting matters and for decisions between meetings."""
 
 from __future__ import annotations
 

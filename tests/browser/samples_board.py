@@ -1,4 +1,4 @@
-"""Addresses of the pages of notices that came down and of what is sent out."""
+"""Sample URLs for closed postings and for dispatches."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def _closed(session: Session) -> Iterator[Values]:
 
 
 def _going(session: Session) -> Iterator[Values]:
-    """The meetings whose §§ go to somebody."""
+    """Yield the meetings whose paragraphs have dispatch recipients."""
     rows = select(Meeting.held_on).join(
         DispatchRecipient, DispatchRecipient.meeting_id == Meeting.id
     )
@@ -34,7 +34,7 @@ def _going(session: Session) -> Iterator[Values]:
 
 
 def _sent(*ways: Way) -> Callable[[Session], Iterator[Values]]:
-    """Return the extracts that went a way, letters while they have not been posted."""
+    """Build a sampler for the first unposted dispatch sent by one of these channels."""
 
     def make(session: Session) -> Iterator[Values]:
         rows = (

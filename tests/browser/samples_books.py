@@ -1,4 +1,4 @@
-"""Addresses of the books: a file, its year, and what stands behind a line."""
+"""Sample URLs for the books: a file, its year, and the accounts behind a line."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of the budget, the contributions, samråd and the table of the year."""
+"""Sample URLs for the budget, contributions, consultation and the year's table."""
 
 from __future__ import annotations
 

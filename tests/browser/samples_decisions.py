@@ -1,4 +1,4 @@
-"""Addresses of decisions as the public reads them, and of cases by their numbers."""
+"""Sample URLs for the public decision pages, and for cases by number."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ Values = dict[str, Any]
 
 
 def _decisions(session: Session) -> Iterator[Values]:
-    """What became of each application, and every § of the latest published minutes."""
+    """Yield each application's decision, and every § of the latest published minutes."""
     decided = select(Application).where(Application.decided_on.is_not(None))
     for one in session.scalars(decided.order_by(Application.id)):
         yield {"day": one.decided_on, "place": place_of(one.paragraph_label)}

@@ -1,4 +1,4 @@
-"""Addresses of published minutes, and of minutes on their way there."""
+"""Sample URLs for published minutes and minutes being prepared for publication."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of requests, lists and an initiative's money."""
+"""Sample URLs for payment requests, payment lists and an initiative's money."""
 
 from __future__ import annotations
 

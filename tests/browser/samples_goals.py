@@ -1,4 +1,4 @@
-"""Addresses of the association's goals, gender measures, examples and SCB's files."""
+"""Sample URLs for the association's goals, gender measures, examples and SCB's files."""
 
 from __future__ import annotations
 

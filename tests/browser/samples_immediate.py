@@ -1,4 +1,4 @@
-"""Addresses of the pages of one §: attested at once, unlocked, corrected."""
+"""Sample URLs for one §: attested immediately, unlocked or corrected."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of results, of the pages that enter them, and of the exports."""
+"""Sample URLs for indicator results, their entry pages and the exports."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of what is decided outside meetings, and of second factors."""
+"""Sample URLs for per capsulam decisions and second factors."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of requests for public records, the public register and retention."""
+"""Sample URLs for public record requests, the public register and retention."""
 
 from __future__ import annotations
 

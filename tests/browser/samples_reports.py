@@ -1,4 +1,4 @@
-"""Addresses of reports in each state, and of the breakdowns."""
+"""Sample URLs for reports in each state, and for the breakdowns."""
 
 from __future__ import annotations
 

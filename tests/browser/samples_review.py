@@ -1,4 +1,4 @@
-"""Addresses of the round before the signatures."""
+"""Sample URLs for the review of minutes before signing."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of the pages of archival PDFs."""
+"""Sample URLs for archival PDFs."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ Values = dict[str, Any]
 
 
 def _exports(session: Session) -> Iterator[Values]:
-    """One in every state that the demonstration has, and one that is not there."""
+    """Yield one PDF export per state in the demo, and one id that does not exist."""
     found: dict[object, int] = {}
     for export in session.scalars(select(PdfExport).order_by(PdfExport.id)):
         found.setdefault(export.state, export.id)

@@ -1,4 +1,4 @@
-"""Addresses of the pages of signing: whole minutes, a § by itself, and outside services."""
+"""Sample URLs for signing: whole minutes, a single §, and external services."""
 
 from __future__ import annotations
 
@@ -45,13 +45,13 @@ def _files(session: Session) -> Iterator[Values]:
 
 
 def _asked(session: Session) -> Iterator[Values]:
-    """No service is offered in the demonstration: what was asked of one is not there."""
+    """Yield a missing request id, since the demo offers no external signing service."""
     for _, values in _versions(session):
         yield {**values, "request_id": 999999}
 
 
 def _returned(session: Session) -> Iterator[Values]:
-    """Nothing in the demonstration was signed at a service."""
+    """Yield a missing file id, since nothing in the demo was signed externally."""
     for _, values in _versions(session):
         yield {**values, "file_id": 999999}
 

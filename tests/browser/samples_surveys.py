@@ -1,4 +1,4 @@
-"""Addresses of the surveys' pages."""
+"""Sample URLs for the survey pages."""
 
 from __future__ import annotations
 

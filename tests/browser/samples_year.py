@@ -1,4 +1,4 @@
-"""Addresses of the pages of a year: the plan, its days, what the year asks for."""
+"""Sample URLs for a year's meeting plan, its days and its duties."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of the pages of the year's documents."""
+"""Sample URLs for the year's documents."""
 
 from __future__ import annotations
 

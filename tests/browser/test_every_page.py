@@ -41,7 +41,7 @@ def test_every_route_has_sample_values(demonstration):
 
 
 def browser_of(app: Flask, key: str) -> HtmlClient:
-    """Return a client that reads every page it gets, signed in as somebody."""
+    """Return a page-checking client, signed in as the demo user ``key`` if given."""
     client = app.test_client()
     client.response_wrapper = Page
     assert isinstance(client, HtmlClient)
@@ -60,7 +60,7 @@ def belongs(endpoint: str, part: str) -> bool:
 
 
 class Met(NamedTuple):
-    """An address, what it answered, and what its main part and the frame around it are made of."""
+    """A path, its status, and the element signatures of its main part and its frame."""
 
     path: str
     status: int
@@ -80,7 +80,7 @@ def made_of(page: Page) -> tuple[tuple[str, ...], tuple[str, ...]]:
 
 
 def pages(app: Flask, client: HtmlClient, part: str) -> Iterator[Met]:
-    """Yield the addresses worth looking at.
+    """Yield the sample pages that are distinct enough to be worth checking.
 
     A page of the same route is looked at again when its parts differ (other classes), for the
     office; each refusal once.

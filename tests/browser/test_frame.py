@@ -57,7 +57,7 @@ def test_a_browser_can_be_signed_in_without_the_login_page(live_server, open_pag
 
 
 class Slow:
-    """An answer of one piece, which ends when the test says so; notes that it was closed."""
+    """A WSGI app whose response ends when the test signals, and records being closed."""
 
     def __init__(self):
         self.gone = threading.Event()

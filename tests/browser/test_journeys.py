@@ -1,4 +1,4 @@
-"""How far it is from a letter to what it is about: the pages on the way are counted."""
+"""Counts the page loads from an e-mail link or a start page to the user's goal."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ class Way:
 def walker(
     live_server: Callable[..., str], open_page: Any, enter: Any, app: Any, clock: Any
 ) -> Callable[..., tuple[Page, Way]]:
-    """``walker(loader, name)`` gives somebody's page, and the way that it goes."""
+    """``walker(loader, name)`` returns a signed-in page and its page history."""
 
     def go(loader: Any, name: str, **options: Any) -> tuple[Page, Way]:
         page: Page = open_page(live_server(loader), **options)

@@ -1,4 +1,4 @@
-"""The checks of pages find what is new on a page whose like has passed."""
+"""The page checks detect a new fault on a page similar to one that has passed."""
 
 import pytest
 

@@ -95,7 +95,7 @@ def read_blocks(page: Page) -> list[dict]:
 
 
 def expect_saved(page: Page, app: Any) -> None:
-    """See that the server keeps the look, which it does only if it reads the words alike."""
+    """Assert that the server stored the formatting, which requires it to parse the same text."""
     expect(page.locator("form[data-unsaved]")).to_have_count(0)
     expect(page.get_by_text(SAVED).first).to_be_visible()
     with Session(app.extensions["engine"]) as session:

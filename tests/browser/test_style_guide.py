@@ -134,7 +134,6 @@ def rows(page):
 
 
 def names(page):
-    """The form names of the same rows."""
     return page.eval_on_selector_all("[data-row] textarea", "all => all.map((a) => a.name)")
 
 
@@ -226,7 +225,7 @@ def write(page, text):
 
 
 def state(page):
-    """The words beside the buttons that say what is saved."""
+    """Return the locator of the autosave status text."""
     return page.locator("[data-save-state]")
 
 

@@ -13,7 +13,7 @@ from tests.browser.keys import Keys
 
 @pytest.fixture
 def chromium(whole_chromium):
-    """Its own fields speak Swedish, with its language pack."""
+    """Use the full chromium, whose language pack makes its native fields Swedish."""
     return whole_chromium
 
 

@@ -1,4 +1,4 @@
-"""Signings that an earlier version began at an outside service."""
+"""Signing requests that an earlier release started at an external service."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from app.meetings.signing.models import SigningRequest
 
 
 def of_person(session: Session, version: MinutesVersion, user: User) -> SigningRequest:
-    """Return what the service that signs the digest was asked by one who is to sign."""
+    """Create one signer's request to the service that signs a digest."""
     return _asked(
         session,
         version,
@@ -29,7 +29,7 @@ def of_person(session: Session, version: MinutesVersion, user: User) -> SigningR
 
 
 def of_all(session: Session, version: MinutesVersion) -> SigningRequest:
-    """Return what the service that is sent the document was asked, for all who had not signed."""
+    """Create a request to the service that signs the document, for all remaining signers."""
     sealing.request_pdf(session, source=version.file_version, sealed=False)
     people = [one.person_id for one in version.waiting]
     made = _asked(

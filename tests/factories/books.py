@@ -40,7 +40,7 @@ def printed_rows(name: str) -> dict[str, list[int]]:
 
 
 def rows_of(years: list[BookOutcome], notes: dict[str, str]) -> dict[str, list[int]]:
-    """Return the same rows from outcomes; ``notes`` gives the key of each note's line."""
+    """Build the rows of ``printed_rows`` from outcomes; ``notes`` maps notes to line keys."""
     rows: dict[str, list[int]] = {}
     for year in years:
         total = year.total

@@ -62,7 +62,7 @@ def decided(session, world, made, kind=DecisionKind.GRANT, **values):
 
 @kept
 def agreed(session):
-    """Return the same when it is granted and its agreement signed, on 24 February."""
+    """Return the world, the owner and her granted application, agreed on 24 February."""
     world, user, first = asked(session)
     decided(session, world, first, conditions=["Styrgruppen möts varje kvartal."])
     own = {"actor": cycle.office(world), "application_id": first.id}
@@ -89,11 +89,13 @@ class Story:
         self.on(day)
 
     def on(self, day):
+        """Stop the clock at noon on the day and sign both clients in again."""
         self.clock.stop(f"{day}T12:00")
         self.sign_in(self.owner, self.user)
         self.sign_in(self.office, self.world.director)
 
     def run(self, day):
+        """Go to the day and start the initiative."""
         self.on(day)
         services.start(self.session, actor=self.actor, initiative_id=self.initiative.id)
 
@@ -107,6 +109,7 @@ class Story:
         return {year: ore // KR for year, ore in decided.items() if ore}
 
     def write(self, topic, amounts=None, **told) -> Application:
+        """Draft a change application as the owner, through the form pages."""
         self.owner.post(f"/ansokningar/{self.first.id}/andra", data={"topic": topic})
         made = self.session.scalars(select(Application).order_by(Application.id.desc())).first()
         parts = {"change": {"reason": "Rekryteringen tog tid.", **told}, "amounts": amounts}
@@ -119,9 +122,11 @@ class Story:
         return made
 
     def check(self, made) -> str:
+        """Return the text of the application's check page."""
         return plain(self.owner.get(f"/ansokningar/{made.id}/kontroll").words)
 
     def send(self, made) -> Application:
+        """Submit the application and advance it until it is ready for the board."""
         sent = self.owner.post(f"/ansokningar/{made.id}/skicka-in", data={"confirmed": "y"})
         assert sent.status_code == 303, sent.words
         for event in (ApplicationEvent.REGISTER, ApplicationEvent.MAKE_READY):
@@ -129,12 +134,13 @@ class Story:
         return made
 
     def decide(self, made, kind=DecisionKind.GRANT, **values) -> list[str]:
-        """Take it through a meeting, and return the att-satser of the §."""
+        """Decide the application at a meeting and return the paragraph's clauses."""
         self.meeting = decided(self.session, self.world, made, kind, **values)
         self.on(self.meeting.held_on)
         return list(map(plain, board.clauses_of(self.session, self.meeting, made.case_id)))
 
     def offer(self, made):
+        """Write the application's agreement and offer it for signing."""
         own = {"actor": self.actor, "application_id": made.id}
         row = agreement_services.begin_agreement(self.session, **own)
         assert self.office.get(f"/ansokningar/{made.id}/overenskommelse").status_code == 200
@@ -143,18 +149,20 @@ class Story:
         return agreement_services.offer_agreement(self.session, **own)
 
     def sign(self, made):
+        """Post the agreement's paper signature and return the response."""
         data = {"signed_on": str(time.today()), "signed_by": "on_paper"}
         address = f"/ansokningar/{made.id}/overenskommelse/underskrift"
         return self.office.post(address, data={**data, "file": (io.BytesIO(PDF), "sida.pdf")})
 
     def agree(self, made):
+        """Offer and sign the application's agreement."""
         row = self.offer(made)
         signed = self.sign(made)
         assert signed.status_code == 303, signed.words
         return row
 
     def holds(self, kronor: dict[int, int]) -> None:
-        """Every place that counts the money has the same sums."""
+        """Assert that every view of the granted money matches these kronor per year."""
         found, total = self.initiative, sum(kronor.values()) * KR
         assert self.frame == kronor
         by_year = read_initiative(self.session, found).by_year(Measure.GRANTED)

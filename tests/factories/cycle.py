@@ -32,7 +32,7 @@ AFTERNOON = datetime(2016, 11, 21, 13, 0, tzinfo=UTC)  # the Monday after, in Sw
 
 
 def office(world: World) -> Actor:
-    """Return the director as the one who acts."""
+    """Return the director as an actor."""
     return world.actor(world.director, Role.DIRECTOR)
 
 
@@ -137,7 +137,7 @@ def facts(session: Session, meeting: Meeting) -> MinutesFacts:
 
 @kept
 def frozen(session: Session, world: World, held_on: date = HELD) -> tuple[Meeting, MinutesVersion]:
-    """Freeze the minutes."""
+    """Hold a meeting and freeze its minutes; return the meeting and the version."""
     meeting = drafted(session, world, held_on)
     return meeting, freezing.freeze(session, actor=office(world), meeting=meeting)
 
@@ -180,14 +180,14 @@ def freeze_and_sign(session: Session, world: World, meeting: Meeting) -> Minutes
 def attested(
     session: Session, world: World, held_on: date = HELD
 ) -> tuple[Meeting, MinutesVersion]:
-    """Let everybody sign."""
+    """Hold a meeting and have its minutes signed; return the meeting and the version."""
     meeting, version = frozen(session, world, held_on)
     sign_all(session, world, meeting, version)
     return meeting, version
 
 
 def watched(session: Session, until: datetime, since: datetime = AFTERNOON) -> None:
-    """Let the web have shown the notice board all the time between two moments."""
+    """Record that the notice board was served without a break between two moments."""
     session.add(BoardWatch(first_seen_at=since, last_seen_at=until, longest_pause=300))
     session.flush()
 

@@ -104,7 +104,7 @@ ITEMS: tuple[tuple[str, ItemKind, tuple[str, ...]], ...] = (
 
 @dataclass
 class Play:
-    """The meeting under way: who is who on the roster, and which § is about what."""
+    """A meeting in progress, with lookups of attendees and paragraphs."""
 
     session: Session
     world: World
@@ -118,11 +118,11 @@ class Play:
 
     @property
     def facts(self) -> MinutesFacts:
-        """Return the minutes as they stand."""
+        """Return the current minutes."""
         return queries.minutes_whole(self.session, self.meeting.id)
 
     def do(self, verb: Any, **values: Any) -> Any:
-        """Do one thing with the meeting."""
+        """Call a meeting service with this session, actor and meeting."""
         return verb(self.session, actor=self.actor, meeting=self.meeting, **values)
 
 
@@ -201,7 +201,7 @@ def attend(play: Play) -> None:
 
 
 def extension(play: Play) -> None:
-    """Two are recused in one §, and a third is tried and found not to be."""
+    """Record two recusals in one §, and a third that is examined and rejected."""
     here, rows = play.at(ITEMS[0][0]), play.rows
     span = {"from_paragraph_id": here, "to_paragraph_id": here}
     play.do(
@@ -289,7 +289,6 @@ def budget(play: Play) -> None:
 
 
 def put(play: Play, paragraph_id: int, winner: Option, loser: Option) -> None:
-    """Let the chair put a question."""
     proposition = PropositionFacts(0, winner=winner, loser=loser)
     play.do(deliberating.save_proposition, paragraph_id=paragraph_id, proposition=proposition)
 
@@ -386,7 +385,7 @@ def premises(play: Play) -> None:
 
 
 def motivate(play: Play) -> None:
-    """The one who dissented hands in the reasons before the attestation."""
+    """Add the dissenter's written reasons before the attestation."""
     here = play.at(ITEMS[1][0])
     paragraph = next(one for one in play.facts.paragraphs if one.id == here)
     dissent = paragraph.deliberation.dissents[0]
@@ -405,7 +404,7 @@ def motivate(play: Play) -> None:
 
 
 def said() -> dict[str, list[str]]:
-    """Return what the minutes are to say, by the heading of the §, in official Swedish."""
+    """Return the expected lines of the minutes by paragraph heading."""
     found: dict[str, list[str]] = {}
     for line in _SAID.read_text(encoding="utf-8").splitlines():
         if line.startswith("# "):

@@ -41,7 +41,7 @@ def declared(session: Session, world: World) -> tuple[Meeting, ParagraphFacts]:
 
 @kept
 def frozen(session: Session, world: World) -> tuple[Meeting, MinutesVersion]:
-    """Freeze it by itself."""
+    """Hold the meeting and freeze its immediately attested § separately."""
     meeting, one = declared(session, world)
     version = freezing.freeze_immediate(
         session, actor=cycle.office(world), meeting=meeting, paragraph_id=one.id
@@ -63,7 +63,7 @@ def sign(session: Session, version: MinutesVersion, user: User) -> None:
 
 @kept
 def attested(session: Session, world: World) -> tuple[Meeting, MinutesVersion]:
-    """Let everybody sign it."""
+    """Hold the meeting and have everybody sign its immediately attested §."""
     meeting, version = frozen(session, world)
     for user in cycle.signers(world):
         sign(session, version, user)

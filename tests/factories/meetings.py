@@ -23,7 +23,7 @@ PDF = b"%PDF-1.4\n% en liten bilaga\n%%EOF\n"
 
 
 def director(world: World) -> Actor:
-    """Return the director as the one who acts."""
+    """Return the director as an actor."""
     return world.actor(world.director, Role.DIRECTOR)
 
 

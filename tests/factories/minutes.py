@@ -37,7 +37,7 @@ class SeedMeeting:
 
     @property
     def facts(self) -> MinutesFacts:
-        """Return the minutes as they stand now."""
+        """Return the current minutes."""
         return queries.minutes_whole(self.session, self.meeting.id)
 
     def user(self, key: str) -> User:
@@ -96,7 +96,7 @@ def mark_present(made: SeedMeeting, key: str, **values: Any) -> None:
 
 
 def add_change(made: SeedMeeting, key: str, kind: ChangeKind, first: int, **values: Any) -> None:
-    """Add an exception from a § number."""
+    """Add an attendance change that starts at a paragraph number."""
     if "last" in values:
         values["to_paragraph_id"] = made.paragraph(values.pop("last"))
     changes.add_change(

@@ -1,4 +1,4 @@
-"""The office whose files are in tests/data/moving_in, and how it brings them to the page."""
+"""The office whose files are in tests/data/moving_in, and helpers to import them."""
 
 from __future__ import annotations
 
@@ -48,12 +48,12 @@ def new_association(session: Session, password: str | None = None) -> User:
 
 
 def as_pasted(text: str) -> Source:
-    """Return what was pasted from Excel, Word or Outlook."""
+    """Read text as an import source pasted from Excel, Word or Outlook."""
     return documents.read(documents.PASTED, text.encode())
 
 
 def bring(client: HtmlClient, *files: Path | tuple, kind="people", text="") -> Page:
-    """Bring files and pasted text into one draft, and return the page that follows.
+    """Upload files and pasted text into one import draft, and return the resulting page.
 
     A file is (name, content), (name, content, kind), or a path whose folder gives its kind.
     """

@@ -25,7 +25,7 @@ def pdf(*pages: str) -> bytes:
 
 
 def scan(*pages: str, stamp: str = "") -> bytes:
-    """Pictures of the pages; only the stamp is text."""
+    """Build a PDF with the pages as images; only the stamp is real text."""
     stream = BytesIO()
     canvas = Canvas(stream, invariant=True)
     original = pypdfium2.PdfDocument(pdf(*pages))
@@ -40,7 +40,7 @@ def scan(*pages: str, stamp: str = "") -> bytes:
 
 
 def word(*pages: str, footer: str = "") -> bytes:
-    """Each page is a paragraph, with the note that Word leaves where a page began."""
+    """Build a Word file with one paragraph per page, separated by rendered page breaks."""
     document, stream = docx.Document(), BytesIO()
     for number, text in enumerate(pages):
         paragraph = document.add_paragraph()
@@ -65,7 +65,7 @@ def workbook(**sheets: list[list[object]]) -> bytes:
 
 
 def slides(*texts: str) -> bytes:
-    """The parts are numbered backwards, as after slides have been moved."""
+    """Build a PowerPoint file whose slide parts are numbered backwards, as after a reorder."""
     stream = BytesIO()
     numbers = range(len(texts), 0, -1)
     namespace = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"

@@ -133,7 +133,7 @@ def create_seat(
 
 
 def actor_for(user: User, *seats: tuple[Role, int | None]) -> Actor:
-    """Return a login's person as the one who acts, with the roles that the test wants."""
+    """Return an actor for the user, with the given (role, body id) seats."""
     return Actor(user.id, user.person_id, user.person.name, frozenset(seats))
 
 
@@ -163,7 +163,7 @@ class World:
         return self.board_users[1]
 
     def actor(self, user: User, *roles: Role) -> Actor:
-        """Return a user as the one who acts; board roles are held in the board."""
+        """Return an actor for the user; board roles are held in the board."""
         inside = {Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE}
         return actor_for(user, *((r, self.board.id if r in inside else None) for r in roles))
 

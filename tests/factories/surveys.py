@@ -30,24 +30,22 @@ def drafted(session: Session, actor: Actor, year: int = 2017, **link: Any) -> Su
 
 
 def opened(session: Session, actor: Actor, year: int = 2017, **link: Any) -> SurveyInvitation:
-    """Return the same of a survey that is open."""
+    """Create and open a survey with the national questions; return the participants' link."""
     made = drafted(session, actor, year, **link)
     services.advance(session, actor=actor, survey=made.survey, event=SurveyEvent.OPEN)
     return made
 
 
 def closed(session: Session, actor: Actor, link: SurveyInvitation) -> Answered:
-    """Close a link's survey, and return what has come by the link."""
+    """Close the link's survey and return the answers received through the link."""
     services.advance(session, actor=actor, survey=link.survey, event=SurveyEvent.CLOSE)
     (survey,) = queries.counted(session, link.survey.year)
     return next(one for one in survey.links if (one.group, one.name) == (link.group, link.name))
 
 
 def page_of(link: SurveyInvitation) -> str:
-    """Return the address of the link's own page."""
     return f"{survey_page(link)}/lank/{link.id}"
 
 
 def survey_page(link: SurveyInvitation) -> str:
-    """Return the address of the link's survey."""
     return f"/enkater/{link.survey.year}/{link.survey_id}"

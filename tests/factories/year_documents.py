@@ -105,7 +105,7 @@ def adopted(session: Session, world: World) -> YearDocument:
 
 
 def on_paper(session: Session, world: World, found: YearDocument, part: slice) -> None:
-    """Let some of those who are awaited sign on paper."""
+    """Register paper signatures for a slice of the awaited signers."""
     who = [one.person_id for one in queries.awaited(session, found)[part]]
     at = {"actor": office(world), "document_id": found.id}
     signing.sign_on_paper(session, **at, person_ids=who, day=clock.today(), file=SCAN)

@@ -27,7 +27,7 @@ def world(db_session, clock):
 
 @pytest.fixture
 def director(world):
-    """The director as the one who acts."""
+    """The director as an actor."""
     return meetings.director(world)
 
 

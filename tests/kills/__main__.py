@@ -41,7 +41,7 @@ def main(kills: int, database: str, seed: int) -> None:
 
 
 def run(database: str, kills: int, seed: int) -> list[str]:
-    """Kill so many times while the office works, and return what is wrong afterwards."""
+    """Kill processes repeatedly while the office works, and return the faults found."""
     with tempfile.TemporaryDirectory(prefix="klubba-kills-") as name:
         folder = Path(name)
         first = Installation(folder / "first", _database(database, folder, "first"))

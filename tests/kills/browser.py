@@ -1,4 +1,4 @@
-"""A browser without pictures: it reads a page, fills in its form, and says what came back."""
+"""A minimal HTTP client that reads a page, submits its form and returns the response."""
 
 from __future__ import annotations
 
@@ -15,19 +15,19 @@ from werkzeug.test import encode_multipart
 
 
 class UnclearError(Exception):
-    """The connection broke before an answer came: nobody knows whether it was saved."""
+    """The connection broke before a response, so it is unknown whether the form was saved."""
 
 
 @dataclass(frozen=True)
 class Answer:
-    """What the server said to a sent form."""
+    """The server's response to a submitted form."""
 
     status: int
     text: str
 
     @property
     def saved(self) -> bool:
-        """Say whether the browser was led on, as it is when everything was stored."""
+        """Whether the response is a redirect, which means that everything was stored."""
         return self.status in {302, 303}
 
 
@@ -66,6 +66,7 @@ class Browser:
     def ask(
         self, address: str, data: bytes | None = None, headers: dict[str, str] | None = None
     ) -> Answer:
+        """Send a request; raise UnclearError if the connection breaks."""
         request = Request(urljoin(self.address, address), data, headers or {})
         try:
             with self.opener.open(request, timeout=60) as answer:

@@ -1,4 +1,4 @@
-"""The processes that this one has started, with theirs, also when their parent has fallen."""
+"""Lists the descendants of this process, including orphaned ones."""
 
 from __future__ import annotations
 
@@ -11,13 +11,13 @@ _ADOPT_ORPHANS = 36  # PR_SET_CHILD_SUBREAPER in <linux/prctl.h>
 
 
 def adopt_orphans(*, adopt: bool) -> None:
-    """Become the parent of what the fallen leave behind, instead of the machine's first process."""
+    """Set whether orphaned descendants are reparented to this process instead of to init."""
     if ctypes.CDLL(None, use_errno=True).prctl(_ADOPT_ORPHANS, int(adopt), 0, 0, 0):
         raise OSError(ctypes.get_errno(), "prctl")
 
 
 def running(process: int | None = None) -> Iterator[tuple[int, str]]:
-    """Return the number and name of all that a process, or this one, has started and that run."""
+    """Yield (pid, name) for each running descendant of a process, by default this one."""
     for child in children(process or os.getpid()):
         try:
             name, state = Path(f"/proc/{child}/stat").read_text().rpartition(")")[::2]
@@ -29,7 +29,7 @@ def running(process: int | None = None) -> Iterator[tuple[int, str]]:
 
 
 def children(process: int) -> list[int]:
-    """Return the numbers of the processes that one has started or adopted."""
+    """Return the pids of the children that a process has started or adopted."""
     found: list[int] = []
     try:
         for thread in Path(f"/proc/{process}/task").iterdir():

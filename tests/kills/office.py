@@ -17,7 +17,7 @@ PATIENCE = 120
 
 @dataclass
 class Work:
-    """What one person has sent, and what the server said of it."""
+    """The texts one simulated user has sent, those confirmed saved, and status counts."""
 
     name: str
     sent: list[str] = field(default_factory=list)
@@ -83,7 +83,7 @@ TASKS: dict[str, tuple[str, Task]] = {
 
 
 class Office:
-    """Everybody at work at once, until told to go home."""
+    """Simulated users who work concurrently until they are stopped."""
 
     def __init__(self, address: str, places: Places) -> None:
         self.works = {name: Work(name) for name in TASKS}
@@ -96,7 +96,7 @@ class Office:
             thread.start()
 
     def work_on(self, answers: int, *, then: float) -> None:
-        """Return when the server has answered so many times more, and a moment has passed."""
+        """Wait for this many more responses, then sleep for ``then`` seconds."""
         deadline = time.monotonic() + PATIENCE
         wanted = self._answered() + answers
         while self._answered() < wanted:
@@ -106,7 +106,7 @@ class Office:
         time.sleep(then)
 
     def wait_until_all_have_saved(self) -> None:
-        """A task whose form has changed would otherwise prove nothing, and nobody would notice."""
+        """Wait until each task has saved once, so a changed form cannot go unnoticed."""
         deadline = time.monotonic() + PATIENCE
         while idle := [work for work in self.works.values() if not work.saved]:
             if time.monotonic() > deadline:
@@ -117,7 +117,7 @@ class Office:
         return sum(work.answers.total() for work in self.works.values())
 
     def go_home(self) -> None:
-        """Let everybody finish what is under way."""
+        """Stop the users after their current requests."""
         self._closing.set()
         for thread in self._threads:
             thread.join()

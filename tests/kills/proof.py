@@ -27,7 +27,7 @@ STORED = {
 
 
 def finish_work(installation: Installation, engine: Engine) -> Iterator[str]:
-    """Let one sound worker make everything that was asked for."""
+    """Let an undisturbed worker finish all queued jobs; yield a finding on timeout."""
     tables = MetaData()
     tables.reflect(engine)
     leased = [table for table in tables.sorted_tables if "claimed_until" in table.columns]
@@ -53,7 +53,7 @@ def finish_work(installation: Installation, engine: Engine) -> Iterator[str]:
 
 
 def of_database(installation: Installation, engine: Engine, works: Mapping[str, Work]) -> list[str]:
-    """Compare what people were told with what is stored, and let the log check itself."""
+    """Compare confirmed saves with what is stored, and verify the audit log."""
     with engine.connect() as connection:
         found = [
             *(finding for name in SERIES for finding in _uneven(connection, name)),
@@ -77,7 +77,7 @@ def of_machine(installation: Installation, before: set[int]) -> Iterator[str]:
 
 
 def of_backup(installation: Installation, fresh: Installation) -> Iterator[str]:
-    """Put the last whole backup back beside the first installation, and verify it."""
+    """Restore the last complete backup into a fresh installation, and verify it."""
     if not installation.whole_backups:
         yield "no backup was finished"
         return
@@ -104,7 +104,7 @@ def _lost(connection: Connection, work: Work) -> Iterator[str]:
 
 
 def _last_text(connection: Connection, work: Work) -> Iterator[str]:
-    """The text is the last one that was said to be saved, or one sent later without an answer."""
+    """Check that the stored text is the last confirmed one or a later unconfirmed one."""
     if not work.saved:
         return  # nothing was said to be there
     last = work.sent.index(work.saved[-1])

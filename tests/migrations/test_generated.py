@@ -73,7 +73,7 @@ RENAMED = "paragraph.case_id:matter_id"  # it points at a case and has an index
 
 
 def copied(folder: Path) -> Path:
-    """Copy what writes a migration."""
+    """Copy the folders needed to generate a migration."""
     for name in ("app", "migrations", "scripts"):
         shutil.copytree(ROOT / name, folder / name)
     return folder

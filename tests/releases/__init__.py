@@ -1,1 +1,1 @@
-"""What each release offered and stored goes on working."""
+"""The interfaces and stored data of every release keep working."""

@@ -1,4 +1,4 @@
-"""Files that a release wrote are read for ever, and say the same when they are written again."""
+"""Export files of every release can be imported, and export again to the same content."""
 
 from __future__ import annotations
 
@@ -114,7 +114,7 @@ def test_a_file_that_tells_no_version_is_of_the_first(session):
 
 
 def keys(whole: Json, one: Json, place: str = "$") -> Iterator[tuple[str, bool]]:
-    """Yield where a schema has each key of the files, and whether they must have it."""
+    """Yield (path, is required) for every key that a JSON schema describes."""
     if "$ref" in one:
         yield from keys(whole, whole["$defs"][one["$ref"].rpartition("/")[2]], place)
     for among in one.get("anyOf", ()):
@@ -132,7 +132,7 @@ def newest(then: Json) -> int:
 
 
 def advice(form: Format, then: Json, following: int) -> Iterator[str]:
-    """Say what to do where files of a release and of today would not go both ways."""
+    """Yield a fix for each incompatibility between a release's file format and today's."""
     now, before = dict(keys(build_schema(form), build_schema(form))), dict(keys(then, then))
     later = {
         key

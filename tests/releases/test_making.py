@@ -1,4 +1,4 @@
-"""A release is made of a clean checkout, numbered, and tells what users must know."""
+"""A release needs a clean checkout, and gets a version number and a changelog entry."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Every address, command, variable, field and name that a release offered still answers."""
+"""Every URL, command, variable, field and name that a release offered still works."""
 
 from __future__ import annotations
 

@@ -178,7 +178,7 @@ def test_a_backup_opens_whole(restored: tuple[Flask, backup.Manifest], unpacked:
 
 
 def opened(app: Flask) -> dict[str, TestResponse]:
-    """Open every page as somebody who may, or else as nobody; return the answers by address."""
+    """Request every sample page as a permitted user, or anonymously; map path to response."""
     signed_in, answers = [*everybody(app), (None, app.test_client())], {}
     for address in samples.addresses(app):
         door = app.view_functions[address.endpoint].permission  # test_rights.py tries it
@@ -197,7 +197,7 @@ def opened(app: Flask) -> dict[str, TestResponse]:
 
 
 def lost(old: Any, new: Any, place: str = "") -> Iterator[str]:
-    """Yield what stood in a file and does not stand in a newer one; that may hold more."""
+    """Yield each value of the old JSON that the new one lacks; the new one may hold more."""
     if isinstance(old, dict) and isinstance(new, dict):
         for key, value in old.items():
             yield from lost(value, new.get(key), f"{place}.{key}")

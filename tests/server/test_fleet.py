@@ -74,6 +74,7 @@ class Machine:
         return line
 
     def follow(self, block):
+        """Run a block of the manual's commands, except those that install software."""
         lines = [line for line in block if not line.startswith(INSTALLING)]
         return "".join(self._run_line(self._localise(line)) for line in lines)
 

@@ -1,4 +1,4 @@
-"""Processes fall while people work; what was said to be saved is there afterwards."""
+"""Processes are killed while people work; every confirmed save must survive."""
 
 from __future__ import annotations
 

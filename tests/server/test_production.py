@@ -33,7 +33,7 @@ def commands(unit: str, folder) -> dict[str, list[str]]:
 
 
 def program(words: list[str]) -> tuple[object, ...]:
-    """Return what runs a unit's line: Klubba as a fork, anything else as it is written."""
+    """Return the ``Process`` arguments for a unit's command: a fork for Klubba, else exec."""
     own = shlex.split(PROGRAM)
     if words[: len(own)] == own:
         return processes.KLUBBA, *words[len(own) :]

@@ -102,7 +102,7 @@ def serving(app: Flask | WSGIApplication) -> Iterator[str]:
 
 
 def load(app: Flask, loader: Loader, kept: Path) -> None:
-    """Fill the application's SQLite database and storage; the second time from a copy."""
+    """Run the loader into the app's SQLite database and storage, or restore its cached copy."""
     forget()  # the file is replaced behind the factories' back
     settings: Settings = app.extensions["settings"]
     file = Path(str(make_url(settings.database_url).database))

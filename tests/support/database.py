@@ -134,7 +134,7 @@ def create_postgresql(name: str, options: str = "") -> str:
 
 
 def drop_postgresql(name: str) -> None:
-    """Take a database of the cluster away, whoever is connected."""
+    """Drop a database of the cluster, even if it has connections."""
     maintenance = create_engine(postgres.url("postgres"), isolation_level="AUTOCOMMIT")
     with maintenance.connect() as connection:
         connection.execute(text(f"DROP DATABASE IF EXISTS {name} WITH (FORCE)"))

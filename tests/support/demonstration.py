@@ -50,7 +50,7 @@ def _load(app: Flask, file: Path) -> None:
 
 
 def empty_file(folder: Path) -> tuple[str, Path]:
-    """Return the address and the file of an empty SQLite database with the schema."""
+    """Create an empty SQLite database with the schema; return its URL and file."""
     prepared = database.prepare_sqlite(folder)
     prepared.clean()
     return prepared.url, Path(prepared.url.removeprefix("sqlite:///"))

@@ -54,7 +54,7 @@ def running(settings: Settings, **environment: str) -> Iterator[Server]:
 
 
 def patiently(address: str, server: Server) -> str:
-    """Return the page at an address, once the server answers."""
+    """Fetch the page at the URL, retrying until the server responds."""
     deadline = time.monotonic() + 60
     while True:
         try:

@@ -1,4 +1,4 @@
-"""Looking at an installation in tests: only at the parts that a test names."""
+"""Restricts the health checks in a test to those that it names."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from app.kernel.health import conditions
 
 
 def ask_only(monkeypatch: pytest.MonkeyPatch, *parts: Callable[..., object]) -> None:
-    """Let nothing but these be asked until the test ends."""
+    """Replace the registered health checks with these until the test ends."""
     hook = Hook()
     for one in parts:
         hook.subscribe(one)

@@ -1,4 +1,4 @@
-"""A client that reads every page it gets, and notices what a view forgot to commit."""
+"""A test client that lints every page and detects changes a view did not commit."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _CHANGING = re.compile(r'\d+|(?<=name="csrf_token" value=")[^"]*')
 
 
 class Page(TestResponse):
-    """An answer whose page can be asked about."""
+    """A test response with helpers for reading its HTML."""
 
     @cached_property
     def tree(self) -> Element:
@@ -121,7 +121,7 @@ def form_values(form: Element) -> dict[str, Any]:
 
 
 class HtmlClient(FlaskClient):
-    """Commits what the test prepared, asks, reads the page, and lets the test see what is new."""
+    """Commits the test's session, sends the request, lints the page and expires the session."""
 
     foreign_words = False
     prepared: Callable[[], Session | None] = staticmethod(lambda: None)

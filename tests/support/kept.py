@@ -1,9 +1,9 @@
-"""What factories make, made once in each process and afterwards put back as it was.
+"""Caches what factories create, once per process, and restores it for later tests.
 
-Many tests begin with the same meeting, held by a thousand statements through the services. A
-factory marked ``@kept`` runs the first time that it is called with some arguments, at some time,
-after some statements have been written; from then on its rows and files are copied. After
-a request that writes, a rollback or a patch, no copy can be trusted, and the factory runs.
+Many tests begin with the same meeting, which takes a thousand statements to hold through the
+services. A factory marked ``@cached_factory`` runs the first time it is called with a given
+combination of arguments, time and earlier writes; after that its rows and files are copied. After a
+request that writes, a rollback or a patch, no copy can be trusted, and the factory runs.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ _READS = ("SELECT", "PRAGMA", "BEGIN", "COMMIT", "SAVEPOINT", "RELEASE", "SHOW",
 
 @dataclass
 class _History:
-    """A hash of all that has been written since the database was cleaned; None: nobody knows."""
+    """A hash of every write since the database was cleaned; None when it is unknown."""
 
     engine: Engine | None = None
     written: bytes | None = None
@@ -52,7 +52,7 @@ class _History:
 
 @dataclass
 class _Copy:
-    """Rows, files and the answer of a factory, and the history that it left."""
+    """The rows, files and return value of a factory, and the write history after it."""
 
     rows: Any
     files: Path
@@ -73,7 +73,7 @@ def begin(app: Flask) -> None:
 
 
 def forget() -> None:
-    """Let every factory run, until a history begins."""
+    """Disable the cache, so that every factory runs, until a new history starts."""
     _history.written = None
 
 
@@ -96,7 +96,7 @@ class _NoticedPatch(pytest.MonkeyPatch):  # type: ignore[misc]
 
 @contextmanager
 def patching() -> Iterator[pytest.MonkeyPatch]:
-    """Give a monkeypatch from whose first use on factories run: a copy would not meet the patch."""
+    """Yield a monkeypatch whose first use disables the cache, which would bypass the patch."""
     try:
         with _NoticedPatch.context() as patch:
             yield patch
@@ -140,7 +140,7 @@ def _rolled_back(connection: Any) -> None:
 
 
 def kept(make: Callable[P, R]) -> Callable[P, R]:
-    """Let a factory, whose first argument is the session, copy what it has made before."""
+    """Cache the rows, files and result of a factory whose first argument is the session."""
     name = f"{make.__module__}.{make.__qualname__}"
 
     @wraps(make)
@@ -164,7 +164,7 @@ def kept(make: Callable[P, R]) -> Callable[P, R]:
 
 
 def _key(session: Session, name: str, args: Any, kwargs: Any) -> tuple[bytes | None, Named]:
-    """Return what finds a copy, and the rows that were given; None when it cannot be told."""
+    """Return the cache key (None if uncacheable) and the rows that the arguments refer to."""
     if _history.written is None or session.get_bind() is not _history.engine:
         return None, {}
     if not has_app_context():
@@ -181,7 +181,7 @@ def _key(session: Session, name: str, args: Any, kwargs: Any) -> tuple[bytes | N
 
 
 def _dumped(session: Session, thing: Any) -> tuple[bytes, Named]:
-    """Write a thing with rows by their keys; also return which rows it names."""
+    """Pickle a value with ORM rows as their keys; also return the rows it refers to."""
     named: Named = {}
 
     class Pickler(pickle.Pickler):

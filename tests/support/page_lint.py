@@ -54,7 +54,7 @@ def parse(html: str) -> tuple[Element, list[str]]:
 
 
 def quickly(html: str) -> Element:
-    """Return a page that has no faults as a tree."""
+    """Parse an already linted page with the faster lxml parser."""
     return cast("Element", lxml.html.document_fromstring(html))
 
 

@@ -81,7 +81,7 @@ def running(program: Program, *args: Any, **how: Any) -> Iterator[Process]:
 
 
 def run(program: Program, *args: Any, **how: Any) -> CompletedProcess[str]:
-    """Run a program to its end, and return what it said."""
+    """Run a program to completion and return its exit status and output."""
     with tempfile.TemporaryDirectory() as folder:
         stdout, stderr = Path(folder, "stdout"), Path(folder, "stderr")
         with running(program, *args, stdout=stdout, stderr=stderr, **how) as process:

@@ -12,7 +12,7 @@ _NOBODY = 65534
 
 @contextmanager
 def closed(path: Path) -> Iterator[None]:
-    """Close a file or folder to us; root, whom nothing is closed to, is somebody else meanwhile."""
+    """Make a path unreadable inside the block; root switches to the user nobody meanwhile."""
     before = path.stat().st_mode
     path.chmod(0)
     root = os.geteuid() == 0

@@ -41,7 +41,7 @@ def dump(connection: Connection) -> list[str]:
 
 
 def _unrestored(line: str) -> str:
-    """Write a list of texts one way: it is spelled otherwise once pg_restore has made it."""
+    """Normalize text array literals, which pg_restore spells differently."""
     line = re.sub(r"::(character varying|text)(\[\])?", "", line)
     for wrapped in (r"\(('[^']*')\)", *2 * [r"\((ARRAY\[[^]]*\])\)"]):
         line = re.sub(wrapped, r"\1", line)

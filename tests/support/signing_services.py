@@ -42,7 +42,7 @@ _PLAIN = serialization.NoEncryption()
 
 
 def _apart(work: Callable[[], R]) -> R:
-    """Do something in a thread of its own: a browser of another test may have a loop in this."""
+    """Run the function in a new thread, as Playwright may have an event loop in this one."""
     with ThreadPoolExecutor(1) as pool:
         return pool.submit(work).result()
 
@@ -138,7 +138,7 @@ class RemoteService:
         self.seal = self.own.signer("Underskriftstjänsten AB")
 
     def answer(self, form, at, *, name="", signer=None, seal=None, sign_digest=None, **changed):
-        """Answer a request; ``changed`` replaces what is told, the rest what is signed with."""
+        """Build the response form; ``changed`` overrides payload fields, the rest the signing."""
         asked = json.loads(b64decode(form["request"]))
         digest = bytes.fromhex(sign_digest or asked["digest"]["value"])
         by = signer or self.people.signer(name or asked["signer"]["name"])

@@ -102,7 +102,7 @@ class Postbox:
     def check_login(
         self, _server: Any, _session: Any, _envelope: Any, _mechanism: str, given: Any
     ) -> AuthResult:
-        """Let the one login in."""
+        """Record the login attempt, and accept only the configured credentials."""
         self.logins.append((given.login, given.password))
         return AuthResult(success=self.logins[-1] == self.login, handled=False)
 

@@ -39,6 +39,6 @@ def change_a_byte(sha256: str) -> None:
 
 
 def stored(sha256: str) -> Path:
-    """Return where the bytes lie on the disk."""
+    """Return the path of a stored file on the disk."""
     folder: Path = current_app.extensions["settings"].storage_dir
     return folder / sha256[:2] / sha256

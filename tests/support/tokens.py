@@ -19,7 +19,7 @@ SECRET = "hemligt & väl förvarat"
 
 @dataclass
 class TokenOffice:
-    """Where tokens are got, and what has been asked there."""
+    """The token server's settings and behaviour, and the requests it has received."""
 
     settings: OAuthSettings
     asked: list[dict[str, str]] = field(default_factory=list)
@@ -29,13 +29,13 @@ class TokenOffice:
 
 @contextmanager
 def giving_tokens(box: Postbox) -> Iterator[TokenOffice]:
-    """Run a token server; each token that it gives is let in by ``box``."""
+    """Run a token server whose tokens the mail server ``box`` accepts."""
 
     class Counter(BaseHTTPRequestHandler):
         """Answers one question for a token."""
 
         def do_POST(self) -> None:
-            """Give a token to who knows the secret."""
+            """Issue a token if the client secret is correct."""
             length = int(self.headers["Content-Length"])
             form = {
                 name: one for name, (one,) in parse_qs(self.rfile.read(length).decode()).items()

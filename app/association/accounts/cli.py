@@ -1,4 +1,4 @@
-"""Commands for the one who runs the installation."""
+"""Account commands for the operator of the installation."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -41,7 +41,7 @@ def reset_second_factor(email: str) -> None:
 
 @contextmanager
 def _for_person(email: str) -> Iterator[tuple[Session, queries.PersonRow]]:
-    """Give the person with an address in a transaction; a refusal ends the command."""
+    """Yield a transaction and the person with this e-mail; a DomainError ends the command."""
     wanted = {email.strip().lower()} - {""}
     with db.transaction() as session:
         people = queries.people(session)

@@ -11,7 +11,7 @@ from app.kernel.http import forms
 
 
 class ForgottenForm(forms.Form):
-    """The address that one logs in with."""
+    """The login e-mail address, for requesting a new password."""
 
     email = forms.TextField("E-postadress", "Fyll i din e-postadress.", widget=EmailInput())
 
@@ -123,6 +123,6 @@ class PersonForm(forms.EditForm):
 
 
 class InviteAllForm(forms.Form):
-    """Who of those without a login shall be invited."""
+    """The people without a login who are to be invited."""
 
     people = SelectMultipleField("Personer", [InputRequired("Kryssa för minst en person.")])

@@ -1,4 +1,4 @@
-"""Rows about people and their logins."""
+"""Database models for people and their logins."""
 
 from __future__ import annotations
 
@@ -173,7 +173,7 @@ class PendingLogin(Base):
 
 
 class Totp(Base):
-    """An authenticator app: the secret that it shares with us, and the latest code taken."""
+    """An authenticator app: its shared secret and the last accepted counter."""
 
     __tablename__ = "totp"
     __table_args__ = (CheckConstraint("last_counter >= 0", name="counts_from_zero"),)
@@ -224,7 +224,7 @@ class PasskeyChallenge(Base):
 
 
 class RecoveryCode(Base):
-    """A code on paper for the one who has lost the telephone; opens one login, signs nothing."""
+    """A printed code for when the telephone is lost; valid for one login, never for signing."""
 
     __tablename__ = "recovery_code"
     __table_args__ = (Index(None, "user_id"),)
@@ -269,7 +269,7 @@ class OutsideIdentity(Base):
 
 
 class OutsideAttempt(Base):
-    """A visit to an identity provider: once, for one purpose, about one document at most."""
+    """A single-use redirect to an identity provider, for one purpose and at most one document."""
 
     __tablename__ = "outside_attempt"
     __table_args__ = (

@@ -1,4 +1,4 @@
-"""Every question about people and logins, with a deterministic order."""
+"""Queries about people and logins, with a deterministic order."""
 
 from collections import Counter
 from collections.abc import Sequence
@@ -65,7 +65,7 @@ class PersonRow:
 
     @property
     def description(self) -> str:
-        """What tells the person from others of the same name."""
+        """The details that distinguish the person from namesakes."""
         address = self.login_email or self.email
         details = [address] if address else [self.title, self.organisation, f"nr {self.id}"]
         return ", ".join(filter(None, [*details, "självregistrerad" * self.self_registered]))
@@ -86,7 +86,7 @@ class PersonRow:
 
     @property
     def login(self) -> LoginState:
-        """Return how far the person has come with a login."""
+        """The state of the person's login."""
         if self.user_id is None:
             return LoginState.NONE
         if self.closed_at is not None:
@@ -96,7 +96,7 @@ class PersonRow:
 
 @dataclass(frozen=True, slots=True)
 class OpenSession:
-    """A login session that still holds, with who is behind it."""
+    """A valid login session and its user."""
 
     id: int
     user_id: int
@@ -158,7 +158,7 @@ def person_entity(session: Session, person_id: int) -> Person:
 
 
 def former_names(session: Session, since: datetime) -> dict[int, str]:
-    """Return by person id what those whose row has been changed since a moment were called then."""
+    """Map each person edited since a moment to the name they had at that moment."""
     edits = session.execute(
         select(Person, AuditEntry.details)
         .join(AuditEntry, AuditEntry.subject_id == Person.id)
@@ -190,7 +190,7 @@ def user(session: Session, user_id: int) -> User:
 
 
 def open_session(session: Session, token: str, *, now: datetime) -> OpenSession | None:
-    """Return who is behind a token, in one statement; None when it is unknown or has lapsed."""
+    """Return the valid session for a token, in one query; None if unknown or expired."""
     behind = _behind(
         token_hash=domain.hash_token(token),
         opened=now - domain.ABSOLUTE_LIFE,
@@ -224,7 +224,7 @@ def _behind(*, token_hash: str, opened: datetime, seen: datetime) -> Statement:
 
 
 def user_behind(session: Session, token: str) -> int | None:
-    """Return whose token this is or was, even when it has lapsed."""
+    """Return the id of the user a session token belongs to, even if it has expired."""
     return session.scalar(
         select(LoginSession.user_id).where(LoginSession.token_hash == domain.hash_token(token))
     )
@@ -239,7 +239,7 @@ def open_sessions(session: Session, user_id: int, *, now: datetime) -> Sequence[
 
 
 def _open(opened: datetime, seen: datetime) -> tuple[ColumnElement[bool], ...]:
-    """Hold for sessions that are not revoked, and opened and seen after these moments."""
+    """Build SQL conditions for unrevoked sessions opened and used after these moments."""
     row = LoginSession
     return row.revoked_at.is_(None), row.created_at > opened, row.last_seen_at > seen
 
@@ -269,9 +269,9 @@ def _select_previous_login(*, user_id: int) -> Statement:
 
 
 def invitation(session: Session, token: str) -> Invitation | None:
-    """Return the invitation behind a token with its login and person, whatever its state.
+    """Return the invitation for a token with its login and person, whatever its state.
 
-    In a transaction that writes, the row is locked, so that a link is used by one only.
+    In a writing transaction the row is locked, so that a link is used only once.
     """
     return session.scalar(
         select(Invitation)
@@ -291,7 +291,7 @@ def waiting_invitations(session: Session, user_id: int) -> Sequence[Invitation]:
 
 
 def failures(session: Session, key: str, *, since: datetime) -> Sequence[datetime]:
-    """Return when the latest failed tries with this key were made, newest first."""
+    """Return the times of failed attempts with this key since a moment, newest first."""
     return session.scalars(
         select(models.LoginAttempt.at)
         .where(models.LoginAttempt.key == key, models.LoginAttempt.at > since)
@@ -301,7 +301,7 @@ def failures(session: Session, key: str, *, since: datetime) -> Sequence[datetim
 
 @dataclass(frozen=True, slots=True)
 class SecondFactors:
-    """What a person has beside the password."""
+    """A user's second factors: authenticator app, passkeys, recovery codes and e-IDs."""
 
     totp: Totp | None  # confirmed or not
     passkeys: Sequence[Passkey]
@@ -340,7 +340,7 @@ def second_factors(session: Session, user_id: int) -> SecondFactors:
 
 
 def has_second_factor(session: Session, user_id: int) -> bool:
-    """Say whether a login can confirm strongly, for a page that offers to sign."""
+    """Check whether a user has a confirmed authenticator app or a passkey."""
     app = select(Totp.id).where(Totp.user_id == user_id, Totp.confirmed_at.is_not(None))
     key = select(Passkey.id).where(Passkey.user_id == user_id)
     return bool(session.scalar(select(app.exists() | key.exists())))
@@ -349,9 +349,10 @@ def has_second_factor(session: Session, user_id: int) -> bool:
 def help_given(
     session: Session, user: User, actions: tuple[str, ...], *, since: datetime
 ) -> list[AuditEntry]:
-    """Return the last time that others did each of the things that could let them in as somebody.
+    """List the latest audit entry for each action that others took on a user's login.
 
-    The oldest first: the second factors reset, another address, a link to a new password.
+    These are the actions that could let them log in as the user: a reset of second factors, a
+    changed address, a link to a new password. Oldest first.
     """
     last = (
         select(func.max(AuditEntry.id))
@@ -369,7 +370,7 @@ def help_given(
 
 
 def sender_name(session: Session) -> str:
-    """Return whom letters and authenticator apps name as the giver of a login."""
+    """Return the issuer name shown in login e-mails and authenticator apps."""
     head = organisation.page_head(session)
     return head.name if head and head.name else "Klubba"
 
@@ -401,7 +402,7 @@ def name_password_alternatives(login: User | None) -> str:
 
 
 def list_eids(session: Session, user_id: int) -> list[Provider]:
-    """List the e-ID providers at which the login has an identity that counts."""
+    """List the e-ID providers at which the user has an accepted identity."""
     providers = [provider for provider in list_providers() if provider.is_eid]
     issuers = user(session, user_id).bound_issuers if providers else ()
     return [provider for provider in providers if provider.issuer in issuers]

@@ -1,4 +1,4 @@
-"""Questions about letters that did not arrive."""
+"""Queries about undelivered e-mails."""
 
 from collections.abc import Iterable
 from datetime import datetime
@@ -14,14 +14,13 @@ from app.kernel.mail.outbox import OutboxMessage
 
 
 def undelivered(session: Session, *, limit: int) -> list[OutboxMessage]:
-    """Return what did not arrive and somebody has to decide about, the newest first."""
+    """List the undelivered e-mails that await a decision, newest first."""
     statement = select(OutboxMessage).where(*outbox.undelivered_filters())
     newest = statement.order_by(OutboxMessage.failed_at.desc(), OutboxMessage.id.desc())
     return list(session.scalars(newest.limit(limit)))
 
 
 def number_undelivered(session: Session) -> int:
-    """Return how many they are."""
     statement = _select_number_undelivered(since=clock.now() - outbox.UNDELIVERED_MAX_AGE)
     return db.fetch_rows(session, statement).scalar() or 0
 
@@ -32,12 +31,12 @@ def _select_number_undelivered(*, since: datetime) -> db.Statement:
 
 
 def letter(session: Session, message_id: int) -> OutboxMessage:
-    """Return one letter, locked until the transaction ends; raises NotFound."""
+    """Return an outbox message, locked until the transaction ends; raises NotFound."""
     return db.or_404(session.get(OutboxMessage, message_id, with_for_update=True))
 
 
 def people_at(session: Session, addresses: Iterable[str]) -> dict[str, tuple[int, str]]:
-    """Return who has each address in the register: its letters in lower case, (id, name)."""
+    """Map each lower-cased address to the (id, name) of its holder in the register."""
     wanted = {address.lower() for address in addresses}
     # Lowered in Python too: SQLite leaves Å as it is.
     holds = or_(Person.email.in_(wanted), func.lower(Person.email).in_(wanted))

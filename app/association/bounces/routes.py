@@ -1,4 +1,4 @@
-"""The page of letters that did not arrive, and the office's task about them."""
+"""The page of undelivered e-mails, and the office's task about them."""
 
 from datetime import date
 
@@ -22,7 +22,7 @@ pages = Blueprint("letters", __name__, url_prefix="/brev")
 @pages.get("")
 @requires(SEND_AGAIN)
 def index() -> ViewResponse:
-    """List them with what the server answered, and where the address is corrected."""
+    """List undelivered e-mails with the server's reply and where to correct the address."""
     session = db.session()
     found = queries.undelivered(session, limit=SHOWN)
     people = queries.people_at(session, (one.recipient for one in found))
@@ -38,7 +38,7 @@ def index() -> ViewResponse:
 @pages.post("/<int:message_id>/igen")
 @requires(SEND_AGAIN)
 def again(message_id: int) -> ViewResponse:
-    """Send one of them again, to the address that the register has now."""
+    """Resend an undelivered e-mail to the address now in the register."""
     with db.transaction() as session:
         address = services.send_again(session, actor=require_actor(), message_id=message_id)
     return flash_and_redirect(f"Meddelandet skickas igen till {address}.", "letters.index")
@@ -47,14 +47,14 @@ def again(message_id: int) -> ViewResponse:
 @pages.post("/<int:message_id>/behovs-inte")
 @requires(SEND_AGAIN)
 def not_needed(message_id: int) -> ViewResponse:
-    """Take one of them off the list."""
+    """Dismiss an undelivered e-mail from the list."""
     with db.transaction() as session:
         services.set_aside(session, actor=require_actor(), message_id=message_id)
     return flash_and_redirect("Meddelandet är borttaget från listan.", "letters.index")
 
 
 def letter_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
-    """Return one task for all of them."""
+    """Return a single task for all undelivered e-mails, if there are any."""
     number = queries.number_undelivered(session) if actor.may(SEND_AGAIN) else 0
     if not number:
         return []

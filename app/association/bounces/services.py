@@ -1,4 +1,4 @@
-"""What is done about a letter that did not arrive."""
+"""Resending and dismissing undelivered e-mails."""
 
 from sqlalchemy.orm import Session
 
@@ -15,7 +15,7 @@ _note = audit_log.Recorder("letters")
 
 
 def send_again(session: Session, *, actor: Actor | None, message_id: int) -> str:
-    """Queue a letter that did not arrive anew and return its address; twice is once.
+    """Requeue an undelivered e-mail and return its address. Idempotent.
 
     Raises:
         NotFound: when there is no such letter.
@@ -29,7 +29,7 @@ def send_again(session: Session, *, actor: Actor | None, message_id: int) -> str
 
 
 def set_aside(session: Session, *, actor: Actor | None, message_id: int) -> None:
-    """Note that a letter that did not arrive is not needed.
+    """Mark an undelivered e-mail as not needed.
 
     Raises:
         NotFound: when there is no such letter.

@@ -1,4 +1,4 @@
-"""Rows about the association: who belongs to it, its bodies, who sits where, its settings."""
+"""Database models for the association, its members, bodies, seats and settings."""
 
 from datetime import date, datetime
 from typing import Any

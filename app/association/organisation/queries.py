@@ -1,4 +1,4 @@
-"""Every question about the association, its bodies, seats and settings, in a certain order."""
+"""Queries about the association, its bodies, seats and settings, in a deterministic order."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
@@ -132,7 +132,7 @@ def _page_head() -> Statement:
 
 
 def one(session: Session, kind: type[R], row_id: int) -> R:
-    """Return one row of a kind, such as a seat; raises NotFound."""
+    """Return a row of a model by its id; raises NotFound."""
     return db.or_404(session.get(kind, row_id))
 
 
@@ -142,7 +142,7 @@ def get_association(session: Session) -> Association:
 
 
 def _lasts(last_day: InstrumentedAttribute[date | None], day: date | None) -> ColumnElement[bool]:
-    """Hold for what has not ended before a day; for everything when no day is asked about."""
+    """Build the SQL condition "has not ended before the day"; always true without a day."""
     return sa.true() if day is None else or_(last_day.is_(None), last_day >= day)
 
 
@@ -221,7 +221,7 @@ def _rows(session: Session, *where: ColumnElement[bool]) -> list[SeatRow]:
 
 
 def seats_at(session: Session, *, body_id: int, day: date) -> list[SeatRow]:
-    """Return who sits in a body on a day (rule F11).
+    """List the seats in a body on a day (rule F11).
 
     In order: chair, vice chair, regulars, substitutes (by order of call, then by name), members.
     """
@@ -281,7 +281,7 @@ def every_seat_of(session: Session, person_id: int) -> list[SeatRow]:
 
 
 def term_words(session: Session, person_id: int, day: date) -> str:
-    """Tell somebody without a seat on a day when the last one ended and when the next begins."""
+    """Describe when a person's last seat ended and the next begins; empty if seated."""
     seats = every_seat_of(session, person_id)
     ends = [(one.valid_to, one) for one in seats if one.valid_to and one.valid_to < day]
     starts = [(one.valid_from, one) for one in seats if one.valid_from > day]
@@ -340,7 +340,7 @@ def _seats_of(*, person_id: int, day: date) -> Statement:
 
 
 def assignments(session: Session, day: date) -> dict[int, list[str]]:
-    """Return what each person is on a day, in words, by person id."""
+    """Map each person id to Swedish labels of the roles they hold on a day."""
     words: dict[int, list[str]] = {}
     for row in all_seats_at(session, day):
         where = f" i {row.body_name}" if row.body_name else ""
@@ -363,7 +363,7 @@ def members_with_board_duty(session: Session, day: date) -> list[MemberOrganisat
 
 
 def has_board_duty(day: date | InstrumentedAttribute[date]) -> ColumnElement[bool]:
-    """Hold for a kommun or region that is a member on a day."""
+    """Build the SQL condition that a row is a kommun or region and a member on a day."""
     joined_on, left_on = MemberOrganisation.joined_on, MemberOrganisation.left_on
     return and_(
         MemberOrganisation.party_type.in_(domain.PARTIES_WITH_BOARD),
@@ -405,7 +405,7 @@ def last_position(session: Session) -> int:
 
 
 def acted_in(session: Session, seat: Seat) -> bool:
-    """Say whether the person has done anything here while the seat has given a role."""
+    """Check whether the seat's holder has any audit log entry during its term."""
     begins = datetime.combine(seat.valid_from, time(), clock.STOCKHOLM)
     acts = (
         select(AuditEntry.id)
@@ -420,7 +420,7 @@ def acted_in(session: Session, seat: Seat) -> bool:
 
 @prepared
 def _settings() -> Statement:
-    """Return the settings, and after them the bodies' own patterns: one question for both."""
+    """Select the settings and the bodies' § patterns in a single statement."""
     none = (sa.literal(0).label(name) for name in ("id", "body_id", "from_year"))
     stored = select(Setting.name, Setting.value, *none)
     own = models.ParagraphPattern
@@ -429,7 +429,7 @@ def _settings() -> Statement:
 
 
 def charter(session: Session) -> Charter:
-    """Return what the charter and the rules of procedure decide; asked once where nobody writes."""
+    """Return the association's settings, cached in sessions that do not write."""
     return db.memoize(session, "charter", lambda: _charter(session))
 
 

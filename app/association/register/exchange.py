@@ -1,6 +1,6 @@
-"""How a file of JSON names what associations have alike: people, cases, bodies, members, files.
+"""JSON export and import of shared entities: people, cases, bodies, members and files.
 
-Meetings and applications name them by these, which find or make them where a file is read.
+Meetings and applications refer to them through these classes, which find or create them on import.
 """
 
 import base64
@@ -87,7 +87,7 @@ SINGLE = FilePart(
 
 
 def written_row(file: Exporter, part: FilePart, row: Any) -> Json:
-    """Return what a file says of a row that names no others."""
+    """Serialise the exported columns of a row that refers to no others."""
     values = {name: (column, getattr(row, name)) for name, column in part.columns()}
     return {
         n: exchange.serialize_value(value)
@@ -97,7 +97,7 @@ def written_row(file: Exporter, part: FilePart, row: Any) -> Json:
 
 
 def read_row(part: FilePart, given: Json) -> dict[str, Any]:
-    """Return what a file has of such a row, as its columns have it."""
+    """Convert an exported row to column values."""
     return {
         name: exchange.deserialize_value(one, given[name])
         for name, one in part.columns()
@@ -106,7 +106,7 @@ def read_row(part: FilePart, given: Json) -> dict[str, Any]:
 
 
 def shape_of(part: FilePart, **more: Json) -> Json:
-    """Return the schema of such a row, with what else the file says beside it."""
+    """Build the JSON schema of an exported row, with any extra properties."""
     columns = dict(part.columns())
     needed = [name for name, one in columns.items() if exchange.is_required(one)]
     return exchange.object_schema(
@@ -116,7 +116,7 @@ def shape_of(part: FilePart, **more: Json) -> Json:
 
 
 def twice(path: str, values: Iterable[Any], what: str) -> Iterator[JsonProblem]:
-    """Report every value that has been there before; ``{}`` in the path is the place."""
+    """Yield a problem for each repeated value; ``{}`` in the path stands for its index."""
     seen: set[Any] = set()
     for place, value in enumerate(values):
         if value in seen:
@@ -128,7 +128,7 @@ KEY: Json = {"type": "string", "minLength": 1}
 
 
 class Named(Reference):
-    """What every association sets up for itself: found by name, never made."""
+    """A reference to a row that each association sets up itself: found by name, never created."""
 
     shape = WORDS
 
@@ -140,7 +140,7 @@ class Named(Reference):
         return str(file.session.get_one(self._model, own).name)
 
     def check_in_database(self, file: ValidationContext, given: Any) -> str | None:
-        """Say that there is no such one here, and which there are."""
+        """Return an error listing the existing names if this one is not in the database."""
         ask = select(self._model.name).order_by(self._model.id)
         names = file.memoize(self, lambda: file.session.scalars(ask).all())
         if given in names:
@@ -149,23 +149,23 @@ class Named(Reference):
         return f"{self._what} {given} finns inte här. Lägg till {self._add} under Förbundet.{known}"
 
     def resolve(self, file: Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
-        """Return the id of the one with the name."""
+        """Return the id of the row with this name."""
         found = select(self._model.id).where(self._model.name == given)
         return int(file.session.scalars(found).one())
 
 
 class Somebody(Reference):
-    """A person written out where she or he is named; the same names, address and workplace."""
+    """A person exported inline, matched on import by names, e-mail and workplace."""
 
     same = ("given_name", "family_name", "email", "organisation")
     shape = shape_of(SOMEBODY_ROW)
 
     def serialize(self, file: Exporter, own: Any) -> Any:
-        """Return what tells the person from others."""
+        """Serialise the fields that identify the person."""
         return written_row(file, SOMEBODY_ROW, file.session.get_one(Person, own))
 
     def resolve(self, file: Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
-        """Return the id of the same person here, or of a new one."""
+        """Return the id of the matching person, creating one if there is none."""
         same = (getattr(Person, name) == given[name] for name in self.same)
         found = file.session.scalar(select(Person.id).where(*same).order_by(Person.id).limit(1))
         if found is not None:
@@ -184,17 +184,17 @@ class _Keyed(ListedRows):
     one: Reference
 
     def check_in_file(self, file: ValidationContext, around: Json, given: Any) -> str | None:  # noqa: ARG002
-        """Report a name that nothing in the list has."""
+        """Return an error if no row in the list has this key."""
         known = given in file.positions_by_key(self.name, self.key)
         return None if known else f"väntade {self.expected} ur $.{self.name}, fann {given}."
 
     def import_all(self, file: Importer) -> None:
-        """Find or make all of them."""
+        """Find or create every row in the list."""
         for given in file.document[self.name]:
             file.cache[self][given[self.key]] = self.one.resolve(file, given, None)
 
     def resolve(self, file: Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
-        """Return the id of the one that is named."""
+        """Return the id of the imported row with this key."""
         return int(file.cache[self][given])
 
 
@@ -226,14 +226,14 @@ class People(_Keyed):
         return self._keys(file)[own]
 
     def serialize_all(self, file: Exporter) -> list[Json]:
-        """Return everybody, by name."""
+        """Serialise every referenced person, ordered by name."""
         return [
             {"key": key} | written_row(file, PERSON, file.session.get_one(Person, own))
             for own, key in self._keys(file).items()
         ]
 
     def validate(self, document: Json) -> Iterator[JsonProblem]:
-        """Report who stands there twice."""
+        """Yield problems for duplicate keys and duplicate people."""
         people = document[self.name]
         yield from twice("$.people[{}].key", [one["key"] for one in people], "nyckeln")
         whole = [tuple(one[name] for name in Somebody.same) for one in people]
@@ -245,7 +245,7 @@ def _identity(person: Person) -> tuple[str, str, str, str]:
 
 
 class OneCase(Reference):
-    """A case written out where it is named; it is opened here, under the same number."""
+    """A case exported inline; on import it is opened under the same number."""
 
     shape = shape_of(CASE)
 
@@ -286,7 +286,7 @@ class Cases(_Keyed):
         ]
 
     def validate(self, document: Json) -> Iterator[JsonProblem]:
-        """Report numbers that stand there twice."""
+        """Yield problems for duplicate case numbers."""
         numbers = [case["number"] for case in document[self.name]]
         yield from twice("$.cases[{}].number", numbers, "diarienumret")
 
@@ -316,7 +316,7 @@ class Files(ListedRows):
         return exchange.object_schema(fields, fields)
 
     def serialize(self, file: Exporter, own: Any) -> Any:
-        """Return the place of the file's document and the number of its version."""
+        """Return the position of the file's document and its version number."""
         version = file.session.get_one(FileVersion, own)
         first = (len(file.cache[self]) + 1, set[FileVersion]())
         place, named = file.cache[self].setdefault(version.document_id, first)
@@ -326,7 +326,7 @@ class Files(ListedRows):
         return {"document": place, "version": version.number}
 
     def serialize_all(self, file: Exporter) -> list[Json]:
-        """Return every document that was named, with the versions that were."""
+        """Serialise every referenced document with its referenced versions."""
         return [
             _titled(versions[0]) | {"versions": [_file(file, one) for one in versions]}
             for _, named in file.cache[self].values()
@@ -334,7 +334,7 @@ class Files(ListedRows):
         ]
 
     def validate(self, document: Json) -> Iterator[JsonProblem]:
-        """Report files that are not what the file says."""
+        """Yield problems for duplicate versions and invalid files."""
         for place, one in enumerate(document[self.name]):
             path = f"$.documents[{place}].versions"
             numbers = [version["number"] for version in one["versions"]]
@@ -343,7 +343,7 @@ class Files(ListedRows):
                 yield from self.wrong(f"{path}[{number}]", version)
 
     def wrong(self, path: str, version: Json) -> Iterator[JsonProblem]:
-        """Report a file that is not what is said of it, or that nobody may upload."""
+        """Yield problems with a file's name, encoding, checksum, content or media type."""
         if version["filename"] != clean_filename(version["filename"]):
             yield JsonProblem(f"{path}.filename", f"väntade {clean_filename(version['filename'])}.")
         content = decoded(version["content"])
@@ -362,13 +362,13 @@ class Files(ListedRows):
             yield JsonProblem(f"{path}.media_type", f"väntade {media_type}.")
 
     def check_in_file(self, file: ValidationContext, around: Json, given: Any) -> str | None:  # noqa: ARG002
-        """Report a place where there is no file."""
+        """Return an error if the referenced document version is not in the export."""
         known = file.memoize(self, lambda: set(_numbered(file.document[self.name])))
         place = given["document"], given["version"]
         return None if place in known else "väntade ett dokument och en version ur $.documents."
 
     def import_all(self, file: Importer) -> None:
-        """Keep every file, with the day and the name that it was first kept with."""
+        """Store every file, keeping its original date and name."""
         for place, one in enumerate(file.document[self.name], start=1):
             document = file.add(Document(kind=one["kind"], title=one["title"]))
             for version in one["versions"]:
@@ -380,7 +380,7 @@ class Files(ListedRows):
         return int(self.row(file, given).id)
 
     def row(self, file: Importer, given: Json) -> FileVersion:
-        """Return the version."""
+        """Return the imported file version that a reference points to."""
         found: FileVersion = file.cache[self][given["document"], given["version"]]
         return found
 
@@ -401,33 +401,33 @@ class SingleFiles(Files):
         return shape_of(SINGLE, kind=WORDS, title=TEXT, content=_CONTENT)
 
     def serialize(self, file: Exporter, own: Any) -> Any:
-        """Return the file's place."""
+        """Return the file's position in the list."""
         return file.cache[self].setdefault(own, len(file.cache[self]) + 1)
 
     def serialize_all(self, file: Exporter) -> list[Json]:
-        """Return every file that was named."""
+        """Serialise every referenced file."""
         found = [file.session.get_one(FileVersion, own) for own in file.cache[self]]
         return [_titled(one) | _file(file, one, SINGLE) for one in found]
 
     def validate(self, document: Json) -> Iterator[JsonProblem]:
-        """Report files that are not what the file says."""
+        """Yield problems for invalid files."""
         for place, one in enumerate(document[self.name]):
             yield from self.wrong(f"$.documents[{place}]", one)
 
     def check_in_file(self, file: ValidationContext, around: Json, given: Any) -> str | None:  # noqa: ARG002
-        """Report a place after the last."""
+        """Return an error if the position is past the end of the list."""
         most = len(file.document[self.name])
         words = f"väntade en plats bland $.documents, högst {most}, fann {given}."
         return None if given <= most else words
 
     def import_all(self, file: Importer) -> None:
-        """Keep every file."""
+        """Store every file as a document of its own."""
         for place, one in enumerate(file.document[self.name], start=1):
             document = file.add(Document(kind=one["kind"], title=one["title"]))
             file.cache[self][place] = _keep(file, document, one)
 
     def row(self, file: Importer, given: Any) -> FileVersion:
-        """Return the file."""
+        """Return the imported file version at a position in the list."""
         found: FileVersion = file.cache[self][given]
         return found
 
@@ -456,7 +456,7 @@ def _keep(file: Importer, document: Document, given: Json) -> FileVersion:
 
 
 def decoded(text: str) -> bytes | None:
-    """Return the bytes of base64 written in the one usual way, or None."""
+    """Decode canonical base64; return None for anything else."""
     try:
         content = base64.b64decode(text, validate=True)
     except ValueError:

@@ -48,7 +48,7 @@ class FilterForm(Form):
 
     @classmethod
     def from_query(cls, query: Any, years: Sequence[int]) -> Self:
-        """Read the address; the years to choose from are those that have cases."""
+        """Build the form from the query string, offering the years that have cases."""
         form = cls(query, meta={"csrf": False})
         form.year.choices = {"": "Alla år"} | {str(year): str(year) for year in years}
         return form
@@ -117,7 +117,7 @@ class RecordFactsForm(Form):
 
 
 class CorrectRecordForm(RecordFactsForm, ConfirmForm):
-    """A record's facts as they stand; refused if somebody else has changed them meanwhile."""
+    """A record's current facts; rejected if somebody else has changed them meanwhile."""
 
     @classmethod
     def for_record(cls, record: Record) -> Self:

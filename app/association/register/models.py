@@ -47,7 +47,8 @@ class Case(Base):
     confidentiality_provision: Mapped[str] = mapped_column(default="")
     confidentiality_authority: Mapped[str] = mapped_column(default="")
     confidentiality_marked_on: Mapped[date | None]
-    struck_at: Mapped[datetime | None]  # it was moved in by mistake, and only the log tells of it
+    # voided after a mistaken import; only the log shows it
+    struck_at: Mapped[datetime | None]
     version_id: Mapped[int] = mapped_column()
 
     responsible: Mapped[Person | None] = relationship()

@@ -1,4 +1,4 @@
-"""Every question about cases and records, with a deterministic order."""
+"""Queries about cases and records, with a deterministic order."""
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
@@ -145,7 +145,7 @@ def years(session: Session) -> tuple[int, ...]:
 def cases(
     session: Session, wanted: CaseFilter, *among: ColumnElement[bool], page: int = 1
 ) -> list[CaseRow]:
-    """Return one page of cases, newest first; one row more than a page when there are others."""
+    """List one page of cases, newest first, plus one extra row if there are more."""
     asked = _listed(wanted.year, wanted.state, (page - 1) * PAGE, PAGE + 1).where(
         *among, *_narrowing(session, wanted)
     )
@@ -172,13 +172,13 @@ def _newest(*, case_ids: Sequence[int]) -> Statement:
 
 
 def counted(session: Session, *groups: ColumnElement[bool]) -> tuple[int, ...]:
-    """Return how many cases each condition holds for."""
+    """Count the cases that match each condition."""
     counts = (select(func.count(Case.id)).where(one, _CASE_STANDS) for one in groups)
     return tuple(session.execute(select(*(one.scalar_subquery() for one in counts))).one())
 
 
 def one_of(asked: Iterable[Select[Any]]) -> ColumnElement[bool]:
-    """Return the condition that a case is among those that other packages ask for."""
+    """Build the SQL condition that a case's id is in any of these subqueries."""
     return or_(false(), *map(Case.id.in_, asked))
 
 
@@ -225,7 +225,7 @@ def _narrowing(session: Session, wanted: CaseFilter) -> Iterator[ColumnElement[b
 
 
 def sought(session: Session, text: str) -> str:
-    """Return what is looked for, a case number as the association writes it."""
+    """Rewrite a case number in a search text to the form that the register stores."""
     if not any(sign.isdigit() for sign in text):
         return text
     pattern = organisation.charter(session).case_pattern
@@ -309,12 +309,11 @@ def record_file(
 
 
 def standing(session: Session, *among: ColumnElement[bool]) -> Sequence[Case]:
-    """Return the cases that are not struck."""
     return session.scalars(select(Case).where(_CASE_STANDS, *among).order_by(Case.id)).all()
 
 
 def records_among(session: Session, ids: Collection[int]) -> Sequence[Record]:
-    """Return those of some records that are not struck, with their cases."""
+    """List the records with these ids that are not voided, with their cases."""
     asked = select(Record).where(Record.id.in_(ids), _RECORD_STANDS).order_by(Record.id)
     return session.scalars(asked.options(joinedload(Record.case))).all()
 
@@ -333,7 +332,10 @@ def built_on(
 
 
 def _pointing_at(model: type[Base]) -> Iterator[Select[Any]]:
-    """Ask every table outside the register, so that one that is added later is not forgotten."""
+    """Yield a select of each foreign key to the model from outside the register.
+
+    Every table is inspected, so that one added later is not forgotten.
+    """
     for table in Base.metadata.tables.values():
         if table not in (Record.__table__, RecordFile.__table__):
             for key in table.foreign_keys:

@@ -45,7 +45,7 @@ _FILE = f"{_RECORD}/fil/<int:file_version_id>"
 @pages.get("")
 @requires(domain.READ_REGISTER)
 def index() -> ViewResponse:
-    """List all cases, or those that are asked for."""
+    """List all cases, or those that match the filter."""
     form = FilterForm.from_query(request.args, queries.years(db.session()))
     return _list_page(form.to_filter(), form=form)
 
@@ -168,7 +168,7 @@ def case(case_id: int) -> ViewResponse:
 @pages.get("/nummer/<path:number>")
 @requires(domain.READ_REGISTER)
 def numbered(number: str) -> ViewResponse:
-    """Lead to the case with a number, for texts that know no more of it."""
+    """Redirect to the case with this number."""
     found = queries.case_by_number(db.session(), number)
     return redirect_to("registry.case", case_id=found.id)
 
@@ -312,7 +312,7 @@ def _mark_page(case: Case, record: Record | None) -> ViewResponse:
 @pages.get(_FILE)
 @requires(domain.READ_REGISTER)
 def file(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
-    """Hand out a file of a record."""
+    """Download a file of a record."""
     found = queries.record_file(
         db.session(), case_id=case_id, serial=serial, file_version_id=file_version_id
     )
@@ -322,7 +322,7 @@ def file(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
 @pages.get(f"{_FILE}/med-underskrifter")
 @requires(domain.READ_REGISTER)
 def signed_file(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
-    """Hand out the copy of a signed file that has the signatures in."""
+    """Download the copy of a signed file that includes the signatures."""
     session = db.session()
     queries.record_file(session, case_id=case_id, serial=serial, file_version_id=file_version_id)
     copies = services.with_signatures(session, [file_version_id])
@@ -332,7 +332,7 @@ def signed_file(case_id: int, serial: int, file_version_id: int) -> ViewResponse
 @pages.get("/logg-<int(min=1900, max=2999):year>.csv")
 @requires(domain.READ_REGISTER)
 def log(year: int) -> ViewResponse:
-    """Hand out the year's log of the register, for Excel (rule O4)."""
+    """Download the register's log for a year as CSV (rule O4)."""
     content = domain.log_as_csv(
         (row.at.astimezone(clock.STOCKHOLM), row.actor_name, row.action, row.sentence, row.details)
         for row in queries.log(db.session(), year=year)
@@ -341,6 +341,6 @@ def log(year: int) -> ViewResponse:
 
 
 def _responsible() -> dict[int, str]:
-    """Return those who may be responsible for a case: the office of today."""
+    """Map person id to name for today's office, who may be responsible for a case."""
     seats = organisation.office_at(db.session(), clock.today())
     return {seat.person_id: seat.name for seat in seats}

@@ -1,4 +1,4 @@
-"""What can be done in the register, where no row is ever deleted (rule O7); the packages' hub.
+"""Services of the register, where no row is ever deleted (rule O7), and shared hooks.
 
 The register and the meetings cannot import the areas above them. They ask through the hooks here,
 and those areas answer, in the same transaction, by subscribing in their ``wiring.py``.
@@ -99,9 +99,9 @@ unpublish_minutes: Hook[[Session, Actor, Case], None] = Hook()
 def places_of(
     session: Session, actor: Actor, cited: Collection[domain.DecisionCited]
 ) -> dict[domain.DecisionCited, str]:
-    """Return where somebody reads decisions: in the minutes, or else where everybody does.
+    """Map decisions to a URL where the actor can read them: minutes, else the public page.
 
-    What she may read nowhere is not there, so that no link leads to a refusal.
+    Decisions that the actor may read nowhere are left out, so that no link is denied.
     """
     if not cited:
         return {}
@@ -112,13 +112,13 @@ def places_of(
 
 
 def with_signatures(session: Session, files: Sequence[int]) -> dict[int, FileVersion]:
-    """Return which registered files (their ids) have a copy with the signatures in, and it."""
+    """Map the ids of registered files to their copies that include the signatures."""
     answers = signed_copies(session, files) if files else ()
     return {file: copy for answer in answers for file, copy in answer.items()}
 
 
 def beside(session: Session, case_id: int | None, actor: Actor) -> domain.Beside:
-    """Return what other packages show a person beside a case, and who may be recused in it."""
+    """Collect the panels and recusal hints that other packages show beside a case."""
     if case_id is None:
         return domain.Beside()
     panels = matter_panels(session, case_id, actor)
@@ -173,7 +173,7 @@ def adopt_case(
     opened_on: date,
     counterpart: str = "",
 ) -> Case:
-    """Open a case that already has its number, from another register; the series goes on after it.
+    """Open a case with its number from another register, and continue the series after it.
 
     Raises:
         DomainError: when the number is taken (field ``number``) or the heading empty.
@@ -459,7 +459,7 @@ def correct_record(
 
 
 def retitle_files(record: Record, old: str, new: str) -> None:
-    """A file that is uploaded with a record takes its content as title, and has to follow it."""
+    """Retitle the uploaded files whose title was copied from the record's old content."""
     for link in record.files:
         document = link.file_version.document
         if document.kind == "handling" and document.title == old:
@@ -497,7 +497,7 @@ def strike(
     case_ids: Collection[int] = (),
     record_ids: Collection[int] = (),
 ) -> None:
-    """Strike what was moved in by mistake: the rows and the log stay, the numbers are free (O7).
+    """Void mistakenly imported cases and records; rows stay, numbers are freed (O7).
 
     Raises:
         DomainError: when a case has other records, or anything points at what is to be struck.
@@ -573,7 +573,7 @@ def unmark_case(
 
 
 def _to_mark(session: Session, case_id: int, serial: int | None) -> tuple[Case, Case | Record, str]:
-    """Return the case, what bears the mark, and what the log calls that."""
+    """Return the case, the case or record to mark, and its label for the audit log."""
     if serial is None:
         case = queries.case(session, case_id)
         return case, case, f"ärendet {case.number}"

@@ -1,4 +1,4 @@
-"""When somebody is reminded, and when the office hears of what has come. Pure."""
+"""Timing of reminders and of the office's e-mail about new arrivals. Pure."""
 
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime, timedelta
@@ -23,7 +23,7 @@ SENTENCES = {
 
 
 def _days(numbers: Iterable[int], since: date, due_on: date, last: date | None) -> list[date]:
-    """Return the days that a reminder is planned for, without those too near another letter."""
+    """List the planned reminder days, skipping those too soon after the last e-mail."""
     planned = sorted(due_on + timedelta(days=number) for number in numbers)
     return [day for day in planned if day > since and (last is None or day - last > _REST)]
 
@@ -31,10 +31,10 @@ def _days(numbers: Iterable[int], since: date, due_on: date, last: date | None) 
 def is_time(
     numbers: Sequence[int], *, since: date, due_on: date, last: date | None, today: date
 ) -> bool:
-    """Say whether to remind today, each planned day once.
+    """Check whether to send a reminder today; each planned day counts once.
 
-    ``since`` is the day it was asked for and ``last`` the latest reminder, by whomever. After days
-    when nothing could be sent only the latest one counts.
+    ``since`` is the day of the request and ``last_sent_on`` that of the latest reminder, manual or
+    automatic. After days when nothing could be sent, only the latest planned day counts.
     """
     passed = [day for day in _days(numbers, since, due_on, last) if day <= today]
     return bool(passed) and today - passed[-1] <= _FORGOTTEN
@@ -51,5 +51,5 @@ def next_day(
 
 
 def is_time_for_news(came: Sequence[datetime], now: datetime) -> bool:
-    """Say whether to tell of what has come: after a pause, so that what comes together is one."""
+    """Check whether to e-mail the arrivals: after a quiet pause, or the longest wait."""
     return now - max(came) >= _PAUSE or now - min(came) >= _LONGEST_WAIT

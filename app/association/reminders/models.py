@@ -1,4 +1,4 @@
-"""Rows about reminders that were sent or stopped, and about what the office has not heard of."""
+"""Models for sent and stopped reminders, and for arrivals not yet e-mailed to the office."""
 
 from datetime import date, datetime
 
@@ -38,7 +38,7 @@ class StoppedReminder(Base):
 
 
 class Arrival(Base):
-    """Something that has come and that the office is to hear of by mail; gone once it has."""
+    """An incoming item to e-mail the office about; deleted once that is done."""
 
     __tablename__ = "arrival"
 

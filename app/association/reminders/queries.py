@@ -1,4 +1,4 @@
-"""Every question about reminders and arrivals."""
+"""Queries about reminders and arrivals."""
 
 from collections.abc import Sequence
 from datetime import date
@@ -23,7 +23,7 @@ def last_days(session: Session) -> dict[Key, date]:
 
 
 def stopped(session: Session) -> frozenset[Key]:
-    """Return what nobody is reminded of."""
+    """Return the keys of the awaited items whose reminders are stopped."""
     rows = session.execute(select(StoppedReminder.subject_type, StoppedReminder.subject_id))
     return frozenset((table, row_id) for table, row_id in rows)
 
@@ -35,7 +35,7 @@ def sent(session: Session, *, limit: int) -> Sequence[Reminder]:
 
 
 def arrivals(session: Session) -> Sequence[Arrival]:
-    """Return what the office has not heard of, held for this transaction, the first first."""
+    """List the arrivals not yet e-mailed, oldest first, locked for this transaction."""
     return session.scalars(
         select(Arrival).order_by(Arrival.id).with_for_update(skip_locked=True)
     ).all()

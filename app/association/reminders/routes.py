@@ -18,7 +18,7 @@ pages = Blueprint("reminders", __name__, url_prefix="/paminnelser")
 @pages.get("")
 @requires(SEND_REMINDERS)
 def index() -> ViewResponse:
-    """Show who is awaited with what, and the latest reminders."""
+    """Show the awaited items and the latest reminders."""
     session, today = db.session(), clock.today()
     found = services.standings(session)
     return render_template(
@@ -36,7 +36,7 @@ def _key(one: services.AwaitedState) -> str:
 
 
 def _asked() -> list[queries.Key]:
-    """Return what the buttons name: "opinion:3", several with commas."""
+    """Parse the posted keys of awaited items, such as "opinion:3", separated by commas."""
     parts = [one.partition(":") for one in request.form.get("om", "").split(",")]
     return [(table, int(row_id)) for table, _, row_id in parts if row_id.isdecimal()]
 
@@ -44,7 +44,7 @@ def _asked() -> list[queries.Key]:
 @pages.post("/skicka")
 @requires(SEND_REMINDERS)
 def send() -> ViewResponse:
-    """Remind of one thing or several now."""
+    """Send reminders about the selected items now."""
     form = Form()
     if number := form.run_for_result(services.send, actor=require_actor(), keys=_asked()):
         flash(
@@ -57,7 +57,7 @@ def send() -> ViewResponse:
 @pages.post("/stoppa")
 @requires(SEND_REMINDERS)
 def stop() -> ViewResponse:
-    """Let the program remind nobody of something, or begin again."""
+    """Stop or resume automatic reminders about the selected items."""
     wanted = request.form.get("stoppad") == "ja"
     form = Form()
     if form.run_service(services.stop, actor=require_actor(), keys=_asked(), wanted=wanted):

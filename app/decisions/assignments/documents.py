@@ -1,4 +1,4 @@
-"""The data that the Word list of commissions is filled with."""
+"""The template context for the Word list of commissions."""
 
 from collections.abc import Iterable
 from datetime import date
@@ -14,7 +14,7 @@ Context = dict[str, Value]
 def list_context(
     rows: Iterable[CommissionRow], association: Letterhead, *, body: str, today: date
 ) -> Context:
-    """Return the data in the vocabulary of UPPDRAGSLISTA; what does not stand yet is left out."""
+    """Build the context for UPPDRAGSLISTA, leaving out commissions not yet attested."""
     standing = [row for row in rows if row.stands]
     done = [row for row in standing if row.reported_on is not None]
     left = [row for row in standing if row.reported_on is None]

@@ -1,4 +1,4 @@
-"""Commissions: what a decision asks somebody to do, by when, and how far it has come. Pure."""
+"""Commissions: what a decision asks somebody to do, its deadline and its state. Pure."""
 
 import re
 from dataclasses import dataclass
@@ -31,7 +31,7 @@ AHEAD = timedelta(days=21)
 
 
 class CommissionState(StrEnum):
-    """How far a commission has come; it stands when its § is attested."""
+    """The state of a commission; it takes effect when its § is attested."""
 
     WAITING = "waiting"
     OPEN = "open"
@@ -78,7 +78,7 @@ class CommissionRow:
     clause_key: int | None = None
 
     def state(self, today: date) -> CommissionState:
-        """Return how far it has come on a day."""
+        """Return the commission's state on a day."""
         if self.reported_on is not None:
             return CommissionState.REPORTED
         if not self.stands:
@@ -92,7 +92,7 @@ class CommissionRow:
 
     @property
     def whom(self) -> str:
-        """Return who has it: as the decision says, with the person's name when it says another."""
+        """The assignee as worded in the decision, plus the person's name if it differs."""
         if not self.person or self.person == self.to_words:
             return capfirst(self.to_words)
         return f"{capfirst(self.to_words)} ({self.person})"
@@ -110,7 +110,7 @@ class CommissionRow:
 
 
 def task_words(what: str) -> str:
-    """Return what is to be done as part of a sentence: no "att" first, no full stop."""
+    """Normalise a task for use inside a sentence: no leading "att", no full stop."""
     return re.sub(r"^att(?:\s+|$)", "", " ".join(what.split()), flags=re.IGNORECASE).rstrip(".")
 
 
@@ -121,12 +121,12 @@ def commission_clause(to_words: str, what: str, due_on: date | None) -> str:
 
 
 def stands(_actor: Actor | None, obj: object | None) -> bool:
-    """Hold for a commission whose § is attested, and so is public (rule O5)."""
+    """Permission predicate: the commission's § is attested, and so public (rule O5)."""
     return not isinstance(obj, CommissionRow) or obj.stands
 
 
 def has_it(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for the person who is to do it."""
+    """Permission predicate: the actor is the person who has the commission."""
     if actor is None or not isinstance(obj, CommissionRow):
         return actor is not None
     return actor.person_id == obj.person_id
@@ -141,5 +141,5 @@ READ_COMMISSION = permission(
     (is_auditor, stands),
     (is_signed_in, has_it, stands),
 )
-# Tell what was done, for oneself or for whoever has it.
+# Report a commission, as its assignee or on the assignee's behalf.
 REPORT_COMMISSION = permission("commissions.report", is_office, (is_signed_in, has_it, stands))

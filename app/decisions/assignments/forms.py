@@ -1,4 +1,4 @@
-"""Forms of commissions: to give one at a §, to tell what was done."""
+"""Forms for giving a commission at a § and for reporting it."""
 
 from collections.abc import Iterable
 from typing import Any, Self
@@ -43,13 +43,13 @@ class CommissionForm(Form):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was typed, as the services want it."""
+        """The submitted values as arguments for the service."""
         typed = super().service_kwargs
         return {"person_id": typed.pop("person") or None, **typed}
 
 
 class ReportForm(Form):
-    """What was done, and when it was told."""
+    """The report of a commission and its date."""
 
     text = PrintedTextField("Vad har gjorts?", "Skriv vad som har gjorts.", limit=20_000)
     reported_on = DateField("Redovisat den", "Ange vilken dag uppdraget redovisades.")

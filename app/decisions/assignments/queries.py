@@ -1,4 +1,4 @@
-"""Every question about commissions, with a deterministic order."""
+"""Queries about commissions, with a deterministic order."""
 
 from collections.abc import Sequence
 from datetime import date
@@ -25,7 +25,7 @@ _STANDS: ColumnElement[bool] = Meeting.state.in_(sorted(ATTESTED)) | is_attested
 
 
 def commissions(session: Session, *which: ColumnElement[bool]) -> list[CommissionRow]:
-    """Return every commission, or some: those not reported first, by the day that they are due."""
+    """List the commissions that match the conditions: unreported first, by due date."""
     return _fetch(session, _select_commissions().where(*which))
 
 
@@ -87,12 +87,12 @@ def commission(session: Session, commission_id: int) -> CommissionRow:
 
 
 def given_at(session: Session, paragraph_id: int) -> list[CommissionRow]:
-    """Return what a § asks somebody to do, in the order it was given."""
+    """List the commissions given in a §."""
     return commissions(session, Commission.paragraph_id == paragraph_id)
 
 
 def unreported(session: Session) -> list[CommissionRow]:
-    """Return the commissions that stand and are not reported, by the day that they are due."""
+    """List the attested commissions that are not reported, by due date."""
     return _fetch(session, _select_unreported())
 
 
@@ -114,18 +114,18 @@ def to_bring_up(session: Session, today: date) -> list[CommissionRow]:
 
 
 def entity(session: Session, commission_id: int) -> Commission:
-    """Return one commission's row, held for this transaction; raises NotFound."""
+    """Return a commission's row, locked for this transaction; raises NotFound."""
     wanted = select(Commission).where(Commission.id == commission_id).with_for_update()
     return db.or_404(session.scalar(wanted))
 
 
 def events(session: Session, commission_id: int) -> Sequence[audit_log.AuditEntry]:
-    """Return what has been done with a commission, newest first."""
+    """List a commission's audit log entries, newest first."""
     return audit_log.list_entries_for_row(session, Commission.__tablename__, commission_id)
 
 
 def source_of(commission_id: int) -> str:
-    """Return what names a commission in the queue for a meeting."""
+    """Build the key that identifies a commission in the queue for a meeting."""
     return f"{_SOURCE}{commission_id}"
 
 

@@ -42,7 +42,7 @@ _FILTERS = {
 @pages.get("/uppdrag")
 @requires(domain.SEE_COMMISSIONS)
 def index() -> ViewResponse:
-    """List the commissions: those left, the late ones, the reported; one person's or all."""
+    """List commissions, filtered by state (unreported, late, reported) and by person."""
     today = clock.today()
     every = _readable()
     chosen = request.args.get("visa", _LEFT)
@@ -79,7 +79,7 @@ def _shown(state: CommissionState, chosen: str) -> bool:
 @pages.get("/uppdrag/uppdragslista.docx")
 @requires(domain.SEE_COMMISSIONS)
 def word() -> ViewResponse:
-    """Give the list as a Word document."""
+    """Download the list of commissions as a Word document."""
     session, today = db.session(), clock.today()
     head = organisation.get_association(session)
     body = organisation.board(session).name
@@ -91,7 +91,7 @@ def word() -> ViewResponse:
 
 
 def _opened(commission_id: int, needed: Permission) -> CommissionRow:
-    """Return the commission for one who may; another's does not exist."""
+    """Return a commission; raise NotFound if the actor lacks the permission for it."""
     found = queries.commission(db.session(), commission_id)
     if not require_actor().may(needed, found):
         raise NotFound
@@ -110,7 +110,7 @@ def commission(commission_id: int) -> ViewResponse:
 @pages.post("/uppdrag/<int:commission_id>")
 @requires(domain.REPORT_COMMISSION)
 def report(commission_id: int) -> ViewResponse:
-    """Tell what was done."""
+    """Save the report of a commission."""
     row = _opened(commission_id, domain.REPORT_COMMISSION)
     form = ReportForm(reported_on=clock.today())
     if form.run_on_submit(services.report, commission_id=row.id):
@@ -179,7 +179,7 @@ def give(day: date, place: int) -> ViewResponse:
 def given_panel(
     session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, actor: Actor
 ) -> ParagraphPanel:
-    """Return what a § asks somebody to do, on the page where it is written."""
+    """Build the panel that lists a §'s commissions in the minutes editor."""
     rows = queries.given_at(session, paragraph.id)
     give_here = url_for("commissions.give", day=facts.held_on, place=paragraph.place)
     return ParagraphPanel(
@@ -199,7 +199,7 @@ def given_panel(
 
 
 def commission_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return what a person has in commission, and for the office what is late or nobody's."""
+    """List the actor's unreported commissions; for the office also late or unassigned ones."""
     rows = queries.unreported(session)
     office = actor.may(FREEZE_MINUTES)
     return [

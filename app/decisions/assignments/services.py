@@ -1,4 +1,4 @@
-"""What can be done with commissions: given at a §, taken back, reported, brought up."""
+"""Giving, removing and reporting commissions, and queueing them for a meeting."""
 
 from __future__ import annotations
 
@@ -48,8 +48,8 @@ def give(
 ) -> Commission:
     """Give a commission at a §, and write its att-sats into the decision.
 
-    ``to_words`` are what the decision calls whoever gets it ("förbundschefen"); the name of the
-    person when they are left out. It stands once its § is attested.
+    ``to_words`` is what the decision calls the assignee ("förbundschefen"), by default the person's
+    name. The commission takes effect once its § is attested.
 
     Raises:
         DomainError: ``commission.no_what`` on ``what``, ``commission.no_one`` on ``to_words``,
@@ -133,7 +133,7 @@ def list_unlinked(session: Session, facts: MinutesFacts) -> list[Problem]:
 
 
 def keep_paragraph(session: Session, paragraph_id: int) -> None:
-    """Refuse to let go of a § that gives a commission.
+    """Refuse to remove a § that gives a commission.
 
     Raises:
         DomainError: ``commission.given_here``.
@@ -152,7 +152,7 @@ def report(
     reported_on: date,
     register: bool = False,
 ) -> Commission:
-    """Tell what was done; it comes up at the next meeting of the body, as information.
+    """Record a commission's report and queue it as information for the next meeting.
 
     ``register`` makes a record of it in the §'s case.
 
@@ -193,7 +193,7 @@ def _check_report(row: CommissionRow, text: str, reported_on: date, *, register:
 
 
 def _bring_report(session: Session, actor: Actor, row: CommissionRow, text: str) -> None:
-    """Put the report in the queue, in the place of what said that it was due."""
+    """Queue the report for a meeting, replacing the item that said it was due."""
     source = queries.source_of(row.id)
     earlier = agenda_queries.matter_from(session, source)
     if earlier is not None:
@@ -216,7 +216,7 @@ def bring_up_due(session: Session) -> None:
 
 
 def report_treated(session: Session, _actor: Actor | None, attested: AttestedMinutes) -> None:
-    """Count what came up at a meeting when it was due as reported there, once that is attested."""
+    """Mark commissions as reported when an attested § has taken note of them."""
     facts = minutes_queries.minutes_whole(session, attested.meeting_id)
     for paragraph in facts.paragraphs:
         if attested.paragraph_id not in (None, paragraph.id) or paragraph.agenda_item_id is None:

@@ -9,7 +9,7 @@ from app.kernel.database.db import Base
 
 
 class MeetingAnnouncement(Base):
-    """One board's announcement of a meeting; a new time or place starts it anew (rule F19)."""
+    """One board's announcement of a meeting; a new time or place resets it (rule F19)."""
 
     __tablename__ = "meeting_announcement"
 

@@ -66,7 +66,7 @@ def proposal(day: date) -> ViewResponse:
 @pages.get(f"{_PROPOSAL}/bilagor/<int:number>")
 @requires(PUBLIC)
 def proposal_file(day: date, number: int) -> ViewResponse:
-    """Give one annex of the proposal as the summons sent it."""
+    """Download one annex of the budget proposal, as sent with the summons."""
     meeting, _ = _public_meeting(day)
     annexes = {
         annex.number: annex for annex in queries.list_proposal_annexes(db.session(), meeting)
@@ -134,7 +134,7 @@ def _announcement_page(day: date, refused: dict[int, PostingForm]) -> str:
 
 
 def announcement_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
-    """Tell the office that a summoned meeting is public, and what its announcement lacks."""
+    """Build the office's panel on a public meeting and what its announcement lacks."""
     if meeting.state is not MeetingState.SUMMONED or not actor.may(ANNOUNCE_MEETING):
         return Panel()
     if not agenda_queries.budget_item_ids(session, meeting):

@@ -51,7 +51,7 @@ class DecisionForm(ClauseForm):
     )
 
     def offer(self, people: Iterable[PersonRow], cases: dict[str, str]) -> None:
-        """Let these people and cases be chosen; what the kind asks for is not told as optional."""
+        """Set the choices of people and cases, and mark ground and urgency as not optional."""
         self.ground.flags.optional = False
         self.urgency.flags.optional = False
         self.decided_by_id.choices = {"0": "Välj en person"} | {
@@ -66,5 +66,5 @@ class DecisionForm(ClauseForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was typed, as the services want it."""
+        """The submitted values as arguments for the service."""
         return {**self.service_kwargs_except(), "clauses": self.clause_texts}

@@ -1,4 +1,4 @@
-"""Every question about decisions outside meetings, with a deterministic order."""
+"""Queries about decisions outside meetings, with a deterministic order."""
 
 from collections.abc import Sequence
 
@@ -44,12 +44,12 @@ def same_decision(session: Session, made: DelegatedDecision) -> DelegatedDecisio
 
 
 def unreported(session: Session) -> Sequence[DelegatedDecision]:
-    """Return what no attested § has notified yet, the oldest first (rules F17/K16)."""
+    """List the decisions that no attested § has notified, oldest first (rules F17/K16)."""
     return session.scalars(_unreported()).all()
 
 
 def to_take_up(session: Session) -> Sequence[DelegatedDecision]:
-    """Return the unreported that stand on no agenda, the oldest first."""
+    """List the unreported decisions that are on no agenda, oldest first."""
     return db.execute(session, _select_to_take_up()).scalars().all()
 
 

@@ -34,7 +34,7 @@ pages = Blueprint("delegation", __name__, url_prefix="/delegationsbeslut")
 @pages.get("")
 @requires(domain.READ_DELEGATED)
 def index() -> ViewResponse:
-    """List a year's decisions; what nobody has notified yet stands out (rules F17/K16)."""
+    """List a year's decisions, highlighting those not yet notified (rules F17/K16)."""
     session = db.session()
     years = queries.years(session) or [clock.today().year]
     wanted = request.args.get("ar", "")
@@ -87,7 +87,7 @@ def decision(decision_id: int) -> ViewResponse:
 @pages.get("/<int:decision_id>/beslut.docx")
 @requires(domain.READ_DELEGATED)
 def decision_file(decision_id: int) -> ViewResponse:
-    """Give the Word document, byte by byte as it was registered."""
+    """Download the decision's Word document, exactly as it was registered."""
     return download_stored(queries.decision(db.session(), decision_id).file_version)
 
 
@@ -116,7 +116,7 @@ def _task(made: DelegatedDecision, day: date | None) -> Task:
 
 
 def notification_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
-    """Warn on the meeting's page about decisions that stand on no agenda (F17/K16, PC)."""
+    """Build a warning about decisions that are on no agenda yet (F17/K16, PC)."""
     if meeting.state not in AGENDA_OPEN or not actor.may(domain.REGISTER_DELEGATED):
         return Panel()
     rows = agenda_queries.waiting(session, body_id=meeting.body_id, day=meeting.day)

@@ -1,6 +1,6 @@
-"""Registering decisions outside meetings, and seeing to it that they are notified (F17/K16, PC).
+"""Registering decisions outside meetings and queueing their notification (F17/K16, PC).
 
-What every kind of them shares stands here: its document, its record, its place on the next agenda.
+What all kinds share is here: the document, the record, and the place on the next agenda.
 """
 
 from __future__ import annotations
@@ -161,7 +161,7 @@ def _decider(session: Session, decision: DelegatedDecision) -> _Decider:
 def head(
     session: Session, body: Body, case: Case | None, heading: str, name: str, day: date
 ) -> dict[str, Any]:
-    """Return what the document of every decision outside a meeting says."""
+    """Build the template context common to all decisions outside meetings."""
     return {
         "forbund": letterhead(organisation_queries.get_association(session)),
         "organ": body.name,
@@ -193,7 +193,7 @@ def _context(made: DelegatedDecision, decider: _Decider) -> dict[str, Any]:
 def write(
     session: Session, actor: Actor | None, kind: DocumentKind, context: Mapping[str, Any]
 ) -> FileVersion:
-    """Make the document of a decision, called as the decision: "Delegationsbeslut 3-2017.docx"."""
+    """Render and store a decision's document, named like "Delegationsbeslut 3-2017.docx"."""
     label = context["beteckning"]
     filename = f"{label.replace('/', '-')}.docx"
     return files.render_and_store(
@@ -247,7 +247,7 @@ def _wait(
 
 
 def pass_on(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
-    """Let the board be told at its next meeting what a committee has decided for it (F17/K16)."""
+    """Queue a committee's attested minutes for notification to the board (F17/K16)."""
     if agenda_queries.meeting(session, attested.meeting_id).body.kind is not BodyKind.COMMITTEE:
         return
     day = ui.long_date(attested.meeting_on)
@@ -257,7 +257,7 @@ def pass_on(session: Session, actor: Actor | None, attested: AttestedMinutes) ->
 
 
 def notified(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
-    """Mark what the attested §§ have notified; what they have not treated waits again (F17/K16)."""
+    """Mark the decisions that the attested §§ notified; requeue the rest (F17/K16)."""
     mark_notified(session, actor, attested, _note, domain.SOURCE, queries.decision)
     mark_notified(session, actor, attested, _note, _COMMITTEE, lambda *_: None)
 

@@ -1,1 +1,1 @@
-"""Sending extracts to those whom a decision concerns."""
+"""Sending extracts of the minutes to the parties that a decision concerns."""

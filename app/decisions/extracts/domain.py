@@ -1,4 +1,4 @@
-"""Whom an extract goes to, by which way, how it went, and what the mail says. Pure."""
+"""Recipients, delivery methods, states and e-mail text of extracts. Pure."""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
@@ -48,7 +48,7 @@ WAY_WORDS = {
 
 
 class State(StrEnum):
-    """How far it has come with one recipient."""
+    """The delivery state for one recipient."""
 
     OPEN = "open"
     QUEUED = "queued"
@@ -75,7 +75,7 @@ MARKS = {  # what goes by mail has the marks of its letter
 
 @dataclass(frozen=True, slots=True)
 class Sent:
-    """What is known about one sending."""
+    """The known facts about one dispatch."""
 
     way: Way
     sent_at: datetime | None = None
@@ -85,7 +85,7 @@ class Sent:
 
 
 def state_of(sent: Sent | None, *, not_needed: str = "", by_letter: bool = False) -> State:
-    """Return how far it has come; ``by_letter`` when a decision letter goes to the applicant."""
+    """Derive the delivery state; ``by_letter`` if the applicant gets a decision letter."""
     if not_needed:
         return State.NOT_NEEDED
     if sent is None:
@@ -101,7 +101,7 @@ def state_of(sent: Sent | None, *, not_needed: str = "", by_letter: bool = False
 
 @dataclass(frozen=True, slots=True)
 class Known:
-    """Somebody in the register who can be written to."""
+    """A person in the register with an e-mail address."""
 
     name: str
     organisation: str
@@ -110,7 +110,7 @@ class Known:
 
 @dataclass(frozen=True, slots=True)
 class Suggestion:
-    """What the register says about a line: a way, an address, and where it comes from."""
+    """A suggested delivery method and address for a recipient line, and its source."""
 
     way: Way
     address: str = ""
@@ -119,10 +119,11 @@ class Suggestion:
 
 
 def suggest(line: str, known: Iterable[Known]) -> Suggestion:
-    """Return what the register suggests for a line where names agree; a person decides.
+    """Suggest a delivery method and address for a recipient line by matching names.
 
-    Looked for is the whole line, then each part of it between commas, as the name of a person and
-    then of an organisation. What is only put in the own file is not sent anywhere.
+    The whole line is tried, then each comma-separated part, first as a person's name and then as an
+    organisation's. A line that only means the association's own file is not sent anywhere. A person
+    makes the final choice.
     """
     if _plain(line) in _OWN_FILE:
         return Suggestion(Way.NOT_NEEDED, note="Utdraget finns i ärendets akt.")
@@ -158,7 +159,7 @@ def is_applicant(line: str, organisation: str) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Decided:
-    """One § as it was frozen, as far as the mail tells it."""
+    """A frozen §, with the parts that the e-mail quotes."""
 
     label: str  # "§ 62"
     heading: str
@@ -168,7 +169,7 @@ class Decided:
 
 @dataclass(frozen=True, slots=True)
 class Letter:
-    """What a mail with an extract says."""
+    """The subject and body of an e-mail with an extract."""
 
     heading: str
     body: str

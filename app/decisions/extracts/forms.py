@@ -14,7 +14,7 @@ from app.kernel.http.forms import ApprovalReasonField, DateField, Form, TextFiel
 
 
 class RecipientRow(PlainForm):
-    """One recipient: which way, and where to."""
+    """One recipient's delivery method and address."""
 
     ids = TextField("Rader", limit=2000, widget=HiddenInput())
     name = TextField("Mottagare", limit=2000, widget=HiddenInput())
@@ -31,7 +31,7 @@ class RecipientRow(PlainForm):
         self.address.flags.optional = False  # what it needs depends on the way
 
     def validate(self, extra_validators: Any = None) -> bool:
-        """Ask for what the chosen way needs; a letter's envelope may do with the name."""
+        """Require what the delivery method needs; a posted letter may use just the name."""
         fine = super().validate(extra_validators)
         text, name = self.address.data or "", self.name.data or "mottagaren"
         try:
@@ -64,7 +64,7 @@ class SendForm(Form):
 
     @property
     def summary_errors(self) -> list[tuple[str | None, str]]:
-        """Return what is wrong, each sentence with the field of its own row."""
+        """The error messages, each linked to the field in its own row."""
         whole = [one for one in super().summary_errors if one[0] != f"#{self.recipients.id}"]
         return whole + [
             (f"#{field.id}", str(text))

@@ -1,4 +1,4 @@
-"""Every question about what is sent out, with a deterministic order."""
+"""Queries about dispatched extracts, with a deterministic order."""
 
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime
@@ -70,7 +70,7 @@ applicant_contacts: Hook[[Session], list[Known]] = Hook()
 
 
 def finds(session: Session, paragraphs: Iterable[Paragraph]) -> list[SensitiveFinding]:
-    """Return what in some §§ may have to stay inside when they are mailed (rules O3, GDPR)."""
+    """List content in these §§ that may be too sensitive to e-mail (rules O3, GDPR)."""
     every = {one.id: one for one in paragraphs}
     rows = session.execute(_marks_and_acts(list(every))).all()
     found: list[SensitiveFinding] = []
@@ -84,7 +84,7 @@ def finds(session: Session, paragraphs: Iterable[Paragraph]) -> list[SensitiveFi
 
 
 def _marks_and_acts(paragraph_ids: Sequence[int]) -> db.Statement:
-    """Ask for the provision on secrecy of each §'s item or case, what was said, and rättelser."""
+    """Select each §'s secrecy provision, motions, dissents, statements and rättelser."""
     provision = func.coalesce(
         func.nullif(AgendaItem.secrecy, ""), Case.confidentiality_provision, ""
     )
@@ -142,7 +142,7 @@ def frozen_rows(version: MinutesVersion) -> list[dict[str, Any]]:
 
 
 def sent_of(dispatch: Dispatch) -> Sent:
-    """Return what is known about a sending, as a value; its mail is loaded."""
+    """Build the delivery facts of a dispatch whose e-mail is already loaded."""
     mail = dispatch.message
     if mail is None:
         return Sent(dispatch.way, posted_on=dispatch.posted_on)
@@ -150,7 +150,7 @@ def sent_of(dispatch: Dispatch) -> Sent:
 
 
 def listed(session: Session, paragraph_ids: Iterable[int]) -> set[tuple[int, str]]:
-    """Return what has been listed before of some §§: (paragraph id, name)."""
+    """Return the (paragraph id, name) pairs already listed as recipients of these §§."""
     rows = session.execute(
         select(DispatchRecipient.paragraph_id, DispatchRecipient.name).where(
             DispatchRecipient.paragraph_id.in_(list(paragraph_ids))
@@ -170,7 +170,7 @@ def numbered(session: Session, meeting_id: int) -> dict[int, Paragraph]:
 
 
 def dispatch(session: Session, *, meeting_id: int, dispatch_id: int) -> Dispatch:
-    """Return one sending of this very meeting; raises NotFound."""
+    """Return a dispatch of this meeting; raises NotFound."""
     found = session.scalar(
         select(Dispatch)
         .join(Dispatch.extract)
@@ -188,7 +188,7 @@ def dispatch(session: Session, *, meeting_id: int, dispatch_id: int) -> Dispatch
 
 
 def day_of(session: Session, message_id: int) -> date | None:
-    """Return the day of the meeting whose extract a letter carries, or None."""
+    """Return the day of the meeting whose extract an e-mail carries, or None."""
     return session.scalar(
         select(Meeting.day)
         .join(MinutesVersion, MinutesVersion.meeting_id == Meeting.id)
@@ -219,14 +219,14 @@ def extract_of(session: Session, *, version_id: int, paragraphs: str) -> Extract
 
 
 def _to_do() -> ColumnElement[bool]:
-    """Hold for what somebody has to do something about: domain.WAITING in words of the database."""
+    """Build the SQL condition for a recipient that needs action, as in domain.WAITING."""
     untouched = and_(DispatchRecipient.dispatch_id.is_(None), DispatchRecipient.not_needed == "")
     unposted = and_(Dispatch.way == Way.LETTER, Dispatch.posted_on.is_(None))
     return or_(untouched, unposted, OutboxMessage.failed_at.is_not(None))
 
 
 def waiting(session: Session) -> list[WaitingLine]:
-    """Return everything of every meeting that somebody has to do something about.
+    """List the recipients, across all meetings, that the office has to act on.
 
     An applicant who gets a decision letter about the same § is not among them.
     """

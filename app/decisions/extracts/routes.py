@@ -1,4 +1,4 @@
-"""Pages of what is sent out after a meeting, and what of it other pages show."""
+"""Pages, panels and tasks for dispatching extracts after a meeting."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ class RecipientLine:
 
     @property
     def mark(self) -> str:
-        """Return the shape that goes with the word."""
+        """The kind of status tag to show."""
         sent = self.row.dispatch
         return get_status(sent.message).mark if sent and sent.message else domain.MARKS[self.state]
 
@@ -101,7 +101,7 @@ def attested_meeting(day: date, needed: Permission) -> Meeting:
 
 
 def sections(session: Session, meeting: Meeting) -> list[Section]:
-    """Return the §§ that go to somebody, with each recipient and how it went."""
+    """Group a meeting's recipients by §, each with its delivery state."""
     rows = queries.recipients(session, meeting.id)
     cases = {one.paragraph.case_id for one in rows if one.paragraph.case_id is not None}
     letters = queries.decision_letters(session, cases)
@@ -161,7 +161,7 @@ def open_lines(found: Sequence[Section]) -> list[tuple[str, list[int], list[str]
 @pages.get("")
 @requires(domain.READ_DISPATCHES)
 def index(day: date) -> ViewResponse:
-    """Show each § that goes to somebody, with each recipient and how it went."""
+    """Show each § that has recipients, with their delivery states."""
     meeting = attested_meeting(day, domain.READ_DISPATCHES)
     found = sections(db.session(), meeting)
     lines = [line for section in found for line in section.lines]
@@ -178,7 +178,7 @@ def index(day: date) -> ViewResponse:
 @pages.get("/<int:dispatch_id>/utdrag.docx")
 @requires(domain.READ_DISPATCHES)
 def extract_file(day: date, dispatch_id: int) -> ViewResponse:
-    """Give the extract as it was sent, to be printed for a letter for instance."""
+    """Download the extract as it was sent, for instance to print it for posting."""
     meeting = attested_meeting(day, domain.READ_DISPATCHES)
     found = queries.dispatch(db.session(), meeting_id=meeting.id, dispatch_id=dispatch_id)
     return download_stored(found.extract.file_version)
@@ -187,9 +187,9 @@ def extract_file(day: date, dispatch_id: int) -> ViewResponse:
 @pages.route("/skicka", methods=GET_POST)
 @requires(domain.SEND_EXTRACTS)
 def send(day: date) -> ViewResponse:
-    """Ask how each recipient gets the extract, with what the register suggests, and send it.
+    """Ask how each recipient gets the extract, with suggested addresses, and send it.
 
-    The §§ stand in the address: ?p=62&p=63.
+    The §§ are given in the query string: ?p=62&p=63.
     """
     meeting = attested_meeting(day, domain.SEND_EXTRACTS)
     wanted = {int(one) for one in request.args.getlist("p") if one.isdecimal()}
@@ -240,7 +240,7 @@ def _outcome_words(done: services.Outcome) -> str:
 @pages.route("/<int:dispatch_id>/igen", methods=GET_POST)
 @requires(domain.SEND_EXTRACTS)
 def again(day: date, dispatch_id: int) -> ViewResponse:
-    """Ask before the same extract goes to the same address once more, then send it."""
+    """Confirm and then resend an extract to the same address."""
     meeting = attested_meeting(day, domain.SEND_EXTRACTS)
     found = queries.dispatch(db.session(), meeting_id=meeting.id, dispatch_id=dispatch_id)
     if found.way is not Way.MAIL:
@@ -280,7 +280,7 @@ def posted(day: date, dispatch_id: int) -> ViewResponse:
 @pages.post("/mottagare/<int:recipient_id>/oppna")
 @requires(domain.SEND_EXTRACTS)
 def reopen(day: date, recipient_id: int) -> ViewResponse:
-    """Let a recipient be sent to anew, and go to the page that sends."""
+    """Reopen a recipient for sending, and redirect to the send page."""
     meeting = attested_meeting(day, domain.SEND_EXTRACTS)
     with db.transaction() as session:
         number = services.reopen(
@@ -296,7 +296,7 @@ _WORDS = {
 
 
 def dispatch_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
-    """Return what is left to send after a meeting."""
+    """Build the meeting's panel with the extracts that remain to be sent."""
     if meeting.state not in ATTESTED or not actor.may(domain.READ_DISPATCHES, meeting):
         return Panel()
     href = url_for("dispatch.index", day=meeting.day)
@@ -341,9 +341,9 @@ def addressed_at(session: Session, message: OutboxMessage) -> str | None:
 
 
 def dispatch_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
-    """Return the meetings after which something is left to send.
+    """List a task for each meeting with extracts left to send.
 
-    What was sent by mail and did not arrive is among the letters to send again.
+    Failed e-mails are left out, since they appear among the undelivered e-mails.
     """
     if not actor.may(domain.SEND_EXTRACTS):
         return []

@@ -1,4 +1,4 @@
-"""Everything that can be done about what is sent out after a meeting."""
+"""Services for dispatching extracts after a meeting."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ _note = audit_log.Recorder("dispatch")
 
 
 def list_recipients(session: Session, _actor: Actor | None, minutes: AttestedMinutes) -> None:
-    """List whom each § goes to, from the frozen minutes, when the last one has signed.
+    """Create the recipient rows of each § from the frozen minutes, once they are attested.
 
     What a § attested at once listed before the minutes is not listed again (rule IMM).
     """
@@ -74,9 +74,9 @@ def list_recipients(session: Session, _actor: Actor | None, minutes: AttestedMin
 
 @dataclass(frozen=True, slots=True)
 class Choice:
-    """What is done for one recipient; ``address`` is that of the mail, the envelope's, or why not.
+    """The delivery chosen for one recipient; ``address`` is an e-mail, postal address or reason.
 
-    The same recipient may stand at several §§: ``recipient_ids`` are all those lines.
+    The same recipient may appear at several §§: ``recipient_ids`` are all those lines.
     """
 
     recipient_ids: tuple[int, ...]
@@ -86,7 +86,7 @@ class Choice:
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """What came of a sending: how many mails and letters were made."""
+    """The number of e-mails and paper letters that a send produced."""
 
     mails: int
     letters: int
@@ -103,9 +103,9 @@ def send(
 ) -> Outcome:
     """Send one certified extract of the §§ with these numbers to each chosen recipient.
 
-    The extract is made once, registered as outgoing on the case of each §, and queued for those
-    who get it by mail. Safe to run again: whoever has got it is left out, and nobody gets the same
-    extract twice at the same address.
+    The extract is made once, registered as outgoing on the case of each §, and queued for the
+    e-mail recipients. Safe to run again: recipients already served are left out, and no address
+    gets the same extract twice.
 
     Raises:
         DomainError: ``dispatch.secret`` on ``release_reason`` when something that may have to stay
@@ -155,7 +155,7 @@ def _open_rows(
 
 
 def checked(way: Way, address: str, name: str) -> str:
-    """Return what a way needs as it is kept; raises DomainError when somebody lacks it."""
+    """Validate and normalise the address or reason that a delivery method requires."""
     if way is Way.NOT_NEEDED and not address.strip():
         raise DomainError("dispatch.no_reason", name=name)
     if way is not Way.MAIL:
@@ -234,7 +234,7 @@ class _Sending:
     extract: Extract
 
     def to_all(self, mail: Letter, goes: Iterable[Picked]) -> Outcome:
-        """Make one sending for each address that has none yet."""
+        """Create one dispatch for each address that has none yet."""
         together: dict[tuple[Way, str], list[DispatchRecipient]] = {}
         for choice, lines in goes:
             address = choice.address.strip()
@@ -309,7 +309,7 @@ class _Sending:
 def send_again(session: Session, *, actor: Actor | None, meeting_id: int, dispatch_id: int) -> None:
     """Send the same extract once more to the same address.
 
-    What did not leave is tried again at once.
+    An e-mail that was never sent is retried at once.
 
     Raises:
         DomainError: ``dispatch.is_letter``.
@@ -369,7 +369,7 @@ def register_posted(
 
 
 def reopen(session: Session, *, actor: Actor | None, meeting_id: int, recipient_id: int) -> int:
-    """Let a recipient be sent to anew, at another address or after all; return the § number.
+    """Reopen a recipient so that the extract can be sent again; return the § number.
 
     What was sent before stays as it was.
 

@@ -1,4 +1,4 @@
-"""The data that a proof of posting is filled with, and that its page shows."""
+"""Template contexts for the proofs of posting, also shown on their pages."""
 
 from collections.abc import Iterator, Sequence
 from datetime import date, timedelta
@@ -50,7 +50,7 @@ def proof_context(
 def _about(
     posting: Posting, minutes: AttestedMinutes, heading: str, address: str, signed: tuple[str, str]
 ) -> Context:
-    """Return what both proofs say."""
+    """Build the context that both kinds of proof share."""
     board = posting.notice_board
     digital_place = address if posting.reachable else "Ingen publik adress"
     return {
@@ -101,11 +101,11 @@ def closing_context(
     tolerance: timedelta,
     vouched: Sequence[str] = (),
 ) -> Context:
-    """Return the data of the proof of how long a notice was up, and that it was shown (rule K20).
+    """Build the context for the proof of how long a notice was displayed (rule K20).
 
-    ``shown`` is what the watch saw of a digital board, None of another; a pause up to
-    ``tolerance`` does not break the period. ``vouched`` are sentences on longer ones that somebody
-    answers for.
+    ``display`` is the monitoring result for a digital board, None for any other; a pause up to
+    ``tolerance`` does not break the period. ``vouched`` are sentences about longer pauses that
+    somebody has vouched for.
     """
     whole = posting.broken_at is None
     return {
@@ -145,7 +145,7 @@ def _conclusion(posting: Posting, down_on: date, appeal_until: date | None) -> s
 
 
 def _how(posting: Posting, shown: Shown | None, tolerance: timedelta) -> Iterator[str]:
-    """Tell how it is known that the notice was there."""
+    """Yield Swedish sentences on how it is known that the notice was displayed."""
     if not posting.reachable:
         yield "Anslaget har inte bevakats."
         return

@@ -1,4 +1,4 @@
-"""The notice board's dates: when to post, how long to appeal, when shown too little. Pure."""
+"""The notice board's dates: posting deadline, appeal period and gaps in display. Pure."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
@@ -11,7 +11,7 @@ from app.kernel.text.swedish import format_datetime, format_day
 BOARD_PATH = "/anslagstavla"
 APPEAL_DAYS = 21
 POSTING_DAYS = 2
-NOTABLE = timedelta(minutes=15)  # a pause as long as this is told one by one
+NOTABLE = timedelta(minutes=15)  # pauses at least this long are listed individually
 
 SENTENCES = {
     "posting.before_attestation": (
@@ -116,7 +116,7 @@ class Pause:
 
 @dataclass(frozen=True, slots=True)
 class Shown:
-    """How a notice was shown: on how many of its days it was seen, and the longest pause."""
+    """How a notice was displayed: on how many of its days it was seen, and the longest pause."""
 
     days: int
     days_seen: int
@@ -125,7 +125,7 @@ class Shown:
 
     @property
     def notable(self) -> list[Pause]:
-        """Return the pauses that are named one by one."""
+        """The pauses long enough to be listed individually."""
         return [one for one in self.pauses if one.length >= NOTABLE]
 
     @property
@@ -205,10 +205,10 @@ def midnight(day: date) -> datetime:
 
 
 def shown(spans: Iterable[Span], *, posted_at: datetime, until: datetime) -> Shown:
-    """Return how a notice was shown from its posting until a moment (rule K20).
+    """Compute how a notice was displayed from its posting until a moment (rule K20).
 
-    ``spans`` are when the board was seen, in order of time. A pause inside a span counts as long
-    as the span's longest, even when it may have been before the posting: never too little is said.
+    ``spans`` are when the board was seen, in order of time. A pause inside a span counts as long as
+    the span's longest, even if it was before the posting, so that pauses are never understated.
     """
     seen = _within(spans, posted_at, until)
     pauses = tuple(_pauses(seen, posted_at, until))
@@ -280,9 +280,9 @@ def unseen(
     until: datetime,
     tolerance: timedelta,
 ) -> tuple[Pause, ...]:
-    """Return the times, longer than tolerated, when nobody knows that the notice was shown (K20).
+    """Find the gaps beyond the tolerance when a notice is not known to be displayed (K20).
 
-    ``spans`` are when the board was seen, ``vouched`` when somebody answers for it; ``until`` is
+    ``spans`` are when the board was seen, ``vouched`` when somebody vouches for it; ``until`` is
     now, or the moment when the notice comes down.
     """
     known = [*spans, *(Span(one.begins, one.ends) for one in vouched)]

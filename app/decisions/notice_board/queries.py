@@ -1,4 +1,4 @@
-"""Every question about notices, with a deterministic order; no draft is public (K18, O5)."""
+"""Queries about notices, with a deterministic order; no draft is public (K18, O5)."""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
@@ -97,7 +97,7 @@ class AppealRow(NamedTuple):
 
 
 class Vouched(NamedTuple):
-    """A time when somebody answers for that the board was shown, though nobody noted it (K20)."""
+    """An unmonitored period for which somebody vouches that the board was displayed (K20)."""
 
     begins: datetime
     ends: datetime
@@ -147,7 +147,7 @@ def _up(*, today: date) -> Statement:
 
 
 def _marked_by_machine(posting: type[Posting] = Posting) -> ColumnElement[bool]:
-    """Say whether the program by itself took a notice for broken, as its first release did."""
+    """Build the SQL condition that release 1 automatically marked a notice as broken."""
     told = select(AuditEntry.id).where(
         AuditEntry.subject_type == Meeting.__tablename__,
         AuditEntry.subject_id == MinutesVersion.meeting_id,
@@ -159,7 +159,7 @@ def _marked_by_machine(posting: type[Posting] = Posting) -> ColumnElement[bool]:
 
 
 def marked_by_machine(session: Session, postings: Sequence[int]) -> set[int]:
-    """Return which of some notices the program by itself took for broken."""
+    """Return those posting ids that the program automatically marked as broken."""
     found = select(Posting.id).join(Posting.minutes_version)
     return set(session.scalars(found.where(Posting.id.in_(postings), _marked_by_machine())))
 
@@ -167,7 +167,7 @@ def marked_by_machine(session: Session, postings: Sequence[int]) -> set[int]:
 def notices(session: Session, today: date) -> list[NoticeRow]:
     """Return the notices of attested minutes on the public board, the newest first.
 
-    What stands alike on two digital boards is one notice.
+    Identical notices on two digital boards count as one.
     """
     rows = _notices_up(session, today)
     alike = {(x.body_name, x.meeting_on, x.paragraphs, x.posted_on, x.broken_at): x for x in rows}
@@ -268,7 +268,7 @@ def postings_of(session: Session, meeting_id: int) -> Sequence[Posting]:
 def postings_with_periods(
     session: Session, meeting_id: int
 ) -> tuple[Sequence[Posting], dict[int, AppealPeriod]]:
-    """Return :func:`postings_of`, and the appeal period of each version, in one statement."""
+    """Return a meeting's postings and each version's appeal period, in one query."""
     rows = session.execute(_postings(meeting_id).add_columns(*_appeal_columns(Posting))).all()
     by_version = defaultdict(list)
     for row in rows:
@@ -278,7 +278,7 @@ def postings_with_periods(
 
 
 def _last_of_each(postings: Iterable[Posting]) -> list[Posting]:
-    """Leave out a notice that was taken for broken and then let count, by one like it."""
+    """Drop postings that were marked broken and then reinstated by an identical one."""
     last = {(one.minutes_version_id, one.notice_board_id, one.posted_at): one for one in postings}
     return list(last.values())
 
@@ -308,7 +308,7 @@ def _required() -> Select[*tuple[int]]:
 
 
 def _awaited() -> Select[*tuple[int]]:
-    """Select those of :func:`_required` that have no unbroken notice of the version."""
+    """Select the required members that have no unbroken notice of the version."""
     posting, board = aliased(Posting), aliased(NoticeBoard)
     posted = (
         select(posting.id)
@@ -347,7 +347,7 @@ def is_announced(session: Session, version_id: int) -> bool:
 
 
 def _appeal_columns(posting: type[Posting]) -> list[ColumnElement[Any]]:
-    """Return what :func:`_period` reads of a notice and of the version that it is about."""
+    """Build the columns of a notice and its version that the appeal period needs."""
     unconfirmed = and_(posting.taken_down_at.is_(None), _marked_by_machine(posting))
     return [
         _required().exists().label("by_members"),
@@ -393,7 +393,7 @@ def _appeal_facts() -> Select[*tuple[Any, ...]]:
 
 
 def appeal_period(session: Session, version_id: int) -> AppealPeriod:
-    """Return until when what one frozen version holds can be appealed."""
+    """Return the appeal period of one frozen version of the minutes."""
     rows = session.execute(_appeal_facts().where(MinutesVersion.id == version_id)).all()
     return _period(rows, public=False)
 
@@ -408,7 +408,7 @@ def public_appeal_periods(session: Session, meeting_ids: Collection[int]) -> lis
 
 
 def attested_versions(session: Session, meeting_id: int) -> list[MinutesVersion]:
-    """Return what everybody has signed of a meeting, in the order it was frozen (rules ATT, IMM).
+    """List a meeting's fully signed versions, in the order of freezing (rules ATT, IMM).
 
     The whole minutes, and each § attested at once.
     """
@@ -474,7 +474,7 @@ def _still_up() -> Select[Posting]:
 
 
 def _lacks_notice(today: date) -> ColumnElement[bool]:
-    """Hold for a board in force that a version of minutes should be on, and is not (rule F7).
+    """Build the SQL condition that a board in force lacks a version's notice (rule F7).
 
     A member's board waits for the minutes that name the member. Minutes that name no members wait
     for it only until they have been announced.
@@ -583,7 +583,7 @@ def _select_spans(*, since: datetime) -> Statement:
 
 
 def vouched(session: Session, since: datetime) -> list[Vouched]:
-    """Return when somebody answers for that the board was shown, as they answered (rule K20)."""
+    """List the periods for which somebody has vouched that the board was shown (rule K20)."""
     rows = db.fetch_rows(session, _select_vouched(since=since))
     return [
         Vouched(datetime.fromisoformat(begins), datetime.fromisoformat(ends), name, at)
@@ -624,14 +624,14 @@ def last_watch(session: Session, at: datetime) -> BoardWatch | None:
 
 
 def every_posting(session: Session) -> Sequence[Posting]:
-    """Return every notice there has been, with its proof, for the one who verifies."""
+    """List every posting with its proof, for verification."""
     return session.scalars(
         select(Posting).order_by(Posting.id).options(joinedload(Posting.proof))
     ).all()
 
 
 def logged_postings(session: Session) -> dict[int, str]:
-    """Return {id of a notice: what the log says of its putting up}."""
+    """Map each posting id to the audit log's sentence about its posting."""
     rows = session.execute(
         select(AuditEntry.details, AuditEntry.sentence).where(
             AuditEntry.action == "publication.posted"

@@ -1,4 +1,4 @@
-"""A decision per capsulam as a document: its data."""
+"""The template context for the document of a decision per capsulam."""
 
 from collections.abc import Mapping
 from typing import Any
@@ -64,7 +64,7 @@ def decision_context(
 
 
 def _changed(found: PerCapsulamDecision) -> str:
-    """Tell who answered for somebody else's place, and whose answer therefore does not count."""
+    """Describe who answered in another's place, and whose answer therefore does not count."""
     told = [
         f" {voter.name} svarade i stället för {before.name}, vars uppdrag hade upphört."
         for voter in found.holders

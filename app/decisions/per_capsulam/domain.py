@@ -22,7 +22,7 @@ REGULARS = frozenset({Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR})
 
 
 class PcState(StrEnum):
-    """How far a question has come."""
+    """The state of a question per capsulam."""
 
     DRAFT = "draft"
     ASKED = "asked"
@@ -222,7 +222,7 @@ class Answer:
 
 
 def event_after(answers: Sequence[Answer], voters: int) -> PcEvent | None:
-    """Return what an answer makes happen: one no to the form stops it, the last one decides."""
+    """Return the event the answers trigger: one no to the form stops, the last decides."""
     if any(answer.form is not FormAnswer.YES for answer in answers):
         return PcEvent.STOP
     return PcEvent.DECIDE if len(answers) == voters else None

@@ -62,7 +62,7 @@ class QuestionForm(ClauseForm, forms.InlineConflictForm):
         return cls(data={**values, "clauses": list(found.clauses) or [""], "considered": True})
 
     def to_facts(self) -> QuestionFacts:
-        """Return what was typed, as the services want it."""
+        """Convert the submitted fields to QuestionFacts."""
         return QuestionFacts(**self.service_kwargs_except("clauses"), clauses=self.clause_texts)
 
 
@@ -92,7 +92,7 @@ class CallInForm(Form):
     )
 
     def offer(self, seats: Iterable[SeatRow], *, member: str) -> None:
-        """Let these be chosen: the member's own first, each in the order of call (rule SUB)."""
+        """Offer these substitutes: the member's own first, in order of call (rule SUB)."""
         ordered = sorted(seats, key=lambda seat: seat.member_organisation != member)
         self.person_id.choices = [
             (seat.person_id, f"{seat.name}, {seat.member_organisation}") for seat in ordered
@@ -100,7 +100,7 @@ class CallInForm(Form):
 
 
 class WithdrawForm(Form):
-    """Why a question is taken back."""
+    """The reason for withdrawing a question."""
 
     reason = LongTextField("Skäl", "Skriv varför frågan återkallas.", limit=1000)
 
@@ -127,6 +127,6 @@ class AnswerForm(ReauthForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was typed, as the services want it."""
+        """The submitted values as arguments for the service."""
         known = {str(value): value for value in MatterAnswer}
         return {**self.service_kwargs_except(), "matter": known.get(self.matter.data)}

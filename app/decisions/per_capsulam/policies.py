@@ -6,12 +6,12 @@ from app.kernel.core.actor import Actor, is_auditor, is_board, is_office, is_sig
 
 
 def is_sent(_actor: Actor | None, obj: object | None) -> bool:
-    """Hold for a question that has been sent."""
+    """Permission predicate: the question has been sent."""
     return not isinstance(obj, PerCapsulamDecision) or obj.sent_at is not None
 
 
 def is_asked(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for who answers for a place today, while the question waits for answers."""
+    """Permission predicate: the actor holds a place on a question that awaits answers."""
     if actor is None or not isinstance(obj, PerCapsulamDecision):
         return actor is not None
     held = [voter for voter in obj.holders if voter.person_id == actor.person_id]
@@ -24,7 +24,7 @@ def is_asked(actor: Actor | None, obj: object | None) -> bool:
 READ_PER_CAPSULAM = permission(
     "per_capsulam.read", is_office, (is_board, is_sent), (is_auditor, is_sent)
 )
-# Follow the link in a letter; whose seat has ended is told what it means.
+# Follow the link in an e-mail; a voter whose seat has ended gets an explanation.
 FOLLOW_PER_CAPSULAM = permission("per_capsulam.follow", is_signed_in)
 PREPARE_PER_CAPSULAM = permission("per_capsulam.prepare", is_office)
 ANSWER_PER_CAPSULAM = permission("per_capsulam.answer", (is_board, is_asked))

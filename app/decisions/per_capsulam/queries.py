@@ -1,4 +1,4 @@
-"""Every question about decisions per capsulam, with a deterministic order."""
+"""Queries about decisions per capsulam, with a deterministic order."""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
@@ -78,7 +78,7 @@ def unanswered_by(session: Session, person_id: int) -> Sequence[PerCapsulamDecis
 
 
 def unfinished(session: Session) -> Sequence[PerCapsulamDecision]:
-    """Return what waits for answers, and what no attested § has notified yet, the oldest first."""
+    """List the questions that await answers or notification at a meeting, oldest first."""
     return db.execute(session, _select_unfinished()).scalars().all()
 
 
@@ -122,7 +122,7 @@ def regulars(session: Session, body_id: int) -> list[SeatRow]:
 
 
 def leader(seats: Iterable[SeatRow]) -> int | None:
-    """Return whose vote breaks a tie: the chair, or else the vice chair (rule F14)."""
+    """Return the person id of the chair, or else of the vice chair (rule F14)."""
     by_role = {seat.role: seat.person_id for seat in seats}
     return by_role.get(Role.CHAIR, by_role.get(Role.VICE_CHAIR))
 
@@ -143,7 +143,7 @@ class Places:
 
 
 def places(session: Session, found: PerCapsulamDecision) -> Places:
-    """Return how the places of a question stand today."""
+    """Work out who holds each of a question's places as the board sits today."""
     sitting = organisation_queries.seats_at(session, body_id=found.body_id, day=clock.today())
     roles = {seat.person_id: seat.role for seat in sitting}
     seated: list[PerCapsulamVoter] = []
@@ -184,7 +184,7 @@ def _of_member(voter: PerCapsulamVoter, seat: SeatRow) -> bool:
 
 
 def lacks(session: Session, seat: SeatRow) -> str:
-    """Return what somebody must have before being asked, or nothing."""
+    """Name in Swedish what a person lacks to be asked (login or e-mail), or return ""."""
     person = accounts.person(session, seat.person_id)
     if person.login is not accounts.LoginState.ACTIVE:
         return "konto"
@@ -194,7 +194,7 @@ def lacks(session: Session, seat: SeatRow) -> str:
 def asking_facts(
     session: Session, found: PerCapsulamDecision, *, nobody_recused: bool
 ) -> AskingFacts:
-    """Return what is looked at before the question is sent."""
+    """Load the facts that are checked before a question is sent."""
     charter = organisation_queries.charter(session)
     seats = regulars(session, found.body_id)
     lacking = ((seat.name, lacks(session, seat)) for seat in seats)

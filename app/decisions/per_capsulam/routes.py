@@ -52,7 +52,7 @@ ONE = "/<int:decision_id>"
 @pages.get(f"{ONE}/handlingar/<int:paper_id>")
 @requires(policies.READ_PER_CAPSULAM)
 def paper(decision_id: int, paper_id: int) -> ViewResponse:
-    """Give the bytes of one paper."""
+    """Download one paper of a question."""
     found = queries.decision(db.session(), decision_id)
     authorize(policies.READ_PER_CAPSULAM, found)
     return download_stored(queries.paper(found, paper_id).file_version)
@@ -63,7 +63,7 @@ def paper(decision_id: int, paper_id: int) -> ViewResponse:
 def decision(decision_id: int) -> ViewResponse:
     """Show a question: what is asked, the papers, who has answered and how it ended.
 
-    Letters lead here, also when a seat has ended since.
+    E-mails link here, also for a voter whose seat has since ended.
     """
     session, actor = db.session(), require_actor()
     found = queries.decision(session, decision_id)
@@ -108,7 +108,7 @@ def _lacking(session: Session, found: PerCapsulamDecision) -> list[str]:
 
 
 def _left(found: PerCapsulamDecision, own: set[int]) -> ViewResponse:
-    """Tell somebody who was asked, and whose seat has ended, what that means for the answer."""
+    """Show a voter whose seat has ended what that means for their answer."""
     return render_template(
         "decisions/per_capsulam/left.html",
         found=found,
@@ -122,7 +122,7 @@ def _left(found: PerCapsulamDecision, own: set[int]) -> ViewResponse:
 @pages.get(f"{ONE}/beslut.docx")
 @requires(policies.READ_PER_CAPSULAM)
 def decision_file(decision_id: int) -> ViewResponse:
-    """Give the Word document, byte by byte as it was registered."""
+    """Download the decision's Word document, exactly as it was registered."""
     found = queries.decision(db.session(), decision_id)
     authorize(policies.READ_PER_CAPSULAM, found)
     file = found.file_version
@@ -193,7 +193,7 @@ def index() -> ViewResponse:
 @pages.route("/ny", methods=GET_POST)
 @requires(policies.PREPARE_PER_CAPSULAM)
 def new() -> ViewResponse:
-    """Say that the form is uncertain and what is safer, and begin a question all the same."""
+    """Warn that the form is legally uncertain, and create a draft question."""
     if not organisation_queries.charter(db.session()).per_capsulam:
         return redirect_to("per_capsulam.index")
     form = forms.QuestionForm()
@@ -206,13 +206,13 @@ def new() -> ViewResponse:
 
 
 def _sent(form: forms.QuestionForm) -> bool:
-    """Offer the cases; say whether the question was sent, and not only a row added or moved."""
+    """Fill the case choices; return True for a valid submit, False for a row edit."""
     form.case_id.choices = case_choices(db.session())
     return form.edit_rows_or_validate()
 
 
 def _draft(decision_id: int) -> PerCapsulamDecision:
-    """Return a question that can still be changed; any other is shown as it is."""
+    """Return a draft question; abort with a redirect to its page if it is not a draft."""
     found = queries.decision(db.session(), decision_id)
     if found.state is not PcState.DRAFT:
         abort(redirect_to("per_capsulam.decision", decision_id=decision_id))
@@ -295,7 +295,7 @@ def send(decision_id: int) -> ViewResponse:
 @pages.route(f"{ONE}/aterta", methods=GET_POST)
 @requires(policies.PREPARE_PER_CAPSULAM)
 def withdraw(decision_id: int) -> ViewResponse:
-    """Ask why, and take the question back."""
+    """Ask for a reason and withdraw the question."""
     found = queries.decision(db.session(), decision_id)
     if found.state not in {PcState.DRAFT, PcState.ASKED}:
         return redirect_to("per_capsulam.decision", decision_id=decision_id)
@@ -308,7 +308,7 @@ def withdraw(decision_id: int) -> ViewResponse:
 
 
 def answer_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
-    """Return the questions that wait for this person, and what the office has to notify."""
+    """List the questions the actor must answer, and what the office must follow up."""
     found = []
     if actor.may(policies.ANSWER_PER_CAPSULAM):
         found += [
@@ -342,7 +342,7 @@ def _notify(one: PerCapsulamDecision) -> Task:
 
 
 def _missing(session: Session, one: PerCapsulamDecision) -> list[Task]:
-    """Tell the office when somebody must answer who cannot, or is not there."""
+    """Return a task for the office if a place is vacant or its holder cannot answer."""
     places = queries.places(session, one)
     names = [voter.name for voter in places.vacant]
     lacking = [seat.name for seat, _ in places.new if queries.lacks(session, seat)]

@@ -149,7 +149,7 @@ def remove_paper(session: Session, *, actor: Actor, decision_id: int, paper_id: 
 
 
 def lacking(session: Session, found: models.PerCapsulamDecision) -> list[str]:
-    """Return the reasons that stop a draft from being sent, but for recusal."""
+    """List the reasons that block sending a draft, other than recusal."""
     return _reasons(queries.asking_facts(session, found, nobody_recused=True))
 
 
@@ -206,7 +206,7 @@ def _freeze(session: Session, found: models.PerCapsulamDecision) -> None:
 
 
 def withdraw(session: Session, *, actor: Actor, decision_id: int, reason: str) -> None:
-    """Take a question back before everybody has answered; those who were asked are told.
+    """Withdraw a question before everybody has answered, and notify the voters.
 
     Raises:
         DomainError: ``per_capsulam.no_withdrawal_reason`` on ``reason``; it has ended already.
@@ -235,10 +235,10 @@ def answer(
     statement: str = "",
     **strong: str,
 ) -> None:
-    """Keep a regular's answer; one no to the form stops the question, the last one decides it.
+    """Record a voter's answer; one no to the form stops the question, the last decides.
 
-    ``strong`` is what a ReauthForm asks for; a passkey's answer is bound to the SHA-256 of the
-    frozen question.
+    ``credentials`` are the fields of a ReauthForm; a passkey assertion is bound to the SHA-256 of
+    the frozen question.
 
     Raises:
         DomainError: ``per_capsulam.not_asked``, ``per_capsulam.not_a_voter``,
@@ -277,7 +277,7 @@ def answer(
 def _voter(
     session: Session, found: models.PerCapsulamDecision, actor: Actor
 ) -> models.PerCapsulamVoter:
-    """Return the actor among those who answer for a place today and have not done so yet."""
+    """Return the actor's voter row; raise unless they hold a place and have not answered."""
     if found.state is not PcState.ASKED:
         raise DomainError("per_capsulam.not_asked")
     seated = _follow(session, found).seated
@@ -293,7 +293,7 @@ _MORNING = 7  # the hour in Sweden before which nobody is reminded
 
 
 def watch_deadlines(session: Session) -> None:
-    """Ask successors, remind who has not answered, once, and end what not all answered in time."""
+    """Ask successors, send one reminder to non-responders, and lapse overdue questions."""
     for decision_id in queries.asked(session):
         _watch(session, decision_id)
 
@@ -364,7 +364,7 @@ def _end(
     event: PcEvent,
     because: str,
 ) -> None:
-    """End a question without a decision, and tell those who are asked today and the office."""
+    """End a question without a decision, and notify its current voters and the office."""
     found.ended_because = because
     _step(session, actor, found, event, _ENDS[event])
     recused = any(one.form is FormAnswer.RECUSED and one.voter.leads for one in found.answers)
@@ -422,7 +422,7 @@ def _decide(session: Session, actor: Actor | None, found: models.PerCapsulamDeci
 
 
 def notified(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
-    """Mark what the attested §§ have notified; what they have not treated waits again (rule PC)."""
+    """Mark the decisions that the attested §§ notified; requeue the rest (rule PC)."""
     outside.mark_notified(session, actor, attested, _note, domain.SOURCE, queries.decision)
 
 
@@ -446,9 +446,9 @@ def _voter_of(
 
 
 def _follow(session: Session, found: models.PerCapsulamDecision) -> queries.Places:
-    """Ask those who have taken a place since the question was sent; return how the places stand.
+    """Ask the people who have taken a place since sending, and return the places.
 
-    Who cannot log in or be written to yet is asked as soon as that is mended.
+    Somebody who lacks a login or an e-mail address is asked as soon as that is fixed.
     """
     places = queries.places(session, found)
     ready = [(seat, before) for seat, before in places.new if not queries.lacks(session, seat)]
@@ -460,7 +460,7 @@ def _follow(session: Session, found: models.PerCapsulamDecision) -> queries.Plac
 
 
 def _outcome(session: Session, found: models.PerCapsulamDecision) -> PcEvent | None:
-    """Return what the answers make happen; nothing is decided while somebody is not asked."""
+    """Return the event the answers trigger; no decision while somebody is not yet asked."""
     event = domain.event_after(queries.answers_of(found), len(found.holders))
     if event is PcEvent.DECIDE and not queries.places(session, found).complete:
         return None

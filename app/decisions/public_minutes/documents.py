@@ -1,4 +1,4 @@
-"""The Word document of published minutes: its data, and a file that says nothing but its title."""
+"""The Word document of published minutes: its context, and stripping of its metadata."""
 
 import zipfile
 from collections.abc import Mapping
@@ -17,7 +17,7 @@ _NOTHING = '<Properties xmlns="http://schemas.openxmlformats.org/officeDocument/
 
 
 def word_context(data: Mapping[str, Any], *, number: int, published_on: date) -> dict[str, Value]:
-    """Return what the Word template is filled with: the masked snapshot and what it is."""
+    """Build the Word template's context from the masked snapshot and its version."""
     return {
         **data,
         "utgava": f"Publicerad version {number}, den {format_day(published_on)}. Det justerade "

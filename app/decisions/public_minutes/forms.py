@@ -93,7 +93,7 @@ class PublishForm(Form):
 
 
 class UnpublishForm(Form):
-    """Why the minutes are taken away."""
+    """The reason for unpublishing the minutes."""
 
     reason = LongTextField(
         "Skäl",

@@ -48,7 +48,7 @@ class Masking(Base):
 
 
 class PublishedVersion(Base):
-    """Attested minutes as the public reads them, masked; append-only but for taking them away."""
+    """Attested minutes as the public reads them, masked; append-only except for unpublishing."""
 
     __tablename__ = "published_version"
     __table_args__ = (

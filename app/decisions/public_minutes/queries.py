@@ -1,6 +1,6 @@
-"""Every question about published minutes, with a deterministic order.
+"""Queries about published minutes, with a deterministic order.
 
-What the public sees starts from published versions: a draft has no way there (rule O5).
+Everything public starts from published versions, so a draft can never appear (rule O5).
 """
 
 from collections.abc import Collection, Iterable, Sequence
@@ -95,7 +95,7 @@ class Waiting(NamedTuple):
 
 
 def shown(today: date) -> ColumnElement[bool]:
-    """Hold for the newest version of minutes, as long as it is published.
+    """Build the SQL condition for the newest version of minutes, while it is published.
 
     One whose day has come is gone at midnight, before the worker has noted it.
     """
@@ -123,10 +123,10 @@ def years(session: Session, today: date) -> list[int]:
 
 
 def search(session: Session, typed: str, today: date) -> list[Hit]:
-    """Return the published §§ that hold every word, the latest meeting first, in one statement.
+    """Search the published §§ for all words of a query, latest meeting first.
 
-    Those of a case are found by its number too, however it is written, and a meeting by its day.
-    At most one more than ``MOST_HITS``, so that the page can say that there are others.
+    Those of a case are also found by its number, however it is written, and a meeting by its day.
+    Returns one hit more than the page shows, so that it can say that there are others.
     """
     number = register.sought(session, " ".join(typed.split()))
     texts = (PublishedParagraph.text, PublishedParagraph.label)
@@ -179,7 +179,7 @@ def newest(
     day: date | None = None,
     most: int | None = None,
 ) -> list[NewestRow]:
-    """Return the published minutes as they read now, the latest meeting first."""
+    """List the current published version of each meeting's minutes, latest first."""
     statement = (
         select(
             MinutesVersion.meeting_id,
@@ -292,13 +292,13 @@ def _select_masked() -> db.Statement:
 
 
 def masked_paragraphs(session: Session) -> dict[DecisionCited, str]:
-    """Return the §§ that have masks as they were last published, also when taken away since."""
+    """Map decisions to the last published text of §§ with masks, even if unpublished since."""
     rows = db.fetch_rows(session, _select_masked())
     return {DecisionCited(record_id, label): left for record_id, label, left in rows}
 
 
 def published_on_day(session: Session, day: date) -> list[PublishedVersion]:
-    """Return every published version of a meeting's minutes, the newest first, also taken away."""
+    """List all versions of a meeting's published minutes, newest first, even unpublished."""
     return list(
         session.scalars(
             select(PublishedVersion)
@@ -419,7 +419,7 @@ def _select_waiting(*, since: date) -> db.Statement:
 
 
 def newest_number(session: Session, meeting_id: int) -> tuple[int, datetime | None] | None:
-    """Return the number of a meeting's newest version, and when it was taken away if it was."""
+    """Return the number and unpublish time of a meeting's newest version, or None."""
     row = session.execute(
         select(PublishedVersion.number, PublishedVersion.unpublished_at)
         .join(MinutesVersion, MinutesVersion.id == PublishedVersion.minutes_version_id)
@@ -431,7 +431,7 @@ def newest_number(session: Session, meeting_id: int) -> tuple[int, datetime | No
 
 
 def ended(session: Session, today: date) -> Sequence[PublishedVersion]:
-    """Return the versions that are to be taken away by now, the oldest first."""
+    """List the versions whose publication period has ended, oldest first."""
     return session.scalars(
         select(PublishedVersion)
         .where(
@@ -448,7 +448,7 @@ def every(session: Session) -> Sequence[PublishedVersion]:
 
 
 def logged(session: Session) -> dict[int, str]:
-    """Return the SHA-256 that the log tells of each published version, by its id."""
+    """Map each published version's id to the SHA-256 in the audit log."""
     rows = session.scalars(
         select(AuditEntry.details).where(AuditEntry.action == PUBLISHED).order_by(AuditEntry.id)
     )
@@ -461,7 +461,7 @@ def one_of(found: Sequence[PublishedVersion], number: int) -> PublishedVersion:
 
 
 def public_pdf(session: Session, one: PublishedVersion) -> PdfExport | None:
-    """Return the making of the PDF that the public gets: the sealed one as soon as it is ready."""
+    """Return a version's PDF export for the public, preferring a finished sealed one."""
     return session.scalar(
         select(PdfExport)
         .where(PdfExport.source_id == one.word_id)

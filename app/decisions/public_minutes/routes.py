@@ -65,7 +65,7 @@ pages = Blueprint("disclosure", __name__, url_prefix="/sammantraden/<day:day>/pu
 
 
 def _marked(found: re.Match[str]) -> str:
-    """Mark a mask; a bracket that somebody has left open may reach over tags, and is none."""
+    """Wrap a mask in a span, unless it is an unclosed bracket that reaches over tags."""
     return found[0] if "<" in found[0] else f'<span class="masked">{found[0]}</span>'
 
 
@@ -91,7 +91,7 @@ _SEARCH_PAGE = "decisions/public_minutes/search.html"
 @public.get("")
 @requires(PUBLIC)
 def index() -> ViewResponse:
-    """Show the newest year, or the §§ that hold what somebody searches for."""
+    """Show the latest year's minutes, or the results of a search."""
     wanted = " ".join(cleaning.clean_query(request.args.get("sok")).split())
     if wanted:
         try:
@@ -157,7 +157,7 @@ def newest(year: int, day: date) -> ViewResponse:
 @public.get(_VERSION)
 @requires(PUBLIC)
 def version(year: int, day: date, number: int) -> ViewResponse:
-    """Show one version at its own address, which it keeps."""
+    """Show one version of published minutes at its permanent URL."""
     found = _versions(year, day)
     return _page(day, found, queries.one_of(found, number))
 
@@ -229,7 +229,7 @@ def _unlisted(response: Response) -> Response:
 @public.get(f"{_VERSION}/protokoll.docx")
 @requires(PUBLIC)
 def word(year: int, day: date, number: int) -> ViewResponse:
-    """Give the masked minutes as Word, without metadata."""
+    """Download the masked minutes as a Word file without metadata."""
     one = queries.one_of(_versions(year, day), number)
     if _ended(one) is not None:
         return version(year, day, number)
@@ -239,7 +239,7 @@ def word(year: int, day: date, number: int) -> ViewResponse:
 @public.get(f"{_VERSION}/protokoll.pdf")
 @requires(PUBLIC)
 def pdf(year: int, day: date, number: int) -> ViewResponse:
-    """Give the masked minutes as an accessible PDF; 404 until the worker has made it."""
+    """Download the masked minutes as an accessible PDF; 404 until the worker has made it."""
     one = queries.one_of(_versions(year, day), number)
     if _ended(one) is not None:
         return version(year, day, number)
@@ -272,7 +272,7 @@ def show(day: date) -> ViewResponse:
 @pages.post(f"/fynd/<{_MARK}:mark>")
 @requires(PUBLISH_MINUTES)
 def decide(day: date, mark: str) -> ViewResponse:
-    """Mask one finding, or let it stand with a reason."""
+    """Mask one finding, or leave it visible with a reason."""
     meeting = _meeting(day)
     treatment = services.gather(db.session(), meeting.id)
     finding = db.or_404({domain.mark_of(one.key): one for one in treatment.found}.get(mark))
@@ -306,7 +306,7 @@ def mask(day: date) -> ViewResponse:
 @pages.post(f"/angra/<{_MARK}:mark>")
 @requires(PUBLISH_MINUTES)
 def undo(day: date, mark: str) -> ViewResponse:
-    """Take back a decision."""
+    """Undo a masking decision."""
     meeting = _meeting(day)
     held = services.gather(db.session(), meeting.id).held
     key = next((key for key in held if domain.mark_of(key) == mark), None)
@@ -417,7 +417,7 @@ def preview(day: date) -> ViewResponse:
 @pages.route("/avpublicera", methods=GET_POST)
 @requires(PUBLISH_MINUTES)
 def unpublish(day: date) -> ViewResponse:
-    """Ask for the reason, and take the published minutes away."""
+    """Ask for a reason and unpublish the minutes."""
     meeting = _meeting(day)
     form = UnpublishForm()
     if form.run_on_submit(services.unpublish, meeting_id=meeting.id):
@@ -453,7 +453,7 @@ def published_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
 def published_decisions(
     session: Session, cited: Collection[DecisionCited]
 ) -> dict[DecisionCited, str]:
-    """Return where everybody reads the §§ that are published, of those asked for."""
+    """Map the cited decisions that are published to their public URLs."""
     if not cited:
         return {}
     rows = queries.decided(session, [one.record_id for one in cited], clock.today())

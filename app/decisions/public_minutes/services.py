@@ -1,4 +1,4 @@
-"""Every thing that can be done with published minutes: masked, shown, taken away, verified."""
+"""Masking, publishing, unpublishing and verifying public minutes."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Treatment:
-    """Attested minutes on their way to the public: the texts, the findings, the decisions."""
+    """Attested minutes being prepared for publication: texts, findings and decisions."""
 
     version: MinutesVersion
     data: Data  # nothing masked
@@ -91,7 +91,7 @@ class Treatment:
 
 
 def gather(session: Session, meeting_id: int) -> Treatment:
-    """Return the treatment of a meeting's minutes, from the data that everybody signed.
+    """Load a meeting's signed minutes with their findings and masking decisions.
 
     Raises:
         DomainError: ``disclosure.not_attested`` before that (rule O5).
@@ -155,7 +155,7 @@ def decide(
     reason: str = "",
     provision: str = "",
 ) -> None:
-    """Decide about one finding: mask it, or let it stand with a reason (rules GDPR, O3).
+    """Decide to mask a finding, or to leave it visible with a reason (rules GDPR, O3).
 
     Raises:
         DomainError: ``disclosure.not_attested``, ``disclosure.unknown`` and what
@@ -180,7 +180,7 @@ def mask_by_hand(
     reason: str = "",
     provision: str = "",
 ) -> int:
-    """Mask a passage everywhere that it stands in a § or on the front page; return how often.
+    """Mask every occurrence of a text in a § or on the front page; return the count.
 
     ``place`` is the index of the §, None for the front page; ``part`` a field of it, or nothing.
 
@@ -201,7 +201,7 @@ def mask_by_hand(
 
 
 def undo(session: Session, *, actor: Actor, meeting_id: int, key: str) -> None:
-    """Take back a decision; what was published stays as it was published.
+    """Undo a masking decision; versions already published are unchanged.
 
     Raises:
         DomainError: ``disclosure.not_attested``, ``disclosure.unknown``.
@@ -215,7 +215,7 @@ def undo(session: Session, *, actor: Actor, meeting_id: int, key: str) -> None:
 
 
 def _locked(session: Session, meeting_id: int) -> Treatment:
-    """Return the treatment with the meeting locked: two who decide come one after the other."""
+    """Lock the meeting and load its masking review, so that decisions are serialised."""
     agenda_queries.lock_meeting(session, meeting_id)
     return gather(session, meeting_id)
 
@@ -251,7 +251,7 @@ ENDED = "Tiden för publiceringen har gått ut."
 
 
 def default_end(session: Session) -> date | None:
-    """Return the day when what is published today is taken away, by the charter; None for never."""
+    """Return the default unpublish day for minutes published today; None for never."""
     return domain.last_day_default(clock.today(), organisation.charter(session).published_months)
 
 
@@ -266,9 +266,9 @@ def publish(
 ) -> PublishedVersion:
     """Publish a meeting's minutes as previewed, as its next version (rule GDPR).
 
-    ``sha256`` is what the preview showed, and ``withdrawals`` how many versions had been taken
-    off the web when it was opened. An earlier version that shows more than this one is
-    taken away; any other stays at its address and leads to the new one. The PDF is asked for.
+    ``sha256`` is what the preview showed, and ``withdrawals`` how many versions had been
+    unpublished when it was opened. An earlier version that shows more than this one is unpublished;
+    any other stays at its URL and links to the new one. A PDF is requested.
 
     Raises:
         DomainError: ``disclosure.not_attested``, ``disclosure.undecided``,
@@ -375,7 +375,7 @@ def _paragraphs(data: Data) -> list[PublishedParagraph]:
 
 
 def unpublish(session: Session, *, actor: Actor, meeting_id: int, reason: str) -> None:
-    """Take away every published version of a meeting's minutes, with a reason.
+    """Unpublish every version of a meeting's minutes, with a reason.
 
     Raises:
         DomainError: ``disclosure.not_attested``, ``disclosure.not_published``; on ``reason``.
@@ -399,7 +399,7 @@ def list_titles_for_case(session: Session, case: Case) -> list[str]:
 
 
 def unpublish_for_case(session: Session, actor: Actor, case: Case) -> None:
-    """Take away the minutes that tell of a case; publishing them again asks about its mark."""
+    """Unpublish the minutes that mention a case; republishing asks about its mark."""
     paragraphs = queries.list_telling_of(session, case.number, clock.today())
     reason = f"Ärende {case.number} har fått en sekretessmarkering."
     for meeting_id in sorted({row.meeting_id for row, _ in paragraphs}):
@@ -407,7 +407,7 @@ def unpublish_for_case(session: Session, actor: Actor, case: Case) -> None:
 
 
 def unpublish_ended(session: Session) -> None:
-    """Take away what has been published for its time; run by the worker, again and again."""
+    """Unpublish the versions whose period has ended. A periodic task of the worker."""
     for one in queries.ended(session, clock.today()):
         _take_away(one, None, ENDED)
         _note_unpublished(
@@ -435,7 +435,7 @@ def _note_unpublished(
 
 
 def verify_published(session: Session) -> list[Verification]:
-    """Return what is wrong with any published version, taken away or not."""
+    """Verify every version ever published against its hash and the audit log."""
     logged = queries.logged(session)
     every = queries.every(session)
     found = [Fault(_place(one), said) for one in every for said in _faults(session, one, logged)]

@@ -1,4 +1,4 @@
-"""Measurements, and what they share: a row, an application to throw away, a meeting."""
+"""Benchmarks and their shared helpers: a result row, a throwaway app, a large meeting."""
 
 import re
 import statistics
@@ -44,7 +44,7 @@ class BenchRow:
         return self.own_ms / self.floor_ms
 
     def line(self) -> str:
-        """Return the row as a line of a Markdown table."""
+        """Format the row as a line of a Markdown table."""
         verdict = "yes" if self.ratio <= self.budget else "NO"
         return (
             f"| {self.what} | {self.floor_ms:.2f} | {self.own_ms:.2f} | {self.ratio:.2f} "
@@ -53,7 +53,7 @@ class BenchRow:
 
 
 def median_ms(work: Callable[[], object], rounds: int, timer: Callable[[], float]) -> float:
-    """Return how long the work takes by a timer."""
+    """Run the work several times and return the median duration in milliseconds."""
     taken = []
     for _ in range(rounds):
         start = timer()
@@ -63,7 +63,7 @@ def median_ms(work: Callable[[], object], rounds: int, timer: Callable[[], float
 
 
 def app_in(folder: Path) -> Flask:
-    """Return an application whose database and files lie in a folder that is thrown away."""
+    """Create an application with its database and files in a temporary folder."""
     folder.mkdir(exist_ok=True)
     settings = Settings(
         database_url=f"sqlite:///{folder / 'klubba.sqlite3'}",
@@ -77,7 +77,7 @@ def app_in(folder: Path) -> Flask:
 
 @contextmanager
 def filling(app: Flask) -> Iterator[Session]:
-    """Make the tables, and commit what the block puts into them."""
+    """Create the tables and yield a session that commits at the end of the block."""
     schema.load_metadata(PACKAGES).create_all(app.extensions["engine"])
     with app.app_context(), db.new_transaction() as session:
         yield session
@@ -86,7 +86,7 @@ def filling(app: Flask) -> Iterator[Session]:
 def large_meeting(
     session: Session, items: int, clauses: Sequence[str], annexes: Iterable[tuple[int, str, bytes]]
 ) -> Actor:
-    """Add an association with a meeting, and return its director.
+    """Create an association with one large meeting, and return its director.
 
     An annex is (its item from 0, file name, bytes).
     """
@@ -114,7 +114,7 @@ def large_meeting(
 
 
 def signed_in(app: Flask) -> FlaskClient:
-    """Return a client that has logged in as the director, through the page as a person does."""
+    """Return a test client logged in as the director through the login page."""
     client = app.test_client()
     [token] = _TOKEN.findall(client.get("/logga-in").text)[:1]
     login = {"email": seed_people.OFFICE[0].email, "password": seed_people.PASSWORD}

@@ -60,7 +60,7 @@ def create_association(folder: Path, year_count: int) -> Flask:
 def crawl(
     app: Flask, client: FlaskClient, rounds: int = 3, of_a_kind: int = 3
 ) -> Iterator[PageCost]:
-    """Visit every address without arguments, and a few of each kind that pages link to."""
+    """Measure every URL without arguments, and a few linked URLs of each endpoint."""
     rules = app.url_map.iter_rules()
     queue = deque(str(r) for r in rules if "GET" in (r.methods or ()) and not r.arguments)
     seen, visits = set(queue), Counter[str]()
@@ -79,7 +79,7 @@ def crawl(
 def measure_page(
     app: Flask, client: FlaskClient, path: str, rounds: int
 ) -> tuple[PageCost, TestResponse]:
-    """Return the best of some views after the first."""
+    """Measure a page's best time over several views, and count its SQL statements."""
     statements: list[str] = []
 
     def count(_connection: object, _cursor: object, statement: str, *_: object) -> None:
@@ -118,7 +118,7 @@ def _list_links(path: str, response: TestResponse) -> Iterator[str]:
 
 
 def list_growing(young: list[PageCost], old: list[PageCost]) -> dict[str, tuple[int, int]]:
-    """Return, by endpoint, the most statements before and after where that number has grown."""
+    """Map each endpoint whose statement count grows with the data to (before, after)."""
     before, after = (
         {cost.endpoint: cost.statements for cost in sorted(costs, key=lambda c: c.statements)}
         for costs in (young, old)
@@ -127,7 +127,7 @@ def list_growing(young: list[PageCost], old: list[PageCost]) -> dict[str, tuple[
 
 
 def _measure_units(app: Flask, client: FlaskClient, path: str) -> float:
-    """Alternate the page with the unit, since a machine's speed drifts during a crawl."""
+    """Measure a page's cost in units, alternating with the unit page to cancel drift."""
     return statistics.median(
         measure_page(app, client, path, 1)[0].ms / measure_page(app, client, UNIT_PATH, 2)[0].ms
         for _ in range(_TURNS)
@@ -144,7 +144,7 @@ def _rank(app: Flask, client: FlaskClient, costs: list[PageCost]) -> dict[PageCo
 
 
 def measure(folder: Path) -> list[str]:
-    """Return the lines of the report."""
+    """Crawl every page after one and twenty years of data; return the report's lines."""
     runs = []
     for count in (1, YEARS):
         app = create_association(folder / f"crawl-{count}", count)

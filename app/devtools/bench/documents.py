@@ -25,7 +25,7 @@ _ABOUT = Properties("Mätning", "", "", "Klubba", datetime(2026, 1, 1, tzinfo=UT
 
 
 def measure() -> list[BenchRow]:
-    """Minutes of 20 §§, minutes of 100 §§, and a summons of 25 items with 60 annexes."""
+    """Benchmark rendering minutes of 20 and 100 §§, and a summons with 60 annexes."""
     return [
         _measured("protokoll, 20 §§", PROTOKOLL, _minutes(20)),
         _measured("protokoll, 100 §§", PROTOKOLL, _minutes(100)),
@@ -76,7 +76,7 @@ def _median(work: Callable[[], object]) -> float:
 
 
 def _floor(content: bytes) -> Callable[[], object]:
-    """Serialise every part that is XML, and zip them all."""
+    """Return the baseline work: serialise each XML part of the file and zip them."""
     with zipfile.ZipFile(BytesIO(content)) as archive:
         parts = {name: etree.fromstring(archive.read(name)) for name in archive.namelist()}
 
@@ -102,7 +102,7 @@ def with_docxtpl(template: bytes, data: Mapping[str, Any]) -> bytes:
 
 
 def as_dicts(value: Any) -> Any:
-    """Plain strings in lists become mappings, as the engine reads them."""
+    """Wrap plain strings in lists as {"text": ...}, as Klubba's engine reads them."""
     if isinstance(value, dict):
         return {key: as_dicts(inner) for key, inner in value.items()}
     if isinstance(value, list):
@@ -111,7 +111,7 @@ def as_dicts(value: Any) -> Any:
 
 
 def for_docxtpl(kind: DocumentKind, template: bytes) -> bytes:
-    """The same template in the language of docxtpl."""
+    """Convert a Klubba template to docxtpl's Jinja syntax."""
     parts = ooxml.open_parts(template)
     _, xml = renderer.preprocess_stories(parts, kind.vocabulary.shape)
     lists = kind.vocabulary.shape.lists

@@ -41,7 +41,7 @@ _FEES = INITIATIVES * _GRANT + len(_OTHER_COSTS) * _OTHER + _RESULT
 
 
 def fill(session: Session, actor: Actor, years: range, initiatives: int = INITIATIVES) -> None:
-    """Put in some years that are over."""
+    """Seed past years with paid initiatives, an adopted budget and bookkeeping."""
     for year in years:
         found = [_paid(session, actor, year, number) for number in range(initiatives)]
         for initiative in found[_LATE if year == years[-1] else 0 :]:
@@ -70,7 +70,7 @@ def _paid(session: Session, actor: Actor, year: int, number: int) -> Initiative:
 
 
 def adopt_budget(session: Session, actor: Actor, year: int, found: list[Initiative]) -> None:
-    """Give a year a budget with some initiatives."""
+    """Create and adopt a year's budget that funds the given initiatives."""
 
     def version() -> int:
         row = budgets.budget_year(session, year)

@@ -41,7 +41,7 @@ _MB = 1024  # kB
 
 
 def measure(folder: Path) -> BenchRow:
-    """Make the meeting and its packet: the first time, again, and in pypdf's own way."""
+    """Benchmark building a meeting packet: the first time, again, and with plain pypdf."""
     with filling(app_in(folder)) as session:
         annexes = ((number % ITEMS, *_annex(number)) for number in range(ANNEXES))
         large_meeting(session, ITEMS, ["godkänna förslaget"], annexes)
@@ -119,10 +119,10 @@ def _append() -> None:
 
 
 def _peak() -> int:
-    """Return the most memory that this process has held, in kB.
+    """Return this process's peak memory in kB.
 
-    What resource tells begins with what the parent held, since the two share memory when the
-    child is started; the kernel's own figure does not.
+    ``resource`` starts from the parent's peak, since the two share memory when the child starts;
+    the kernel's own figure does not.
     """
     status = Path("/proc/self/status")
     if status.exists():
@@ -138,7 +138,7 @@ def _timed(work: Callable[[], object]) -> tuple[float, float]:
 
 
 def main(way: str, folder: Path) -> None:
-    """Measure one way in this process and print what it took."""
+    """Measure one mode ("first", "again" or "floor") here and print the result as JSON."""
     app = app_in(folder)
     with app.app_context():
         idle = _peak()

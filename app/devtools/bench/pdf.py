@@ -27,7 +27,7 @@ _NOW = datetime(2026, 1, 1, tzinfo=UTC)
 
 
 def measure() -> list[BenchRow]:
-    """Measure the way of the minutes from Word to a checked seal."""
+    """Benchmark converting minutes to an archival PDF, sealing it and verifying the seal."""
     word = documents.minutes_of_twenty()
     made = to_archival_pdf(word)
     with tempfile.TemporaryDirectory() as folder:

@@ -28,7 +28,7 @@ MEASURED = "## Pages and documents"
 
 
 def main() -> None:
-    """Measure everything and note it."""
+    """Run all benchmarks and write the report."""
     with tempfile.TemporaryDirectory() as folder:
         rows = [
             *pages.measure(Path(folder)),

@@ -28,7 +28,7 @@ TURNS, ROUNDS = 6, 5
 
 
 def fill(app: Flask) -> None:
-    """Put in an association whose large meeting is in session."""
+    """Seed an association whose large meeting is in session."""
     clauses = [f"besluta punkt {clause} i ärendet" for clause in range(CLAUSES)]
     annexes = [(n % ITEMS, f"underlag-{n}.txt", f"Underlag {n}".encode()) for n in range(ANNEXES)]
     with bench.filling(app) as session:

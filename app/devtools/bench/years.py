@@ -69,7 +69,7 @@ _First = Mapping[Any, int]  # the first free key of each model
 
 
 def fill(session: Session, *, years: int, until: date) -> None:
-    """Put in the last ``years`` years before the day ``until``, the newest one last."""
+    """Bulk-insert ``years`` years of cases, meetings and applications before ``until``."""
     board = session.scalars(select(Body).order_by(Body.id).limit(1)).one()
     notice_board = session.scalars(select(NoticeBoard).order_by(NoticeBoard.id).limit(1)).one()
     sample = create_sample(session)
@@ -329,7 +329,7 @@ def _is_granted(place: int) -> bool:
 def _letters_and_agreements(
     start: date, first: _First, file_id: int, *, is_newest: bool
 ) -> Iterator[_Row]:
-    """Yield what follows a decision. The initiatives are those of ``figures``."""
+    """Yield decision letters and agreements. The initiatives come from ``figures``."""
     day = start + timedelta(days=207)
     for n in range(APPLICATIONS - (_PENDING + _WITHOUT_LETTER if is_newest else 0)):
         key = first[models.Application] + n

@@ -15,20 +15,20 @@ from app.meetings.agenda.models import Meeting
 
 
 class By(TypedDict):
-    """Where and by whom something is done."""
+    """The session and actor arguments of a service call."""
 
     session: Session
     actor: Actor
 
 
 class OnMeeting(By):
-    """The same, about a meeting."""
+    """Service arguments for an action on a meeting."""
 
     meeting: Meeting
 
 
 class OnApplication(By):
-    """The same, about an application."""
+    """Service arguments for an action on an application."""
 
     application_id: int
 
@@ -41,6 +41,6 @@ def workday(day: date) -> date:
 
 
 def at(day: date, hour: int = 11) -> AbstractContextManager[None]:
-    """Stop the clock on an office day inside the block, never later than now."""
+    """Freeze the clock at an hour of a day inside the block, never later than now."""
     wanted = datetime(day.year, day.month, day.day, hour, tzinfo=UTC)
     return clock.frozen_at(min(wanted, clock.now()))

@@ -1,4 +1,4 @@
-"""What happens after the demonstration's minutes were frozen: read, sent, corrected, published."""
+"""Demo events after the minutes were frozen: review, extracts, corrections, publishing."""
 
 from contextlib import AbstractContextManager
 from datetime import date, timedelta
@@ -77,12 +77,12 @@ def _attested_on(player: Player, meeting: Meeting) -> date:
 
 
 def _office_day(player: Player, meeting: Meeting, after: timedelta) -> AbstractContextManager[None]:
-    """Stop the clock on an office day so long after the last signature."""
+    """Freeze the clock on a workday the given time after the last signature."""
     return at(workday(_attested_on(player, meeting) + after))
 
 
 def _show(player: Player, meeting: Meeting) -> None:
-    """Publish minutes as they read now; old ones stay until somebody takes them away."""
+    """Publish the current minutes; old ones stay until they are unpublished."""
     session = player.session
     end = public_minutes.default_end(session)
     public_minutes.publish(
@@ -94,7 +94,7 @@ def _show(player: Player, meeting: Meeting) -> None:
 
 
 def _found(session: Session, heading: str, *states: MeetingState) -> tuple[Meeting, Paragraph]:
-    """Return the first § with a heading in a meeting that has come so far, and the meeting."""
+    """Return the first § with a heading in a meeting in these states, and that meeting."""
     rows = (
         select(Meeting, Paragraph)
         .join(Paragraph, Paragraph.meeting_id == Meeting.id)
@@ -132,7 +132,7 @@ def _correct(player: Player) -> None:
 
 
 def _send(player: Player, meeting: Meeting) -> None:
-    """Send the plan of meetings by mail and as letters; one letter is posted, one lies printed."""
+    """Send extracts of the meeting plan by e-mail and post; one letter stays unposted."""
     session = player.session
     numbers = [
         row.number
@@ -162,7 +162,7 @@ def _send(player: Player, meeting: Meeting) -> None:
 
 
 def _read(player: Player, meeting: Meeting) -> None:
-    """Let everybody who signs read: the chair is ready, the attester asks for more."""
+    """Let all signers review the minutes: the chair approves, the attester comments."""
     session, cast = player.session, player.cast
     version = player.version(meeting)
     ingrid, karin = (people.acting(cast.people[key], Role.REGULAR) for key in ("ingrid", "karin"))

@@ -37,7 +37,7 @@ _DISCHARGED = {
 
 
 def account_for_the_year(player: Player) -> None:
-    """Write, adopt, sign and audit it; two members have yet to answer."""
+    """Write, adopt, sign and audit the demo's annual report; two members have not answered."""
     if not earlier_years.are_over():
         return
     session, office = player.session, player.cast.director
@@ -118,14 +118,14 @@ def _draw_valley(colours: tuple[str, ...], height: int) -> services.Upload:
 
 
 def _describe_initiatives(document: YearDocument, which: dict[str, Any]) -> None:
-    """They are from before the move to Klubba, so the office writes what an application says."""
+    """Write the pages of initiatives that predate Klubba and so have no application text."""
     for page in services.draft_of(which["session"], document).pages:
         texts = page.offered_texts | earlier_years.WRITTEN["pages"].get(page.facts.name, {})
         contents.review_initiative(initiative_id=page.facts.id, texts=texts, **which)
 
 
 def _adopt(player: Player, which: dict[str, Any]) -> None:
-    """Hold a meeting about it, as far as minutes that nobody can appeal any more."""
+    """Adopt the annual report at a meeting whose minutes then become final."""
     with at(ADOPTED_ON - timedelta(days=11)):
         meeting = player.plan(ADOPTED_ON)
         adopting.place(meeting_id=meeting.id, **which)

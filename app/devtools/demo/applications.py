@@ -89,7 +89,7 @@ class Desk:
             call_services.publish_call(**self.cast.office, call_id=call.id)
 
     def pending(self) -> None:
-        """Play what is not on any agenda yet: asked to complete, in a group, just in, a draft."""
+        """Play the applications not yet on an agenda: incomplete, in a group, new, a draft."""
         for key in ("trygg", "sparet", "forstudie", "kultur"):
             self.prepare(key)
         self._draft()
@@ -199,7 +199,7 @@ class Desk:
         )
 
     def state(self, key: str) -> None:
-        """Write what the board decided about an application."""
+        """Record the board's ruling on a demo application in its meeting's §."""
         made, plan = self.made[key], self.plans.get(key)
         kind = db.or_404(plan.decision) if plan else DecisionKind.GRANT
         amounts = self.amounts(made, plan.share if plan else 100)
@@ -213,7 +213,7 @@ class Desk:
         )
 
     def after(self, key: str, day: date) -> None:
-        """Send the letter, and agree about what was granted; the initiative begins on its day."""
+        """Send the decision letter, sign any agreement, and start the initiative on its day."""
         made = self.made[key]
         with at(day):
             letters.send_letter(**self.cast.about(made))
@@ -257,7 +257,7 @@ class Desk:
                     act(**self.cast.office, initiative_id=found.id)
 
     def assign(self, made: Application, group: str, day: date, meets: date) -> Preparation:
-        """Give it to a group that meets on a day."""
+        """Assign the application to a preparatory group that meets on a given day."""
         with at(day):
             return round_services.assign(
                 **self.cast.about(made),
@@ -280,7 +280,7 @@ class Desk:
                 opinions.send_opinion(**self._opinion(round_, key))
 
     def _opinion(self, round_: Preparation, key: str) -> dict[str, Any]:
-        """Return what a member of the group acts on the own organisation's opinion with."""
+        """Build the service arguments for a group member's own organisation's opinion."""
         self.session.expire(round_, ["opinions"])
         person = self.cast.people[key]
         own = next(
@@ -303,7 +303,7 @@ class Desk:
         *,
         share: int = 100,
     ) -> None:
-        """Write where the group stands, and its report."""
+        """Record the group's position on the application, and write its report."""
         round_ = db.or_404(rounds.open_preparation(self.session, made.id))
         part = made.applied_ore * share // 100 // 100 * 100
         with at(day):

@@ -1,4 +1,4 @@
-"""The demonstration's indicators: its surveys, riket's results, and what is public of them."""
+"""The demo's indicators: its surveys, the national results, and the public selection."""
 
 import random
 from datetime import date, timedelta
@@ -49,7 +49,7 @@ def _english() -> dict[str, str]:
 
 
 def _invented(link: SurveyInvitation, sheets: tuple[int, ...]) -> counting.Counts:
-    """Return counts that are the same at every loading."""
+    """Invent answer counts for a survey link, seeded so that every load gives the same."""
     chance = random.Random(f"{link.survey.year} {link.label}")
     group = link.survey.groups[link.group]
     questions = domain.questions_to(group.key, link.survey.questions)
@@ -87,7 +87,7 @@ def _earlier(session: Session, actor: Actor, year: int) -> None:
 
 
 def ask(session: Session, actor: Actor, today: date) -> None:
-    """Make the surveys; the one that is open has a bundle typed in and is in English too."""
+    """Create the demo surveys; the open one has typed-in answers and an English version."""
     for year in YEARS:
         _earlier(session, actor, year)
     survey = designing.start(
@@ -109,7 +109,7 @@ def _entry(
 
 
 def compare_with_riket(session: Session, office: Actor) -> None:
-    """Enter riket's results in the February after each year, and comment on the last."""
+    """Enter the national results in February after each year, and comment on the last."""
     if not are_over():
         return
     for year in YEARS:
@@ -125,7 +125,7 @@ def compare_with_riket(session: Session, office: Actor) -> None:
 
 
 def show_to_everybody(session: Session, office: Actor) -> None:
-    """Put all that is on offer of the last year on the public page."""
+    """Put all of the last year's available indicators on the public page."""
     if are_over():
         with at(_CHOSEN):
             keys = results.offers(session, YEARS[-1])

@@ -1,4 +1,4 @@
-"""What happens between the demonstration's meetings: delegation, wishes, answers, plans."""
+"""Demo events between meetings: delegated decisions, requested items, replies, plans."""
 
 from datetime import date, timedelta
 
@@ -37,7 +37,7 @@ _NOTE = "Fråga hur det gick förra gången, och vad kommunen själv betalar."
 
 
 def between_meetings(cast: Cast, today: date) -> None:
-    """Let decisions be made, matters be wished for, and an agenda be written by several."""
+    """Play delegated decisions, a requested item, agenda drafting, replies and year plans."""
     _decide(cast, workday(today - _AGO))
     services.wait(
         **cast.office,

@@ -34,7 +34,7 @@ class _Year:
 
 
 def keep_books(session: Session, actor: Actor, today: date) -> None:
-    """Read in every year from 2024, or else the last one, and this one as far as it has come."""
+    """Import SIE files for each year from 2024 (or else last year) and this year so far."""
     years: list[_Year] = []
     if earlier_years.are_over():
         years = [_written(session, year, n) for n, year in enumerate(earlier_years.YEARS)]
@@ -109,7 +109,7 @@ def _records(index: int, year: _Year, codes: dict[str, int]) -> Iterator[str]:
 
 
 def read_in(session: Session, actor: Actor, ends_on: date, content: bytes) -> None:
-    """Take a SIE file the whole way, until its figures are used."""
+    """Import a SIE file through every step until its figures are in use."""
     brought = services.read(f"Bokföring {ends_on:%Y-%m}.se", content)
     book = services.add(session, actor=actor, brought=brought)
     period = services.Period(

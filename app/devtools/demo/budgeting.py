@@ -28,7 +28,7 @@ _TEAMS, _FREED = BudgetItem(INDIVIDUAL, "Samverkansteamen"), 1_250_000_00
 
 
 def keep_budgets(session: Session, actor: Actor, today: date) -> None:
-    """Play the years that are over, this one as far as it has come, and the next as a draft."""
+    """Play the budgets of past years, this year so far, and next year's as a draft."""
     over = (*earlier_years.YEARS, today.year - 1) if earlier_years.are_over() else ()
     for year in (*over, today.year):
         desk = _Desk(session, actor, year, today.year)
@@ -49,7 +49,7 @@ def keep_budgets(session: Session, actor: Actor, today: date) -> None:
 
 
 def _granted_then(session: Session, year: int) -> Amounts:
-    """Return the grants of 2023 and 2024 as they were before anything had gone back."""
+    """Return the grants of 2023 and 2024 as they were before any money was returned."""
     known = earlier_years.initiatives(session)
     if not (known and year in earlier_years.YEARS):
         return {}
@@ -69,7 +69,7 @@ def _address(member: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class _Desk:
-    """What the office does about one year."""
+    """Plays the office's budget actions for one year."""
 
     session: Session
     actor: Actor
@@ -108,7 +108,7 @@ class _Desk:
         return row
 
     def opened(self, own: Amounts) -> Amounts:
-        """From next year, a part of the teams' money can be applied for."""
+        """From next year, move part of the teams' money to what can be applied for."""
         freed = [_FREED * (self.year + at > self.present) for at in YEARS]
         return dict(own) | {
             item: tuple(ore + sign * more for ore, more in zip(own[item], freed, strict=True))

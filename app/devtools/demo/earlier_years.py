@@ -1,4 +1,4 @@
-"""The initiatives of 2023 and 2024: moved in, paid, reported on, settled and ended."""
+"""The demo initiatives of 2023 and 2024: imported, paid, reported, settled and ended."""
 
 from dataclasses import dataclass
 from datetime import date, timedelta
@@ -44,17 +44,17 @@ class Earlier:
 
 
 def are_over() -> bool:
-    """Say whether those years lie far enough back to be played."""
+    """Say whether 2023 and 2024 are far enough in the past to be played."""
     return clock.today() >= _OVER
 
 
 def initiatives(session: Session) -> dict[str, Initiative]:
-    """Return the initiatives of those years by name."""
+    """Map the imported initiatives by name."""
     return {one.name: one for one in session.scalars(select(Initiative).filter_by(moved_in=True))}
 
 
 def play_initiatives(session: Session, office: Actor) -> None:
-    """Play each of them from the move to its end."""
+    """Play each initiative of 2023 and 2024 from its import to its end."""
     for place, written in enumerate(WRITTEN["initiatives"] if are_over() else ()):
         seed = row_of(Earlier, written)
         with at(_MOVED_IN):
@@ -110,7 +110,7 @@ def _report(session: Session, office: Actor, found: Initiative, seed: Earlier, n
 
 
 def _answers(sheet: Sheet, seed: Earlier) -> dict[str, Any]:
-    """Return half a year: what does not divide falls in the autumn."""
+    """Build a half-year report's answers; any remainder goes to the autumn."""
     final = sheet.period.final
     found: dict[str, Any] = {"happened": seed.happened}
     for place, gender in enumerate(_GENDERS):

@@ -37,7 +37,7 @@ _GOALS = [row_of(DemoGoal, one) for one in _WRITTEN["goals"]]
 
 
 def follow_goals(cast: Cast, today: date) -> None:
-    """Play the years; the director writes, and the administrator reads her examples."""
+    """Play the goal years; the director writes, and the administrator reviews examples."""
     session, office = cast.session, cast.director
     reader = acting(cast.people["jonas"], Role.ADMINISTRATOR)
     years = earlier_years.YEARS if earlier_years.are_over() else ()

@@ -27,9 +27,9 @@ _COMMISSIONED = {  # at which item, what, and the days until it is due
 
 
 def happen(cast: Cast, meeting: Meeting, days: int) -> None:
-    """Let the board of the spring vote, and give a commission now and then.
+    """Play the extra events that some demo meetings have: a vote or a commission.
 
-    ``days`` is how far from today the meeting is held; only some meetings have more to tell.
+    ``days`` is the meeting's offset from today.
     """
     if days == _VOTED:
         _vote(cast, meeting)
@@ -46,7 +46,7 @@ def happen(cast: Cast, meeting: Meeting, days: int) -> None:
 
 
 def paragraph_of(cast: Cast, meeting: Meeting, item: str) -> Paragraph:
-    """Return the § that one of the plans' items has become."""
+    """Return the § that a demo agenda item became."""
     rows = queries.paragraphs_of(cast.session, meeting.id)
     return next(one for one in rows if one.heading == ITEMS[item].heading)
 

@@ -18,7 +18,7 @@ from app.kernel.text.table_writer import Ore, to_csv
 
 
 def pay(cast: Cast, today: date) -> None:
-    """Enter what the plans had before this year, and two requests for this one."""
+    """Enter the planned payments of past years, and two payment requests for this year."""
     clerk, director = acting(cast.people["jonas"], Role.ADMINISTRATOR), cast.director
     session, ready = cast.session, []
     for found in initiatives.initiatives(session, director, everything=True):

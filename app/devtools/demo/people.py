@@ -54,7 +54,7 @@ _GROUPS = (  # who can log in, the key of their body, and how the list at start 
 
 @dataclass(frozen=True, slots=True)
 class Cast:
-    """Everybody by key, the bodies by name, and the director as the one who acts."""
+    """The demo's people by key, its bodies by name, and the director as default actor."""
 
     session: Session
     people: dict[str, Person]
@@ -64,25 +64,25 @@ class Cast:
 
     @property
     def office(self) -> By:
-        """Return the director's first arguments to any service."""
+        """Return the session and actor arguments for a service call by the director."""
         return By(session=self.session, actor=self.director)
 
     def on(self, meeting: Meeting) -> OnMeeting:
-        """Return those to a service about a meeting."""
+        """Return the director's service arguments for a meeting."""
         return OnMeeting(**self.office, meeting=meeting)
 
     def about(self, made: Application) -> OnApplication:
-        """Return those to a service about an application."""
+        """Return the director's service arguments for an application."""
         return OnApplication(**self.office, application_id=made.id)
 
     def attendance(self, meeting: Meeting) -> dict[str, int]:
-        """Return the id of each one's row in a meeting's attendance, by key."""
+        """Map each person's key to their attendance row id in a meeting."""
         rows = {row.person_id: row.id for row in writing.attendances_of(self.session, meeting.id)}
         return {key: rows[one.id] for key, one in self.people.items() if one.id in rows}
 
 
 def acting(person: Person, role: Role, body_id: int | None = None) -> Actor:
-    """Return somebody with a login as one who acts."""
+    """Build an Actor with one role for a person who has a login."""
     return Actor(db.or_404(person.user).id, person.id, person.name, frozenset({(role, body_id)}))
 
 

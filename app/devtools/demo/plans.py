@@ -75,7 +75,7 @@ class Plan:
 
 
 def plans(today: date) -> dict[str, Plan]:
-    """Return the plans by key; the years of the money follow from today."""
+    """Load the demo applications' plans by key, shifting their years to fit today."""
     written = read("applications")
     years = today.year - written["this_year"]
     return {key: _moved(row_of(Plan, one), years) for key, one in written["plans"].items()}

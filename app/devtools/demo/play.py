@@ -154,7 +154,7 @@ class Player:
         self.mail_has_left()
 
     def mail_has_left(self) -> None:
-        """Count all mail as sent: the addresses are invented."""
+        """Mark all queued e-mail as sent, since the addresses are invented."""
         self.session.execute(
             update(OutboxMessage)
             .where(OutboxMessage.sent_at.is_(None))
@@ -229,7 +229,7 @@ class Player:
             )
 
     def sign(self, version: MinutesVersion, person_id: int) -> None:
-        """Let somebody who showed who they were sign in the tool."""
+        """Sign the minutes in the tool as a person, with an assumed two-factor proof."""
         proof = Proof(AttestationMethod.IN_TOOL, clock.today(), assurance="password_totp")
         minutes.sign(
             self.session,

@@ -30,7 +30,7 @@ _ENDED = {
 
 
 def invented(sheet: Sheet, more: int = 0) -> dict[str, Any]:
-    """Return answers that add up: 31 new and 23 ended, and ``more`` women besides."""
+    """Invent report answers that add up: 31 new, 23 ended, plus ``more`` women."""
     found: dict[str, Any] = {**_TEXTS, "attended": 64 + more}
     found |= {"new-women": 18 + more, "new-men": 13, "ended-women": 13 + more, "ended-men": 10}
     found |= {"from-af": 8, "from-fk": 6, "from-municipality": 12 + more, "from-region": 5}
@@ -55,7 +55,7 @@ def invented(sheet: Sheet, more: int = 0) -> dict[str, Any]:
 
 
 def report(session: Session, owner: Actor, office: Actor, today: date) -> None:
-    """Enter the reports whose day has passed."""
+    """Submit the reports that are past due, and accept all but the latest."""
     due = [
         (own.initiative, [one for one in own.periods if one.due_on < today])
         for own in queries.every_schedule(session)

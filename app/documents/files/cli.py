@@ -97,7 +97,7 @@ def import_templates(checkout: Path) -> None:
 
 
 def _import_template(kind: DocumentKind, docx: bytes) -> bool:
-    """Print what became of a changed template, and return whether the folder now has it."""
+    """Import one changed template, print the outcome, and return whether it succeeded."""
     # A faulty template in the folder would keep the server from starting.
     if faults := services.list_template_errors(kind, docx):
         click.echo(f"{kind.template}: inte importerad. Rätta mallen och kör kommandot igen.")

@@ -371,7 +371,7 @@ def format_size(size: int) -> str:
     return f"{size / 1_000_000:.1f}\u00a0MB".replace(".", ",")
 
 
-# What stands in for every erased file, so that whatever refers to it still finds a file (ADR 58).
+# The placeholder for every erased file, so that references still find a file (ADR 58).
 ERASED_TITLE = "Gallrad fil"
 ERASED_FILENAME = f"{ERASED_TITLE}.txt"
 ERASED_CONTENT = "Filen är gallrad och finns inte längre.\n".encode()

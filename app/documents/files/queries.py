@@ -94,6 +94,6 @@ def list_checksums(session: Session) -> list[ChecksumRow]:
 
 
 def sum_stored_bytes(session: Session) -> int:
-    """Count equal files once, as the storage keeps them."""
+    """Return the total size of the stored files, counting identical files once."""
     files = select(FileVersion.sha256, FileVersion.size).distinct().subquery()
     return int(session.scalar(select(func.sum(files.c.size))) or 0)

@@ -1,4 +1,4 @@
-"""Tell a Word template as Klubba delivered it from one that an office has changed."""
+"""Distinguishes delivered Word templates from those that an office has changed."""
 
 import hashlib
 from pathlib import Path

@@ -119,13 +119,16 @@ def _write_rows(paths: ValuePaths, steps: list[Step], state: RenderState) -> Non
 
 
 def _write_if_any(paths: ValuePaths, steps: list[Step], state: RenderState) -> None:
-    """``{{?path}}``, ``{{#path}}`` on a non-list, or a row with only optional fields."""
+    """Run the steps if any of the fields has a value.
+
+    Used for ``{{?path}}``, ``{{#path}}`` on a non-list, and a row with only optional fields.
+    """
     if not all(vocabulary.is_empty(state.get(field_path)) for field_path in paths):
         run_steps(steps, state)
 
 
 def _write_unless(paths: ValuePaths, steps: list[Step], state: RenderState) -> None:
-    """``{{^path}}``."""
+    """``{{^path}}``: run the steps only if the field is empty."""
     if vocabulary.is_empty(state.get(paths[0])):
         run_steps(steps, state)
 

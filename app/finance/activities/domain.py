@@ -1,4 +1,4 @@
-"""The stored activities, and what each counts as in a year."""
+"""The stored activities, and which activity each is merged into in a given year."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -8,7 +8,10 @@ from app.funding.ledger.domain.activities import Activity
 
 @dataclass(frozen=True, slots=True)
 class Activities:
-    """``joins`` has, for an own project, its target from each year on; None is no target."""
+    """All stored activities and the joins between them.
+
+    ``joins`` maps an own project's id to {first year: target id}. None ends the join.
+    """
 
     by_id: Mapping[int, Activity]
     joins: Mapping[int, Mapping[int, int | None]]
@@ -17,12 +20,12 @@ class Activities:
         return self.by_id.get(activity_id or 0)
 
     def find_target(self, activity_id: int, year: int) -> int | None:
-        """Return what a project is directly joined with in a year."""
+        """Return the id of the activity that a project is directly joined to in a year."""
         targets = self.joins.get(activity_id, {})
         return targets.get(max((first for first in targets if first <= year), default=0))
 
     def resolve(self, activity_id: int | None, year: int) -> Activity | None:
-        """Return what a stored activity counts as in a year."""
+        """Follow the joins and return the activity that this one counts as in a year."""
         chain = [activity_id or 0]
         while target_id := self.find_target(chain[-1], year):
             if target_id in chain:  # joined both ways, in different years

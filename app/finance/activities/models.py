@@ -10,8 +10,8 @@ from app.kernel.database.db import Base, enum_check
 class StoredActivity(Base):
     """An own project, or with ``application_id`` a granted initiative (ADR 54).
 
-    A granted initiative takes its name and direction from its grant. The stored ones apply again
-    if the grant was moved in by mistake and is taken back.
+    A granted initiative takes its name and direction from its grant. The stored ones apply again if
+    the grant was imported by mistake and the import is undone.
     """
 
     __tablename__ = "activity"

@@ -29,6 +29,8 @@ def _select_stored() -> db.Statement:
 
 
 def read_activities(session: Session) -> Activities:
+    """Load all stored activities and their joins, memoized on the session."""
+
     def load() -> Activities:
         by_id: dict[int, Activity] = {}
         joins: dict[int, dict[int, int | None]] = {}

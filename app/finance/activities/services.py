@@ -1,4 +1,4 @@
-"""Giving an activity its row when something first points at it."""
+"""Store activities on first use, and join own projects to other activities."""
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -12,7 +12,10 @@ from app.kernel.database import counters
 
 
 def store_activity(session: Session, activity: Activity | None) -> int | None:
-    """Return the id to point at. Own projects have unique names, so a known name is not added."""
+    """Store an activity unless it is already stored, and return its id.
+
+    Own projects have unique names, so an existing name is reused.
+    """
     if activity is None or activity.project_id:
         return activity.project_id if activity else None
     counters.lock(session, "activities")
@@ -38,7 +41,7 @@ def store_activity(session: Session, activity: Activity | None) -> int | None:
 
 
 def resolve_activity(session: Session, activity: Activity) -> Activity:
-    """Return an activity as it is once it has been stored."""
+    """Store the activity if it is a new own project, and return the stored version."""
     if activity.is_funded or activity.project_id:
         return activity
     activity_id = store_activity(session, activity)
@@ -46,13 +49,13 @@ def resolve_activity(session: Session, activity: Activity) -> Activity:
 
 
 def set_direction(session: Session, activity: Activity | None, line: str | None) -> None:
-    """Let an own project take the direction of the line that it was last put on."""
+    """Set an own project's direction from the report line that it was last placed on."""
     if activity and activity.project_id and line in set(InitiativeDirection):
         session.get_one(StoredActivity, activity.project_id).direction = InitiativeDirection(line)
 
 
 def join(session: Session, project_id: int, year: int, other: Activity | None) -> None:
-    """From a year on, count an own project and another activity as one; None parts them.
+    """Count an own project and another activity as one from a year on; None separates them.
 
     A project counts as the grant that it is joined with. Another project counts as this one.
     """

@@ -4,4 +4,4 @@ from flask import Flask
 
 
 def init_app(_app: Flask) -> None:
-    """Nothing to register but its table, which comes with the package."""
+    """Do nothing: importing the package already registers its tables."""

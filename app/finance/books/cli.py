@@ -1,4 +1,4 @@
-"""``klubba books read FILE``: what Klubba understands of a file of the books. Nothing is saved."""
+"""``klubba books read FILE``: show how a bookkeeping file is parsed. Nothing is saved."""
 
 import json
 from collections.abc import Iterator
@@ -37,6 +37,7 @@ def read(file: IO[bytes], *, as_json: bool) -> None:
 
 
 def _suggested(parsed: ParsedFile, accounts: Balances) -> dict[str, outcome.Belonging]:
+    """Map each account to the report line that is suggested for it."""
     chart, lines = charts.chart_of(parsed), all_lines()
     keys = accounts.opening | accounts.amounts
     return {
@@ -116,6 +117,7 @@ def _year_as_json(parsed: ParsedFile, year: Balances) -> dict[str, Any]:
 
 
 def _as_text(parsed: ParsedFile) -> Iterator[str]:
+    """Yield the lines of a plain-text summary of the parsed file."""
     yield from (f"{term}: {value}" for term, value in parsed.facts() if value)
     yield f"Kontoplan: {CHART_WORDS[charts.chart_of(parsed)]}"
     yield from parsed.remarks

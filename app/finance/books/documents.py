@@ -1,4 +1,4 @@
-"""A file of the books, known by its content and not by its name."""
+"""Parse an uploaded bookkeeping file, detecting its format from its content."""
 
 import re
 from dataclasses import replace
@@ -18,7 +18,7 @@ _LONGEST_NAME = 120
 
 
 def read(content: bytes) -> ParsedFile:
-    """Return what a SIE file or a balance list says.
+    """Parse and validate a SIE file or a balance list.
 
     Raises:
         DomainError: it cannot be read, or does not balance; the sentence names the cause.
@@ -40,6 +40,7 @@ def read(content: bytes) -> ParsedFile:
 
 
 def _list(content: bytes) -> ParsedFile:
+    """Parse a spreadsheet as a balance list, rejecting known wrong file types first."""
     start = content[:2048]
     if _WEB_PAGE.search(start):
         raise DomainError("books.web_page")
@@ -60,7 +61,7 @@ def _list(content: bytes) -> ParsedFile:
 
 
 def _name(text: str) -> str:
-    """Return a name as it is kept: on one line, and without a personnummer (rule GDPR)."""
+    """Shorten a name to one line and mask any personnummer in it (rule GDPR)."""
     return sensitive.mask_personal_numbers(
         cleaning.clean_line(_UNSEEN.sub(" ", text[:_LONGEST_NAME]))
     )

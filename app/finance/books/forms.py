@@ -1,4 +1,4 @@
-"""The forms of the books: a file, its period, its places, an own line and a typed year."""
+"""Forms for a bookkeeping file, its period and placements, own lines and key figures."""
 
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
@@ -66,7 +66,7 @@ class FileForm(Form):
 
 
 class PeriodForm(VersionForm):
-    """Whose books, which year and how far; what the file leaves no doubt of is not asked."""
+    """Confirms a file's year and end date; fields with only one possible answer are omitted."""
 
     year_index = RadioField("Året i filen som ska användas", coerce=int)
     ends_on = DateField(
@@ -120,7 +120,6 @@ class PeriodForm(VersionForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was answered."""
         index = self.year_index.data if "year_index" in self else 0
         ends_on: Any = self.book.parsed.years[index].ends_on if index else self.ends_on.data
         dimension = self.dimension.data if "dimension" in self else self.book.dimension
@@ -144,7 +143,6 @@ class PlaceRow:
 
     @property
     def is_object(self) -> bool:
-        """Say whether it is an object."""
         return bool(dimension_of(self.key))
 
 
@@ -170,7 +168,10 @@ class _PlacingSelect:
 
 
 class PlacingForm(InlineConflictForm):
-    """A line, and for costs an initiative, for every account and object; see ``placing_form``."""
+    """Selects a line, and for costs an initiative, for every account and object.
+
+    Built by ``build_placing_form``.
+    """
 
     everywhere = BooleanField("Gör samma ändringar i förbundets andra inlästa filer")
     rows: list[PlaceRow]
@@ -178,7 +179,6 @@ class PlacingForm(InlineConflictForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was chosen."""
         places = {row.key: self._place(row) for row in self.rows if row.line.raw_data}
         return {
             "version": self.expected_version,
@@ -196,7 +196,7 @@ def _value_of(activity: Activity | None) -> str:
 
 
 def _find_new_project(name: str, place: Belonging, known_names: Collection[str]) -> Activity | None:
-    """Return the new project to offer: the suggested one, or one of a name that is not known."""
+    """Return a new project to offer: the suggested one, or else one with an unused name."""
     if place.activity and not (place.activity.is_funded or place.activity.project_id):
         return place.activity
     return None if as_read(name) in known_names else project(name)
@@ -208,7 +208,10 @@ def placing_form(
     lines: Mapping[str, BookLine],
     activities: Mapping[Activity, str],
 ) -> PlacingForm:
-    """Return the form of one book. ``places`` has suggestions where nobody has answered."""
+    """Build the form that places a book's accounts and objects on lines and initiatives.
+
+    ``placements`` includes suggestions for the keys that are not placed yet.
+    """
     parsed = book.parsed
     fields: dict[str, Any] = {}
     widget = _PlacingSelect()
@@ -271,7 +274,7 @@ def placing_form(
 
 
 def _field(kind: str, key: str) -> str:
-    """Return "rad-4010"; signs that an id cannot hold are written by their numbers."""
+    """Build a field name such as "rad-4010", escaping characters that an id cannot hold."""
     signs = (one if one.isascii() and one.isalnum() else f"_{ord(one)}_" for one in key)
     return f"{kind}-{''.join(signs)}"
 
@@ -325,7 +328,7 @@ class TypedYearForm(EditForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was typed; reports print costs with either sign."""
+        """The entered figures, with the cost made positive: reports print either sign."""
         found = {name: self[name].data for name in TYPED_WORDS if name in self}
         found |= {"cost": abs(cost)} if (cost := found.get("cost")) else {}
         return {"version": self.expected_version, "figures": found}

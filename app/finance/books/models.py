@@ -1,4 +1,4 @@
-"""Rows about the books: each file as it was read, where its accounts belong, and typed years."""
+"""Models for imported files, their account placements, and hand-entered key figures."""
 
 from datetime import date
 from functools import cached_property
@@ -42,18 +42,18 @@ class Book(Base):
     filename: Mapped[str]
     sha256: Mapped[str]
     content: Mapped[dict[str, Any]]  # a ``ParsedFile``
-    # The file itself, packed, if the office wanted it kept. Here, so that it goes with the book.
+    # The compressed original file, if the office chose to keep it. Deleted with the book.
     packed: Mapped[bytes | None] = mapped_column(LargeBinary, deferred=True)
     has_file: Mapped[bool] = column_property(packed.is_not(None))
     read_on: Mapped[date]
     read_by: Mapped[str]
-    ends_on: Mapped[date | None]  # None until somebody has said whose books these are, and when
+    ends_on: Mapped[date | None]  # None until the period has been confirmed
     year_index: Mapped[int] = mapped_column(default=0)  # which of the file's years: 0 or -1
-    # A person has said that the comparison figures are the whole of the year before.
+    # A person has confirmed that the comparison figures cover the whole previous year.
     previous_year_confirmed: Mapped[bool] = mapped_column(default=False)
     chart: Mapped[AccountChart]
     dimension: Mapped[str]  # whose objects are placed; empty for none
-    # Somebody has saved its places with the lines of ``DETAIL_KEYS`` to choose from.
+    # Its placements have been saved with the lines of ``DETAIL_KEYS`` on offer.
     places_reviewed: Mapped[bool] = mapped_column(default=False)
     version_id: Mapped[int] = mapped_column()
 
@@ -63,7 +63,7 @@ class Book(Base):
 
     @cached_property
     def parsed(self) -> ParsedFile:
-        """Return what the file said."""
+        """The parsed content of the file."""
         return ParsedFile.restored(self.content)
 
     @property
@@ -73,57 +73,58 @@ class Book(Base):
 
     @property
     def placed_keys(self) -> set[str]:
-        """Return the keys of the accounts and objects that somebody has answered for."""
+        """The keys of the accounts and objects that have a placement."""
         return {placement.key for placement in self.placements}
 
     @property
     def to_place(self) -> list[str]:
-        """Return the keys of its accounts with a balance, and of their objects."""
+        """The keys of the accounts with a balance, and of their objects."""
         return self.parsed.to_place(self.year_index, self.dimension)
 
     @property
     def new(self) -> list[str]:
-        """Return those of them that nobody has answered for."""
+        """The keys of the accounts and objects that have no placement yet."""
         placed = self.placed_keys
         return [key for key in self.to_place if key not in placed]
 
     @property
     def unplaced(self) -> list[str]:
-        """Return the accounts that have a balance and no line (rule PLACE)."""
+        """The accounts that have a balance but no line (rule PLACE)."""
         return [key for key in self.new if not dimension_of(key)]
 
     def shares(self, other: "Book", key: str) -> bool:
-        """Say whether it has placed what a key means in another, since numbers are reused.
+        """Return whether this book has placed a key that means the same in another book.
 
-        An account that one of them has no name for is taken to be the same.
+        Numbers are reused, so names are compared. An account that one of the books has no name for
+        is assumed to be the same.
         """
         names = {as_read(one.parsed.names.get(key, "")) for one in (self, other)}
         same = len(names) == 1 or ("" in names and not dimension_of(key))
         return same and self.chart is other.chart and key in self.placed_keys
 
     def own_line_section(self, key: str) -> StatementSection | None:
-        """Return where a line with the name of an account or object would stand, if anywhere."""
+        """Return the section for a new line named after an account or object, if allowed."""
         section = charts.section_of(self.parsed, self.chart, key)
         return section if section in NOTE_SECTIONS and self.parsed.names.get(key) else None
 
     @property
     def called(self) -> str:
-        """Return "bokföringen för 2024"."""
+        """A Swedish label such as "bokföringen för 2024"."""
         return f"bokföringen för {period_words(self.ends_on)}" if self.ends_on else self.filename
 
     @property
     def tag(self) -> tuple[str, str]:
-        """Return its state as a shape and a word."""
+        """The style and label of the state tag."""
         return STATE_TAGS[self.state]
 
     @property
     def place(self) -> str:
-        """Return the path of its page."""
+        """The URL path of the book's page."""
         return f"/bokforing/filer/{self.id}"
 
 
 class Placement(Base):
-    """The place of an account or an object in one book; the next book begins with a copy."""
+    """The line and activity of an account or object in a book; copied to the next book."""
 
     __tablename__ = "book_placement"
     __table_args__ = (UniqueConstraint("book_id", "key"),)  # rule PLACE: one line, never two
@@ -148,7 +149,7 @@ class OwnLine(Base):
 
 
 class TypedYear(Base):
-    """Key figures from an earlier årsredovisning, and the employees, whom no books count."""
+    """Hand-entered key figures from an earlier årsredovisning, and the number of employees."""
 
     __tablename__ = "typed_year"
 

@@ -1,4 +1,4 @@
-"""What the books say: the lines, a year's öre on them, and the key figures of many years."""
+"""Queries for books: report lines, a year's amounts on them, and multi-year key figures."""
 
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -46,7 +46,7 @@ from app.kernel.database import db
 
 
 def lines(session: Session) -> dict[str, BookLine]:
-    """Return every line by its key, in the order of print: the members' and the own ones too."""
+    """Return all report lines by key, in print order, including member and own lines."""
 
     def added() -> Iterator[BookLine]:
         for one in db.fetch_rows(session, _added_lines()):
@@ -65,7 +65,7 @@ def _is_line_used(key: ColumnElement[str]) -> ColumnElement[bool]:
 
 @db.prepared
 def _added_lines() -> db.Statement:
-    """Return the members, who have no section of their own choice, and then the own lines.
+    """Select the member lines, which have no section, followed by the own lines.
 
     A member that has become a state party keeps its line for as long as stored rows refer to it.
     """
@@ -87,7 +87,7 @@ def _added_lines() -> db.Statement:
 
 @dataclass(frozen=True, slots=True)
 class _Placed:
-    """A book with its places, which are quicker to read for many books at once than as entities."""
+    """A book with its placements, which are faster to load in bulk than as entities."""
 
     book: Book
     places: Mapping[str, Belonging]
@@ -119,19 +119,19 @@ def _load_placed(session: Session, book: Book) -> _Placed:
 
 
 def read_places(session: Session, book: Book) -> dict[str, Belonging]:
-    """Return where a book's accounts and objects belong, by their keys."""
+    """Return the placements of a book's accounts and objects, by key."""
     return dict(_load_placed(session, book).places)
 
 
 def _in_use(session: Session, first: int, last: int) -> list[_Placed]:
-    """Return the books in use of some years, in order; a page reads each year's once."""
+    """Return the books in use for a range of years, in order, memoized per year."""
     read: dict[int, list[_Placed]] = db.memoize(session, "books in use", dict)
     if unread := [year for year in range(first, last + 1) if year not in read]:
         asked = _used(first=date(unread[0], 1, 1), last=date(unread[-1], 12, 31))
         found = db.execute(session, asked).scalars().all()
         places: dict[int, dict[str, Belonging]] = {one.id: {} for one in found}
         activities = read_activities(session) if found else Activities({}, {})
-        place = cache(Belonging)  # most accounts stand on the same few lines
+        place = cache(Belonging)  # most accounts share the same few lines
         for one in db.fetch_rows(session, _placements(book_ids=[*places])):
             places[one.book_id][one.key] = place(one.line, activities.get(one.activity_id))
         for year in unread:
@@ -147,7 +147,7 @@ def of_book(
     *,
     before: bool = False,
 ) -> BookOutcome | None:
-    """Return what a book says of its year, or of the year ``before``; None if it says nothing."""
+    """Compute a book's outcome for its year, or the year ``before``; None if it has none."""
     return _outcome(_Placed(book, _to_places(book, activities), activities), known, before=before)
 
 
@@ -162,7 +162,7 @@ def _outcome(
 def find_line_activities(
     known: Mapping[str, BookLine], activities: Activities, year: int
 ) -> dict[str, Activity]:
-    """Return the activity of each own line that was made for one."""
+    """Map each own line that was created for an activity to that activity."""
     return {
         key: activity
         for key, line in known.items()
@@ -197,7 +197,7 @@ def _read(placed: _Placed, known: dict[str, BookLine], *, before: bool) -> BookO
 
 
 def periods(session: Session, years: Collection[int]) -> dict[date, BookOutcome]:
-    """Return all that is known of some years, by last day and in that order: parts and wholes.
+    """Return every part-year and whole-year outcome of some years, ordered by end date.
 
     A year without any book of its own is read from the comparison figures of the next, if a
     person has confirmed that they are the whole year. They never displace its own books.
@@ -217,7 +217,7 @@ def periods(session: Session, years: Collection[int]) -> dict[date, BookOutcome]
 
 
 def find_last_booked_day(session: Session, year: int) -> date | None:
-    """Return the day that ``outcome`` ends on, without reading any amounts."""
+    """Return the end date of a year's latest outcome, without loading any amounts."""
     own = Book.ends_on.between(date(year, 1, 1), date(year, 12, 31))
     following = Book.ends_on.between(date(year + 1, 1, 1), date(year + 1, 12, 31))
     days = session.scalars(
@@ -230,17 +230,17 @@ def find_last_booked_day(session: Session, year: int) -> date | None:
 
 
 def outcomes(session: Session, years: Iterable[int]) -> dict[int, BookOutcome]:
-    """Return the books of some years, each as far as they go; a year without any is left out."""
+    """Return the latest outcome of each given year, omitting years without books."""
     return {one.year: one for one in periods(session, set(years)).values()}
 
 
 def outcome(session: Session, year: int) -> BookOutcome | None:
-    """Return the books of one year as far as they go: Bokfört."""
+    """Return a year's latest booked outcome (Bokfört), or None."""
     return outcomes(session, [year]).get(year)
 
 
 def key_figures(session: Session, years: Iterable[int]) -> dict[int, KeyFigures]:
-    """Return the overview of every year asked for: whole books count before what is typed."""
+    """Return key figures per year; whole-year books override hand-entered figures."""
     found = {year: KeyFigures(year) for year in years}
     for row in session.scalars(select(TypedYear).where(TypedYear.year.in_(found))):
         found[row.year] = db.from_row(KeyFigures, row)
@@ -259,13 +259,13 @@ def key_figures(session: Session, years: Iterable[int]) -> dict[int, KeyFigures]
 
 
 def typed_year(session: Session, year: int) -> TypedYear | None:
-    """Return what has been typed of a year."""
+    """Return a year's hand-entered key figures, or None."""
     asked = select(TypedYear).filter_by(year=year).execution_options(populate_existing=True)
     return session.scalar(asked)
 
 
 def first_years(session: Session) -> tuple[int | None, int | None]:
-    """Return the earliest year that has books in use, and the earliest that is typed."""
+    """Return the earliest year with books in use, and the earliest with entered figures."""
     booked = session.scalar(select(func.min(Book.ends_on)).filter_by(state=BookState.IN_USE))
     typed = session.scalar(select(func.min(TypedYear.year)))
     return booked.year if booked else None, typed
@@ -277,29 +277,28 @@ def book(session: Session, book_id: int) -> Book:
 
 
 def version(session: Session, book_id: int) -> int | None:
-    """Return the version that a book has right now; None when it is gone."""
+    """Return a book's current version number, or None if it was deleted."""
     return session.scalar(select(Book.version_id).filter_by(id=book_id))
 
 
 def books(session: Session) -> list[Book]:
-    """Return every file, the latest read first."""
+    """Return all books, most recently imported first."""
     return list(session.scalars(select(Book).order_by(Book.id.desc())))
 
 
 def in_use_to(session: Session, day: date | None) -> Book | None:
-    """Return the book in use that ends on a day."""
     return session.scalar(select(Book).filter_by(state=BookState.IN_USE, ends_on=day))
 
 
 def same_in_use(session: Session, found: Book) -> Book | None:
-    """Return a book in use that was read from the very same file."""
+    """Return a book in use that was imported from an identical file."""
     return session.scalars(
         select(Book).filter_by(state=BookState.IN_USE, sha256=found.sha256)
     ).first()
 
 
 def waiting(session: Session, year: int) -> Book | None:
-    """Return the latest file of a year that has been read and is not used yet."""
+    """Return a year's most recently imported book that is not yet in use."""
     asked = _waiting(first=date(year, 1, 1), last=date(year, 12, 31))
     return db.execute(session, asked).scalars().first()
 
@@ -311,14 +310,14 @@ def _waiting(*, first: date, last: date) -> Select[Book]:
 
 
 def stranger(session: Session, found: Book) -> bool:
-    """Say whether a file has another organisation number than the association."""
+    """Return whether the file states an organisation number other than the association's."""
     numbers = found.parsed.organisation_number, get_association(session).organisation_number
     theirs, own = (re.sub(r"\D", "", one)[-10:] for one in numbers)
     return bool(found.parsed.organisation_number) and theirs != own
 
 
 def earlier_places(session: Session, found: Book) -> dict[str, Belonging]:
-    """Return the places that other books give a book's keys: the nearest one in use counts."""
+    """Return placements from other books for a book's new keys, nearest book in use first."""
     day = found.ends_on or date.max
     others = [one for one in books(session) if one is not found]
     others.sort(
@@ -340,7 +339,7 @@ def list_choices(session: Session, book: Book) -> list[Activity]:
 
 
 def suggestions(session: Session, book: Book) -> dict[str, Belonging]:
-    """Return where the new accounts and objects probably belong."""
+    """Suggest a placement for each of a book's new accounts and objects."""
     if not book.new:
         return {}
     known, choices = lines(session), list_choices(session, book)
@@ -358,18 +357,21 @@ def own_lines(session: Session) -> Sequence[OwnLine]:
 
 
 def own_line(session: Session, line_id: int) -> OwnLine:
-    """Return one of them; raises NotFound."""
+    """Return a line that the association has added; raises NotFound."""
     return db.or_404(session.get(OwnLine, line_id))
 
 
 def breaks(session: Session, year: int) -> list[checks.OpeningGap]:
-    """Return where the year's latest book begins otherwise than the last year's ended."""
+    """List the gaps between the year's latest book's opening and last year's closing."""
     found = _in_use(session, year, year)
     return _breaks(session, found[-1]) if found else []
 
 
 def breaks_of(session: Session, found: Book) -> list[checks.OpeningGap]:
-    """Return the same of one book (rule BOOKS); nothing when either side is unknown."""
+    """List the gaps between a book's opening and last year's closing (rule BOOKS).
+
+    The list is empty when either side is unknown.
+    """
     return _breaks(session, _load_placed(session, found))
 
 
@@ -397,9 +399,9 @@ def _breaks(session: Session, placed: _Placed) -> list[checks.OpeningGap]:
 
 
 def list_better_places(session: Session, book: Book) -> list[charts.BetterPlace]:
-    """Return the accounts that seem to belong on a line which did not exist when they were placed.
+    """Suggest moving accounts to lines that did not exist when they were placed.
 
-    A place that somebody has saved since, in any book, is a choice and is not questioned.
+    A placement that has been saved since, in any book, is deliberate and is not questioned.
     """
     return _list_better_places(session, _load_placed(session, book))
 
@@ -407,7 +409,7 @@ def list_better_places(session: Session, book: Book) -> list[charts.BetterPlace]
 def find_books_to_review(
     session: Session, year: int, book_ids: Collection[int]
 ) -> list[tuple[Book, list[charts.BetterPlace]]]:
-    """Return the same for those of the books behind a year's tables that have any."""
+    """List the given books that have placement suggestions, each with its suggestions."""
     used = (one for one in _in_use(session, year - 1, year + 1) if one.book.id in book_ids)
     places = ((placed.book, _list_better_places(session, placed)) for placed in used)
     return [(book, better) for book, better in places if better]

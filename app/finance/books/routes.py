@@ -1,4 +1,4 @@
-"""The pages of Bokföring: a file's way in, what the books say of a year, and what is typed."""
+"""The Bokföring pages: importing a file, a year's figures, and hand-entered key figures."""
 
 import zlib
 from collections.abc import Callable, Iterator
@@ -59,7 +59,7 @@ _TOO_LARGE = domain.SENTENCES["books.too_large"]
 @pages.get("")
 @requires(SEE_BOOKS)
 def index() -> ViewResponse:
-    """List the files, and offer the office to read in one more."""
+    """List the imported files, with an upload form for the office."""
     return _index(forms.FileForm())
 
 
@@ -67,7 +67,7 @@ def index() -> ViewResponse:
 @requires(KEEP_BOOKS)
 @too_large_message(_TOO_LARGE)
 def bring() -> ViewResponse:
-    """Read a file; nothing is kept of one that is refused."""
+    """Import an uploaded bookkeeping file. Nothing is stored if it is rejected."""
     form = forms.FileForm()
     if form.validate_on_submit():
         with form.catch_domain_errors():
@@ -108,7 +108,7 @@ def _listed(book: Book, href: str) -> dict[str, str]:
 
 
 def _onwards(book: Book) -> ViewResponse:
-    """Lead to the step that the book has come to."""
+    """Redirect to the book's next import step: period, placement or overview."""
     step = ".period" if book.ends_on is None else ".place" if book.new else ".show"
     return redirect_to(step, book_id=book.id)
 
@@ -116,7 +116,7 @@ def _onwards(book: Book) -> ViewResponse:
 @pages.route(f"{_FILE}/period", methods=GET_POST)
 @requires(KEEP_BOOKS)
 def period(book_id: int) -> ViewResponse:
-    """Ask whether these are the association's books, and how far they reach."""
+    """Confirm that a file is the association's books, and the date that they end on."""
     book = queries.book(db.session(), book_id)
     if book.state not in WAITING:
         return redirect_to(".show", book_id=book_id)
@@ -135,7 +135,7 @@ def period(book_id: int) -> ViewResponse:
 @pages.route(f"{_FILE}/konton", methods=GET_POST)
 @requires(KEEP_BOOKS)
 def place(book_id: int) -> ViewResponse:
-    """Ask where the new accounts and objects belong, and let the others be moved."""
+    """Show and save the form that places a book's accounts and objects on report lines."""
     session = db.session()
     book = queries.book(session, book_id)
     if book.ends_on is None:
@@ -171,7 +171,7 @@ def place(book_id: int) -> ViewResponse:
 @pages.get(_FILE)
 @requires(SEE_BOOKS)
 def show(book_id: int) -> ViewResponse:
-    """Show what a file gives, before it is used and after."""
+    """Show an imported file's statements, warnings and history."""
     session = db.session()
     book, lines = queries.book(session, book_id), queries.lines(session)
     activities = read_activities(session)
@@ -194,7 +194,7 @@ def show(book_id: int) -> ViewResponse:
 
 
 def _describe_consequences(book: Book) -> Iterator[str]:
-    """Yield what the office may not expect of taking a file into use."""
+    """Yield warnings about the side effects of putting a book into use."""
     if book.state is BookState.IN_USE or book.ends_on is None:
         return
     session, year, parsed = db.session(), book.ends_on.year, book.parsed
@@ -227,13 +227,14 @@ def _describe_consequences(book: Book) -> Iterator[str]:
 @pages.get(f"{_FILE}/fil")
 @requires(domain.FETCH_FILE)
 def original(book_id: int) -> ViewResponse:
-    """Give the file as it came."""
+    """Download the original uploaded file."""
     book = queries.book(db.session(), book_id)
     content = zlib.decompress(db.or_404(book.packed))
     return web.download(content, filename=book.filename, media_type="application/octet-stream")
 
 
 def _did(act: Callable[..., Any], book_id: int) -> Book:
+    """Run a service on a book with the submitted version, and return the book."""
     book, form = queries.book(db.session(), book_id), VersionForm()
     with db.transaction() as session:
         act(session, actor=require_actor(), book=book, version=form.expected_version)
@@ -243,7 +244,7 @@ def _did(act: Callable[..., Any], book_id: int) -> Book:
 @pages.post(f"{_FILE}/anvand")
 @requires(KEEP_BOOKS)
 def use(book_id: int) -> ViewResponse:
-    """Take a book into use."""
+    """Put a book into use."""
     book = _did(services.use, book_id)
     day = db.or_404(book.ends_on)
     return flash_and_redirect(
@@ -254,7 +255,7 @@ def use(book_id: int) -> ViewResponse:
 @pages.post(f"{_FILE}/jamforelsetal")
 @requires(KEEP_BOOKS)
 def confirm_previous_year(book_id: int) -> ViewResponse:
-    """Say afterwards whether the comparison figures are the whole of the year before."""
+    """Save whether the file's comparison figures cover the whole previous year."""
     confirmed = request.form.get("confirmed") == "y"
     _did(partial(services.confirm_previous_year, confirmed=confirmed), book_id)
     return flash_and_redirect("Svaret om jämförelsetalen är sparat.", ".show", book_id=book_id)
@@ -271,7 +272,7 @@ def withdraw(book_id: int) -> ViewResponse:
 @pages.post(f"{_FILE}/gallra")
 @requires(KEEP_BOOKS)
 def forget(book_id: int) -> ViewResponse:
-    """Remove the file itself, and keep its balances."""
+    """Delete the original file but keep its balances."""
     _did(services.forget_file, book_id)
     return flash_and_redirect(
         "Själva filen är gallrad. Saldona finns kvar.", ".show", book_id=book_id
@@ -290,25 +291,27 @@ _YEAR = "/<int(min=2000, max=2100):year>"
 
 @dataclass(frozen=True, slots=True)
 class _Shown:
-    """The books of a year that were asked for, those to compare with, and the year's others."""
+    """The selected outcome and its comparison (``years``), and all the year's outcomes."""
 
     years: list[outcome.BookOutcome]
     others: list[outcome.BookOutcome]
 
     @classmethod
     def of(cls, year: int) -> "_Shown":
+        """Select a year's outcome by the ``till`` argument, and one to compare it with."""
         known = queries.periods(db.session(), [year - 1, year])
         own = {str(day): one for day, one in known.items() if day.year == year}
         found = own.get(request.args.get("till", "")) or next(reversed(own.values()), None)
         if found is None:
             return cls([], [])
-        # Beside a part of a year stands the same part of the last one, where there is such a book.
+        # Compare a part-year with the same part of last year, if there is such a book.
         before = [one for day, one in known.items() if day.year < year]
         same = [one for one in before if one.ends_on.month == found.ends_on.month]
         return cls([found, *(same or before)[-1:]], list(own.values()))
 
 
 def _path(endpoint: str, of: outcome.BookOutcome, **values: Any) -> str:
+    """Build the URL of a year page for the period that an outcome covers."""
     return url_for(endpoint, year=of.year, till=None if of.whole_year else of.ends_on, **values)
 
 
@@ -365,7 +368,7 @@ def year(year: int) -> ViewResponse:
 @pages.get(f"{_YEAR}/bokforing.xlsx")
 @requires(SEE_BOOKS)
 def workbook(year: int) -> ViewResponse:
-    """Give the year's tables, and every account with its place."""
+    """Download the year's tables and every account's placement as an Excel file."""
     shown = _Shown.of(year)
     found = db.or_404(next(iter(shown.years), None))
     title = f"Bokföring {outcome.period_words(found.ends_on)}"
@@ -448,7 +451,7 @@ def own_lines() -> ViewResponse:
 @pages.route("/egna-rader/<int:line_id>", methods=GET_POST)
 @requires(KEEP_BOOKS)
 def own_line(line_id: int) -> ViewResponse:
-    """Give an own line another name."""
+    """Rename one of the association's own lines."""
     row = queries.own_line(db.session(), line_id)
     form = forms.NameForm(obj=row)
     if form.run_on_submit(services.rename_line, row=row):
@@ -459,7 +462,7 @@ def own_line(line_id: int) -> ViewResponse:
 @pages.post("/egna-rader/<int:line_id>/ta-bort")
 @requires(KEEP_BOOKS)
 def remove_line(line_id: int) -> ViewResponse:
-    """Remove an own line on which nothing stands."""
+    """Remove one of the association's own lines, if it is unused."""
     with db.transaction() as session:
         services.remove_line(session, actor=require_actor(), row=queries.own_line(session, line_id))
     return flash_and_redirect("Raden är borttagen.", ".own_lines")
@@ -468,7 +471,7 @@ def remove_line(line_id: int) -> ViewResponse:
 @pages.get("/nyckeltal")
 @requires(SEE_BOOKS)
 def key_figures() -> ViewResponse:
-    """List the years that an overview may reach back to."""
+    """List the key figures of the years that a multi-year overview may need."""
     session, this = db.session(), clock.today().year
     booked, typed = queries.first_years(session)
     first = min((booked or this) - _OVERVIEW + 1, typed or this, this - _OVERVIEW - 1)
@@ -481,7 +484,7 @@ def key_figures() -> ViewResponse:
 @pages.route("/nyckeltal/<int:year>", methods=GET_POST)
 @requires(KEEP_BOOKS)
 def type_year(year: int) -> ViewResponse:
-    """Type a year's key figures; of a year with books only the employees."""
+    """Enter a year's key figures by hand; only the employee count if the year has books."""
     if not checks.FIRST_YEAR <= year <= clock.today().year:
         raise NotFound
     session = db.session()

@@ -1,4 +1,4 @@
-"""Reading books in, placing their accounts, taking them into use; own lines and typed years."""
+"""Import books, place their accounts, put them into use; edit own lines and key figures."""
 
 import hashlib
 import re
@@ -29,7 +29,8 @@ from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, counters, editing
 from app.kernel.text.swedish import join_words, pluralize
 
-NEW_LINE = "new"  # in the place of a line's key: an own line, called as the account or object
+# used instead of a line key: create an own line named after the account or object
+NEW_LINE = "new"
 TYPED_WORDS = {
     "income": "Verksamhetens intäkter",
     "cost": "Verksamhetens kostnader",
@@ -39,14 +40,14 @@ TYPED_WORDS = {
     "staff": "Antal anställda",
 }
 
-# Asked with a book's last day: the title of a locked document that is made of it, or nothing.
+# Given a book's end date, returns the title of a locked document based on it, or "".
 book_users: Hook[[Session, date], str] = Hook()
 _note = audit_log.Recorder("book")
 
 
 @dataclass(frozen=True, slots=True)
 class Brought:
-    """A file that has been read; that is done before any transaction, so that nobody waits."""
+    """An uploaded file, parsed before any transaction starts so that nobody is blocked."""
 
     filename: str
     sha256: str
@@ -55,14 +56,14 @@ class Brought:
 
 
 def read(filename: str, content: bytes, *, keep: bool = True) -> Brought:
-    """Return what a book would hold of a file; raises DomainError with the cause."""
+    """Parse and hash an uploaded file; raises DomainError if it is unusable."""
     parsed = checks.to_keep(documents.read(content))
     packed = zlib.compress(content) if keep else None
     return Brought(clean_filename(filename), hashlib.sha256(content).hexdigest(), parsed, packed)
 
 
 def _lock(session: Session, book: Book | None = None, version: int = 0) -> None:
-    """Let one at a time change the books, and only from a page that shows them as they are."""
+    """Take the lock on all books, and reject a stale version of the given book."""
     counters.lock(session, "books")
     if book is not None and queries.version(session, book.id) != version:
         raise DomainError("books.changed")
@@ -73,7 +74,7 @@ def _advance(session: Session, actor: Actor, book: Book, event: BookEvent, did: 
 
 
 def add(session: Session, *, actor: Actor, brought: Brought) -> Book:
-    """Keep what a file says; one that is sent again while it waits is the same book."""
+    """Store a parsed upload as a book, or return the pending book with the same content."""
     _lock(session)
     known = queries.books(session)
     same = [one for one in known if one.sha256 == brought.sha256 and one.state in domain.WAITING]
@@ -98,14 +99,14 @@ def add(session: Session, *, actor: Actor, brought: Brought) -> Book:
 
 
 def _confirmed_chart(parsed: ParsedFile, known: list[Book]) -> AccountChart | None:
-    """Return the chart of a book in use with the same accounts, so that its places carry over."""
+    """Return the chart of a book in use with the same accounts, so placements carry over."""
     in_use = (book for book in known if book.state is BookState.IN_USE)
     alike = (book for book in in_use if book.parsed.chart == parsed.chart)
     return next((book.chart for book in alike if charts.share_accounts(parsed, book.parsed)), None)
 
 
 def _mended(names: dict[str, str], known: list[Book]) -> dict[str, str]:
-    """Return the names with those whose letters are destroyed as an earlier file had them."""
+    """Restore names with corrupted letters from the same names in earlier books."""
 
     def whole(key: str, name: str) -> str:
         pattern = re.escape(name).replace(LOST, f"[^{LOST}]")
@@ -117,7 +118,7 @@ def _mended(names: dict[str, str], known: list[Book]) -> dict[str, str]:
 
 @dataclass(frozen=True, slots=True)
 class Period:
-    """What somebody has said of a file: which of its years, how far, and how it is read."""
+    """The user's confirmation of a file's year, end date, chart and dimension."""
 
     ends_on: date
     chart: AccountChart
@@ -127,7 +128,7 @@ class Period:
 
 
 def confirm(session: Session, *, actor: Actor, book: Book, version: int, period: Period) -> None:
-    """Note what the books are of, and give them the places that earlier books have."""
+    """Save a book's period, and copy placements from the other books."""
     _lock(session, book, version)
     if book.state not in domain.WAITING or period.year_index not in book.parsed.years:
         raise DomainError("transition.not_allowed")
@@ -150,7 +151,7 @@ def confirm(session: Session, *, actor: Actor, book: Book, version: int, period:
 def confirm_previous_year(
     session: Session, *, actor: Actor, book: Book, version: int, confirmed: bool
 ) -> None:
-    """Change the answer to whether the comparison figures are the whole of the year before."""
+    """Save whether a book's comparison figures cover the whole previous year."""
     _lock(session, book, version)
     if book.ends_on is None or not book.has_previous_year:
         raise DomainError("transition.not_allowed")
@@ -169,6 +170,7 @@ def _days_read_from_comparison(session: Session, book: Book) -> list[date]:
 
 
 def _refuse_under_document(session: Session, days: list[date]) -> None:
+    """Raise DomainError if a locked document is based on books ending on any of the days."""
     for day in days:
         for title in filter(None, book_users(session, day)):
             raise DomainError("books.under_document", title=title)
@@ -196,10 +198,10 @@ def place(
     places: Mapping[str, outcome.Belonging],
     everywhere: bool = False,
 ) -> list[Book]:
-    """Put accounts and objects on lines and initiatives (rule PLACE); one without a line waits.
+    """Save placements on lines and initiatives (rule PLACE); accounts without a line wait.
 
-    ``everywhere`` makes the same changes in the other books of the same chart; those that it
-    changed are returned.
+    ``everywhere`` applies the same changes to the other books with the same chart. The other books
+    that changed are returned.
     """
     _lock(session, book, version)
     if book.ends_on is None:
@@ -228,7 +230,7 @@ def place(
 def _resolve(
     session: Session, actor: Actor, book: Book, key: str, place: outcome.Belonging
 ) -> outcome.Belonging:
-    """Return a chosen place, once a new project or a new line in it has been added."""
+    """Validate a chosen placement, first creating any new project or line that it names."""
     activity = resolve_activity(session, place.activity) if place.activity else None
     line, lines = place.line, queries.lines(session)
     if line == NEW_LINE and (section := book.own_line_section(key)):
@@ -246,6 +248,7 @@ def _resolve(
 def _move(
     session: Session, actor: Actor, book: Book, places: Mapping[str, outcome.Belonging]
 ) -> bool:
+    """Save and audit the placements that differ; return whether there were any."""
     before = queries.read_places(session, book)
     places = {key: to for key, to in places.items() if to != before.get(key)}
     if not places:
@@ -254,7 +257,7 @@ def _move(
     replaced = [(book.parsed.called(key), names(before[key])) for key in places if key in before]
     for key, to in places.items():
         _put(session, book, key, to)
-    flag_modified(book, "state")  # a page that shows the former places is out of date
+    flag_modified(book, "state")  # bump the version, so that open pages become stale
     what = pluralize(len(places), book.parsed.called(next(iter(places))), "konton och objekt")
     now = {key: names(to) for key, to in places.items()}
     _note(session, actor, book, "placed", f"kopplade {what}", replaced=replaced, now=now)
@@ -262,7 +265,7 @@ def _move(
 
 
 def use(session: Session, *, actor: Actor, book: Book, version: int) -> None:
-    """Let the tables read this book, instead of any other that ends on the same day."""
+    """Put a book into use, replacing any other in use that ends on the same day."""
     _lock(session, book, version)
     domain.BOOK.next_state(book.state, BookEvent.USE, len(book.unplaced))
     if former := queries.in_use_to(session, book.ends_on):
@@ -271,7 +274,7 @@ def use(session: Session, *, actor: Actor, book: Book, version: int) -> None:
 
 
 def withdraw(session: Session, *, actor: Actor, book: Book, version: int) -> None:
-    """Stop using a book; one that a locked document is made of can only be replaced."""
+    """Take a book out of use. One that a locked document is based on can only be replaced."""
     _lock(session, book, version)
     days = [book.ends_on or date.min, *_days_read_from_comparison(session, book)]
     _refuse_under_document(session, days)
@@ -288,14 +291,14 @@ def remove(session: Session, *, actor: Actor, book: Book, version: int) -> None:
 
 
 def forget_file(session: Session, *, actor: Actor, book: Book, version: int) -> None:
-    """Remove the file itself with its vouchers; the balances stay."""
+    """Delete the stored original file with its vouchers, and keep the balances."""
     _lock(session, book, version)
     book.packed = None
     _note(session, actor, book, "forget", f"gallrade filen {book.filename}; saldona finns kvar")
 
 
 def _namesakes(session: Session, name: str, section: StatementSection) -> list[str]:
-    """Return the keys of a section's lines whose names read the same."""
+    """Return the keys of a section's lines that have the same normalized name."""
     lines = [one for one in queries.lines(session).values() if one.section is section]
     return [one.key for one in lines if as_read(one.name) == as_read(name)]
 
@@ -324,7 +327,7 @@ def add_line(
 
 
 def rename_line(session: Session, *, actor: Actor, row: OwnLine, name: str) -> None:
-    """Give an own line another name, in every year."""
+    """Rename an own line, in every year."""
     _refuse_twice(session, name, row.section, own_key(row.id))
     if name != row.name:
         _note(session, actor, row, "line_renamed", f"döpte om raden {row.name} till {name}")
@@ -332,7 +335,7 @@ def rename_line(session: Session, *, actor: Actor, row: OwnLine, name: str) -> N
 
 
 def remove_line(session: Session, *, actor: Actor, row: OwnLine) -> None:
-    """Remove an own line on which nothing stands."""
+    """Remove an own line, unless a book or a budget uses it."""
     _lock(session)
     key = own_key(row.id)
     books = [one for one in queries.books(session) if key in {p.line for p in one.placements}]
@@ -348,7 +351,7 @@ def remove_line(session: Session, *, actor: Actor, row: OwnLine) -> None:
 def type_year(
     session: Session, *, actor: Actor, year: int, version: int, figures: Mapping[str, int | None]
 ) -> None:
-    """Keep key figures of ``TYPED_WORDS`` as somebody has typed them from an årsredovisning."""
+    """Save key figures that were entered by hand from an årsredovisning."""
     _lock(session)
     checks.check_typed(outcome.KeyFigures(year, **figures, booked=False))
     row = queries.typed_year(session, year)

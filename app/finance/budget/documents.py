@@ -1,4 +1,4 @@
-"""What the budget's Word documents hold: the budget, the members' views, a request for money."""
+"""Content of the budget's Word documents: budget, members' views, contribution request."""
 
 from typing import Any
 
@@ -24,7 +24,7 @@ def _case_number(year: BudgetYear | None) -> str:
 
 
 def budget_paper(session: Session, row: Budget) -> WholeDocument:
-    """Return a version with the members' contributions, without secret names (rule O3)."""
+    """Build the document for a budget version, with secret names masked (rule O3)."""
     plan = queries.plan_of(session, row)
     equity = None if plan.adopted else ledger_queries.equity(session, plan)
     parts: list[str | Table | None] = [
@@ -48,7 +48,10 @@ def budget_paper(session: Session, row: Budget) -> WholeDocument:
 
 
 def views_paper(session: Session, year: int) -> WholeDocument:
-    """Return the members' views, for the board's item; as one chapter, it has no front page."""
+    """Build the document of the members' views on the budget, for the board's agenda item.
+
+    It is a single chapter, so it has no front page.
+    """
     first, *own = queries.views_chapters(session, year)
     said = (part for one in own for part in (f"**{one.heading}**", *one.parts))
     return WholeDocument(
@@ -63,7 +66,7 @@ def views_paper(session: Session, year: int) -> WholeDocument:
 def request_context(
     session: Session, found: ContributionYear, member: MemberShare, request: Request, by: str
 ) -> dict[str, Any]:
-    """Return the data of one member's letter, in the vocabulary of MEDLEMSBIDRAG."""
+    """Build the MEDLEMSBIDRAG template context for one member's contribution request."""
     every, (ore, _) = queries.standings(found), request.asked[member.member_id]
     decided = queries.adopted_words(session, found.year)
     head = letterhead(organisation.get_association(session))

@@ -63,7 +63,7 @@ class BudgetForm(EditForm):
         return tuple(self[name].data or 0 for name in names)
 
     def typed(self) -> dict[str, Any]:
-        """Return what is typed; what is wrong with the new rows is told beside their fields."""
+        """Return the entered amounts, reserved rows and comment; set errors on bad new rows."""
         found = {item: self._years(map(item.field, plan.YEARS)) for item in self.items}
         reserved = [item.name for item in self.planned if self[f"own-{item.key}"].data]
         there = {_choice(item): item for item in self.items if item.name}
@@ -87,7 +87,7 @@ class BudgetForm(EditForm):
         return {"amounts": found, "reserved": reserved, "comment": self.comment.data or ""}
 
     def with_pasted(self, sent: MultiDict[str, str], pasted: pasting.Pasted) -> Any:
-        """Return what was sent with pasted rows in their places; unknown ones become new rows."""
+        """Merge pasted rows into the submitted form data; unknown names become new rows."""
         typed, known = MultiDict(sent), pasting.names(self.items, self.lines)
         typed["pasted"], years = "", {at for one in pasted.rows for at in one.amounts}
         typed["stated"] = (
@@ -123,7 +123,7 @@ def _look_alike(item: plan.BudgetItem, other: plan.BudgetItem) -> bool:
 
 
 def _choice(item: plan.BudgetItem) -> str:
-    """Return a line, or an initiative on it, as a new row chooses it."""
+    """Return the select value for a line, or for an initiative on it."""
     return f"{item.line}:{item.key}" if item.name else item.line
 
 
@@ -133,10 +133,10 @@ def _whole_kronor(_form: Form, field: Field) -> None:
 
 
 class _Amount(MoneyField):
-    """A cell of a table: what is wrong with it is said above the form, so it names itself."""
+    """An amount in a table. Its errors are shown above the form, so they include its label."""
 
     def post_validate(self, form: Any, validation_stopped: bool) -> None:  # noqa: ARG002, FBT001
-        """Put the row and the year before each sentence."""
+        """Prefix each error message with the row and the year."""
         self.errors = [f"{self.label.text}: {one}" for one in self.errors]
 
 
@@ -153,7 +153,7 @@ def budget_form(
     reserved: Collection[str],
     **data: Any,
 ) -> BudgetForm:
-    """Return the form with a row for each of ``amounts``, and at least ``more`` new rows."""
+    """Build the budget form with a row for each of ``amounts``, plus empty new rows."""
     numbers = [coerce_id(name.split("-")[1]) for name in sent or () if name.startswith("new-")]
     extra = range(min(max(numbers, default=-1) + 1 + more, plan.MOST_ROWS))
     fields = {
@@ -180,13 +180,13 @@ def budget_form(
 
 
 class TieForm(InlineConflictForm):
-    """What a row of the budget is called by a § or in the books."""
+    """Selects the granted or booked initiative that a budget row is the same as."""
 
     same_as = SelectField("Är samma insats som", default="")
 
 
 class ForecastForm(InlineConflictForm):
-    """What the office expects of a row."""
+    """The office's own forecast for a row."""
 
     ore = MoneyField(
         "Prognos för hela året", description="Utan minustecken. Lämna tomt, så räknar Klubba."
@@ -212,7 +212,7 @@ class DecisionForm(VersionForm):
 
 
 class KeyForm(InlineConflictForm):
-    """A year's total, and the key of those who share a part."""
+    """A year's total contribution, and the distribution key for members who share a part."""
 
     total = MoneyField(
         "Bidragen sammanlagt",
@@ -228,7 +228,7 @@ class KeyForm(InlineConflictForm):
     members: Sequence[Member]
 
     def keys(self) -> dict[int, int]:
-        """Return the keys that are typed; what cannot be read is told beside its field."""
+        """Parse the entered keys by member id, setting errors on fields that cannot be read."""
         found = {}
         for member in (one for one in self.members if self[f"key-{one.id}"].data):
             field = self[f"key-{member.id}"]
@@ -251,7 +251,7 @@ def key_form(members: Sequence[Member], typed: Mapping[int, str], **data: Any) -
 
 
 class RequestForm(VersionForm):
-    """What is asked of each member, by when and to which account."""
+    """The amount requested from each member, the due date and the account."""
 
     due_on = DateField("Sista dag att betala", "Ange sista dag att betala.")
     giro_kind = RadioField("Förbundets konto", choices={one: one for one in GIROS})
@@ -259,7 +259,7 @@ class RequestForm(VersionForm):
     message = PrintedTextField("Egen text i begäran", limit=_MESSAGE)
 
     def asking(self, standings: Iterable[MemberShare]) -> Request:
-        """Return the request; a member without an amount is not asked."""
+        """Build the payment request, leaving out members without an amount."""
         asked = {
             one.member_id: (ore, self[f"email-{one.member_id}"].data or "")
             for one in standings
@@ -272,7 +272,7 @@ class RequestForm(VersionForm):
 def request_form(
     standings: Iterable[MemberShare], emails: Mapping[int, str], parts: int, **data: Any
 ) -> RequestForm:
-    """Return the form filled with the next of some equal parts of each contribution."""
+    """Build the request form, prefilled with each member's next instalment."""
     fields: dict[str, Field] = {}
     for one in standings:
         fields[f"ore-{one.member_id}"] = MoneyField("Belopp", default=one.part(parts) or None)
@@ -281,21 +281,21 @@ def request_form(
 
 
 class ReceiveForm(VersionForm):
-    """Money that has come."""
+    """A received payment."""
 
     ore = MoneyField("Inbetalt belopp", [InputRequired("Skriv hur mycket som har kommit in.")])
     day = DateField("Betalningsdatum", "Ange dagen då beloppet kom in.")
 
 
 class DecidedForm(InlineConflictForm):
-    """What a member has decided itself."""
+    """The contribution that a member has decided on itself."""
 
     decided = MoneyField("Beslutat belopp", [InputRequired("Skriv vad medlemmen bidrar med.")])
     reference = TextField("Medlemmens beslut", description="Till exempel Kommunfullmäktige § 112.")
 
 
 class SendOutForm(ConfirmForm):
-    """The proposal to every member."""
+    """Sends the budget proposal to every member."""
 
     whole = BooleanField("Skicka hela Verksamhetsplan och budget, inte bara budgeten", default=True)
     due_on = DateField("Sista dag att svara", "Ange sista dag att svara.")
@@ -308,26 +308,26 @@ class SendOutForm(ConfirmForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what is filled in, with the addresses by the members' ids."""
+        """The form's values, with the e-mail addresses collected by member id."""
         found = super().service_kwargs
         emails = {one.id: found.pop(f"email-{one.id}") for one in self.members}
         return found | {"emails": emails}
 
 
 def send_out_form(members: Iterable[Member], emails: Mapping[int, str], **data: Any) -> SendOutForm:
-    """Return the form with an address for each member."""
+    """Build the form with an e-mail field for each member."""
     fields = {f"email-{m.id}": EmailField(m.name, default=emails.get(m.id)) for m in members}
     return SendOutForm.with_fields(fields | {"members": members}, **data)
 
 
 class AddressForm(VersionForm):
-    """Where a reminder or a new link goes."""
+    """The e-mail address for a reminder or a new link."""
 
     email = EmailField("E-post", "Skriv adressen som e-postmeddelandet ska gå till.")
 
 
 class AnswerForm(InlineConflictForm):
-    """A member's view, by its link."""
+    """A member's view, submitted through its link."""
 
     stance = RadioField(
         "Svar",
@@ -343,7 +343,6 @@ class AnswerForm(InlineConflictForm):
 
     @property
     def answer(self) -> Answer:
-        """Return what is said."""
         day = self["answered_on"].data if "answered_on" in self else clock.today()
         return Answer(
             Stance(self.stance.data), self.text.data or "", self.answered_by.data or "", day
@@ -351,6 +350,6 @@ class AnswerForm(InlineConflictForm):
 
 
 class TypedAnswerForm(AnswerForm):
-    """The same when it came by letter, or was said at a meeting."""
+    """A member's view that came by post or at a meeting, entered by the office."""
 
     answered_on = DateField("Datum då svaret kom", "Ange dagen då svaret kom.")

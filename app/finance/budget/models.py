@@ -1,4 +1,4 @@
-"""Rows about a year's contributions, the versions of its budget, and its samråd."""
+"""Models for a year's contributions, its budget versions and its samråd."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ class Budget(Base):
     decided_on: Mapped[date | None]
     # The attested § that adopted it; none when the office has entered the reference.
     adopted_by_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))
-    # An attested § in other words than the proposal's; the office says what it means.
+    # An attested § worded differently from the proposal; the office must interpret it.
     heard: Mapped[dict[str, Any]] = mapped_column(default=dict)
 
     lines: Mapped[list[BudgetLine]] = relationship(
@@ -70,12 +70,12 @@ class Budget(Base):
 
     @property
     def tag(self) -> tuple[str, str]:
-        """Return its state as a shape and a word."""
+        """The style and label of the state tag."""
         return STATE_TAGS[self.state]
 
     @property
     def cited(self) -> DecisionCited:
-        """Return its § as others name it."""
+        """A reference to the § that adopted it."""
         return DecisionCited(self.adopted_by_id or 0, self.reference)
 
 
@@ -97,7 +97,7 @@ class BudgetLine(Base):
 
 
 class OwnForecast(Base):
-    """What the office expects of a row for a whole year; the latest holds."""
+    """The office's full-year forecast for a row. The latest one applies."""
 
     __tablename__ = "own_forecast"
     __table_args__ = (CheckConstraint("ore >= 0", name="sign"),)
@@ -156,16 +156,16 @@ class Contribution(Base):
 
     @property
     def ore(self) -> int:
-        """Return what is decided."""
+        """The decided amount: the member's own if it has one, otherwise the key's."""
         return self.by_key_ore if self.own_ore is None else self.own_ore
 
     def standing(self, kind: EntryKind) -> list[ContributionEntry]:
-        """Return its requests or its payments, but for those that are struck."""
+        """Return the requests or the payments, excluding voided ones."""
         return [one for one in self.entries if one.kind is kind and not one.struck_on]
 
 
 class ContributionEntry(Base):
-    """A part of a contribution that was requested, or came. What is wrong is struck."""
+    """A requested or received part of a contribution. A wrong entry is voided."""
 
     __tablename__ = "contribution_entry"
     __table_args__ = (enum_check("kind", EntryKind), CheckConstraint("ore > 0", name="positive"))
@@ -184,7 +184,7 @@ class ContributionEntry(Base):
 
     @property
     def name(self) -> str:
-        """Return what it is called in a list."""
+        """The label of the entry's kind."""
         return ENTRY_WORDS[self.kind]
 
 
@@ -215,7 +215,7 @@ class Consultation(Base):
 
 
 class MemberView(Base):
-    """One member's answer, or the place for it; only the hash of its link's secret is kept."""
+    """A member's answer in a samråd, empty until given. Only the link token's hash is stored."""
 
     __tablename__ = "member_view"
     __table_args__ = (
@@ -241,7 +241,7 @@ class MemberView(Base):
 
     @property
     def answer(self) -> Answer | None:
-        """Return what the member has said."""
+        """The member's answer, or None if it has not answered."""
         if self.stance is None or self.answered_on is None:
             return None
         return Answer(self.stance, self.text, self.answered_by, self.answered_on)

@@ -1,4 +1,4 @@
-"""Questions about budgets, contributions and samråd."""
+"""Queries for budgets, contributions and samråd."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -39,14 +39,14 @@ R = TypeVar("R")
 
 
 def known_year(year: int) -> int:
-    """Return a year that can have a budget; raises NotFound."""
+    """Return the year if it can have a budget; otherwise raise NotFound."""
     if not FIRST_YEAR <= year <= clock.today().year + YEARS_AHEAD:
         raise NotFound("Det går inte att skapa en budget för det året.")
     return year
 
 
 def years(session: Session, *also: int) -> list[int]:
-    """Return the years that have something to show, and those around this one; latest first."""
+    """List the years with data and those around the current year, latest first."""
     this = clock.today().year
     found = {*db.fetch_rows(session, _years()).scalars(), this - 1, this, this + 1, *also}
     return sorted((one for one in found if FIRST_YEAR <= one <= this + YEARS_AHEAD), reverse=True)
@@ -61,7 +61,7 @@ def _years() -> db.Statement:
 
 @db.prepared
 def _of_year(kind: Any, *, year: int) -> db.Statement:
-    """Return the rows of a year with all that hangs on them, in one statement."""
+    """Select a model's rows for a year, with their children, in one statement."""
     entries = joinedload(ContributionYear.contributions).joinedload(Contribution.entries)
     parts = {Budget: [joinedload(Budget.lines)], ContributionYear: [entries]}
     return select(kind).filter_by(year=year).options(*parts.get(kind, ()))
@@ -75,7 +75,7 @@ def _rows(session: Session, kind: type[R], year: int) -> Sequence[R]:
 
 
 def budget_year(session: Session, year: int) -> BudgetYear | None:
-    """Return the row of a year, once a budget has been begun."""
+    """Return a year's ``BudgetYear``, or None if no budget has been started."""
     return next(iter(_rows(session, BudgetYear, year)), None)
 
 
@@ -113,19 +113,19 @@ def open_version(session: Session, year: int) -> Budget | None:
 
 
 def adopted(session: Session, year: int, *, by: date = date.max) -> Budget | None:
-    """Return the version that holds, or that held on a day."""
+    """Return the latest adopted version, or the latest that was adopted by a given day."""
     every = versions(session, year)
     return next((one for one in every if one.decided_on and one.decided_on <= by), None)
 
 
 def latest_until(session: Session, year: int) -> Budget | None:
-    """Return the version that holds for a year, or else for the nearest year before it."""
+    """Return the adopted version for a year, or else for the nearest earlier year."""
     asked = select(Budget).where(Budget.year <= year).filter_by(state=BudgetState.ADOPTED)
     return session.scalar(asked.order_by(Budget.year.desc(), Budget.number.desc()).limit(1))
 
 
 def plan_of(session: Session, row: Budget) -> BudgetPlan:
-    """Return a version as the rules read it."""
+    """Convert a stored budget version to a ``BudgetPlan``."""
     activities, lines, amounts = read_activities(session), books.lines(session), {}
     for line in row.lines:
         own, joined = (
@@ -147,32 +147,32 @@ def _own_forecasts(*, years: Sequence[int]) -> db.Statement:
 
 
 def own_forecasts(session: Session, *years: int) -> Sequence[models.OwnForecast]:
-    """Return what the office has expected of some years, the latest last."""
+    """Return the office's forecasts for some years, oldest first."""
     return db.execute(session, _own_forecasts(years=years)).scalars().all()
 
 
 def plan(session: Session, year: int, *, newest: bool = False) -> BudgetPlan | None:
-    """Return the budget that holds, else the draft; ``newest`` puts a draft before it."""
+    """Return a year's adopted plan, else its draft; ``newest`` prefers the draft."""
     every = versions(session, year)
     held = [one for one in every if newest or one.state is BudgetState.ADOPTED]
     return plan_of(session, (held or every)[0]) if every else None
 
 
 def revision(session: Session, found: BudgetPlan) -> Table | None:
-    """Return what a version changes in the one before it."""
+    """Build the table of changes from the previous version; None for the first version."""
     if found.number == 1:
         return None
     return weighing.changes(plan_of(session, version(session, found.year, found.number - 1)), found)
 
 
 def adopted_words(session: Session, year: int) -> str:
-    """Return which adopted budget gives a year its frame, or nothing (rule FRAME)."""
+    """Return the § and date that adopted a year's budget and frame, or "" (rule FRAME)."""
     row = adopted(session, year)
     return f"{row.reference}, {row.decided_on}" if row else ""
 
 
 def name_budget_using_line(session: Session, key: str) -> str:
-    """Return which budget has a line of the books, so that it is not removed; or nothing."""
+    """Return the name of a budget that uses a report line, or "" if none does."""
     planned = select(Budget.year).join(models.BudgetLine).where(models.BudgetLine.line == key)
     year = min(
         session.scalars(union(planned, select(models.OwnForecast.year).filter_by(line=key))),
@@ -190,7 +190,7 @@ def board_meetings(session: Session) -> list[MeetingAhead]:
 
 @dataclass(frozen=True, slots=True)
 class Waiting:
-    """A § whose meaning the office has not stated, or else a member that is late with money."""
+    """A § that the office must interpret, or a member with an overdue payment."""
 
     year: int
     name: str
@@ -198,7 +198,10 @@ class Waiting:
 
 
 def waiting(session: Session, today: date) -> list[Waiting]:
-    """Return both kinds in one statement, since the overview asks every package."""
+    """List uninterpreted § and overdue members.
+
+    One statement is used, since the overview queries every package.
+    """
     return db.fetch_all(session, Waiting, _waiting(today=today))
 
 
@@ -222,7 +225,7 @@ def _waiting(*, today: date) -> db.Statement:
 
 
 def members(session: Session, year: int) -> list[Member]:
-    """Return those who were members when a year began."""
+    """Return the association's members on 1 January of a year."""
     found = organisation.members(session, date(year, 1, 1))
     return [_member(member) for member in found]
 
@@ -243,12 +246,12 @@ def nearest_contributions(session: Session, year: int) -> ContributionYear | Non
 
 
 def contribution(found: ContributionYear, member_id: int) -> Contribution:
-    """Return one member's; raises NotFound."""
+    """Return one member's contribution; raises NotFound."""
     return db.or_404(next((c for c in found.contributions if c.member_id == member_id), None))
 
 
 def standing(found: ContributionYear, row: Contribution) -> MemberShare:
-    """Return how far one member's contribution has come."""
+    """Summarize a member's contribution: decided, requested and received."""
     member = _member(row.member)
     payers = [_member(other.member) for other in found.contributions if other.by_key_ore]
     asked = row.standing(EntryKind.REQUESTED)
@@ -265,7 +268,7 @@ def standing(found: ContributionYear, row: Contribution) -> MemberShare:
 
 
 def standings(found: ContributionYear | None) -> list[MemberShare]:
-    """Return the same of every member who pays."""
+    """Summarize the contribution of every member who pays."""
     if found is None:
         return []
     paying = [one for one in found.contributions if one.by_key_ore or one.ore]
@@ -278,7 +281,7 @@ def contributions(session: Session, year: int) -> list[MemberShare]:
 
 
 def decided_by_line(session: Session, year: int) -> dict[str, int]:
-    """Return what the members have decided to give, by the key of the line."""
+    """Sum the members' decided contributions by line key."""
     return sum_by_key((one.line, one.decided) for one in contributions(session, year))
 
 
@@ -289,7 +292,7 @@ def contributions_table(session: Session, year: int) -> Table | None:
 
 
 def addresses(session: Session, *, money: bool = False) -> dict[int, str]:
-    """Return where each member was last written to, by its id; first about the same matter."""
+    """Map member id to the last e-mail address used, preferring the same kind of matter."""
     found: dict[int, str] = {}
     for kind in (models.MemberView, Contribution) if money else (Contribution, models.MemberView):
         asked = select(kind.member_id, kind.email).where(kind.email != "").order_by(kind.id)
@@ -303,7 +306,7 @@ def consultation(session: Session, year: int) -> Consultation | None:
 
 
 def consulted_plan(session: Session, found: Consultation) -> BudgetPlan:
-    """Return the proposal as the members got it."""
+    """Return the budget proposal as it was sent to the members."""
     amounts = {
         BudgetItem(line, name, funded(name, initiative_id=key) if key else None): tuple(years)
         for line, name, key, *years in found.amounts
@@ -313,12 +316,12 @@ def consulted_plan(session: Session, found: Consultation) -> BudgetPlan:
 
 
 def view(found: Consultation, member_id: int) -> models.MemberView:
-    """Return one member's place in a samråd; raises NotFound."""
+    """Return a member's answer row in a samråd; raises NotFound."""
     return db.or_404(next((one for one in found.views if one.member_id == member_id), None))
 
 
 def view_by_link(session: Session, token: str) -> models.MemberView:
-    """Return the place that a link opens; raises NotFound."""
+    """Return the answer row that a link token opens; raises NotFound."""
     found = session.scalar(select(models.MemberView).filter_by(token_hash=hash_token(token)))
     if found is None:
         raise NotFound(
@@ -337,6 +340,6 @@ def views_chapters(session: Session, year: int) -> list[Chapter]:
 
 
 def since_consulted(session: Session, found: Consultation) -> str:
-    """Say how the version has changed since the members got it, if it has."""
+    """Return a notice if the budget changed after it was sent to the members, or ""."""
     now = plan_of(session, session.get_one(Budget, found.budget_id))
     return consulting.changes(consulted_plan(session, found), now)

@@ -1,4 +1,4 @@
-"""Reads a year's whole ledger, in as many statements however many years and rows there are."""
+"""Load a year's whole ledger, with a fixed number of SQL statements."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -43,7 +43,7 @@ def _read_estimates(session: Session, years: Sequence[int]) -> Iterator[Entry]:
 
 
 def _read_contributions(session: Session, year: int) -> Iterator[Entry]:
-    """Yield what the members have decided to give, and what has come in."""
+    """Yield ledger entries for the members' decided and received contributions."""
     shared = budget.contribution_year(session, year)
     if shared is None:
         return
@@ -57,7 +57,7 @@ def _read_contributions(session: Session, year: int) -> Iterator[Entry]:
 
 
 def find_budget(session: Session, year: int, as_of: date | None) -> BudgetPlan | None:
-    """Return the budget that was in force on a day. A draft stands in only for the present."""
+    """Return the budget in force on a day. A draft is used only for the present."""
     if as_of is None:
         return budget.plan(session, year)
     if version := budget.adopted(session, year, by=as_of):
@@ -67,14 +67,14 @@ def find_budget(session: Session, year: int, as_of: date | None) -> BudgetPlan |
 
 
 def find_adopted_budget(session: Session, year: int, as_of: date | None) -> BudgetPlan | None:
-    """Return what a document compares with: the budget in force, or else one adopted later."""
+    """Return the adopted budget in force on a day, or else one adopted later."""
     version = budget.adopted(session, year, by=as_of or date.max) or budget.adopted(session, year)
     return budget.plan_of(session, version) if version else None
 
 
 @dataclass(frozen=True, slots=True)
 class Sources:
-    """What is known of the money of some years, read once and then asked about any day."""
+    """The financial data of some years, loaded once and then queried as of any day."""
 
     session: Session
     lines: Mapping[str, BookLine]
@@ -95,7 +95,7 @@ class Sources:
     def outlook(
         self, year: int, as_of: date | None = None, *, plan: BudgetPlan | None = None
     ) -> Outlook:
-        """Return a year as it stood on a day. ``plan`` replaces the budget that was in force."""
+        """Build a year's outlook as of a day. ``plan`` overrides the budget in force."""
         plan, booked = plan or find_budget(self.session, year, as_of), self.find_books(year, as_of)
         entries = [
             *(budget_entries(plan, year) if plan else ()),
@@ -114,7 +114,7 @@ class Sources:
         return replace(self, entries=entries)
 
     def hindsight(self, year: int) -> str:
-        """Say how wrong the forecast of the year before was at the same time of year, if known."""
+        """Describe how accurate last year's forecast was at this time of year, or return ""."""
         today, before = clock.today(), year - 1
         if before >= today.year or date(before, 12, 31) not in self.periods:
             return ""
@@ -155,7 +155,7 @@ def list_accruals(session: Session, year: int) -> list[year_end.Accrual]:
 
 
 def committed_by_item(session: Session, year: int) -> dict[BudgetItem, tuple[int, ...]]:
-    """Return what each initiative is granted and has not returned, for a budget's three years."""
+    """Map each initiative to its grants less returns, for a budget's three years."""
     years = [year + at for at in YEARS]
     ledger = funding.read_grants(session, years)
     granted = (
@@ -169,7 +169,7 @@ def committed_by_item(session: Session, year: int) -> dict[BudgetItem, tuple[int
 
 
 def equity(session: Session, plan: BudgetPlan) -> Equity | None:
-    """Return what a version does to eget kapital, when last year's is known or can be expected."""
+    """Project the equity under a budget version; None if last year's cannot be estimated."""
     last = plan.year - 1
     known = books.key_figures(session, (last - 1, last))
     if (closed := known[last].equity) is not None:

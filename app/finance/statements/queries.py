@@ -1,4 +1,4 @@
-"""Gathers what the tables of a year are made of, in as many statements whatever the years."""
+"""Load the data for a year's statements, with a fixed number of SQL statements."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -56,7 +56,7 @@ def statements(
     signed: Sequence[Table] = (),
     until: date | None = None,
 ) -> domain.Statements:
-    """Return tables, fields and failed checks.
+    """Compute a document's tables, prose fields and failed checks.
 
     ``signed`` are the tables signed for last year; ``until`` picks a delårsrapport's books.
     """
@@ -77,7 +77,7 @@ def statements(
 
 
 def closing(session: Session, year: int, *, overview: bool = True) -> domain.Statements:
-    """Return the tables of money as far as a year is booked: all of it, or else its first part.
+    """Compute a year's financial tables and checks, for as much of it as is booked.
 
     A page that shows no tables does without the ``overview``, which reads five years' books.
     """
@@ -94,7 +94,7 @@ def closing(session: Session, year: int, *, overview: bool = True) -> domain.Sta
 
 
 def list_overtaken(session: Session, year: int) -> list[domain.FailedCheck]:
-    """Return where the books no longer say what a locked document of the year does."""
+    """Return a warning for each locked document of a year that the books no longer match."""
     kinds = domain.PaperKind.ANNUAL, domain.PaperKind.INTERIM
     if not any(any(frozen_tables(session, kind, year)) for kind in kinds):
         return []
@@ -111,7 +111,7 @@ def of_money(
     overview: bool = True,
     until: date | None = None,
 ) -> domain.Statements:
-    """Return what the books and the budget give an årsredovisning or a delårsrapport."""
+    """Compute the financial part of an årsredovisning or delårsrapport."""
     whole = kind is domain.PaperKind.ANNUAL
     found = _books(session, year, until, whole=whole)
     plan = ledger.find_adopted_budget(session, year, found.now.ends_on if found else None)
@@ -169,7 +169,7 @@ def _own(session: Session, year: int) -> list[BookOutcome]:
 
 
 def booked(session: Session, year: int) -> BookOutcome | None:
-    """Return the books that a year's tables are made of, as far as they go."""
+    """Return a year's latest booked outcome, which its tables are based on."""
     return next(reversed(_own(session, year)), None)
 
 
@@ -200,7 +200,7 @@ def _closing_balances(session: Session, year: int) -> BookOutcome | None:
 
 
 def ending_on(session: Session, year: int, day: str) -> Books | None:
-    """Return the books of a year that end on a day, written as in an address; else the latest."""
+    """Return a year's books that end on an ISO date, or else its latest books."""
     every = _periods(session, year)
     own = {str(one.ends_on): one for one in _own(session, year)}
     found = own.get(day) or booked(session, year)
@@ -298,7 +298,7 @@ def _lacks(
 def _doubles(
     session: Session, plan: BudgetPlan | None, books: Books | None
 ) -> Iterator[domain.MissingInput]:
-    """Yield the rows of the budget that may be for an activity with another row."""
+    """Yield a question for each budget row that may be the same activity as another row."""
     if plan is None or books is None:
         return
     for row, other in ledger.list_doubles(session, plan, books.now):
@@ -310,7 +310,7 @@ def _doubles(
 
 
 def _participation(session: Session, year: int, as_of: date) -> Participation:
-    """Return what the reports say; a document is passed on, so small groups hide (rule SMALL)."""
+    """Load the year's reported participants and goals, hiding small groups (rule SMALL)."""
     near = (
         select(Initiative)
         .where(Initiative.starts_on <= as_of)
@@ -338,7 +338,7 @@ def _participation(session: Session, year: int, as_of: date) -> Participation:
 
 
 def _plan(session: Session, year: int) -> domain.Statements:
-    """Return the newest version of a budget, which is the one that a plan would adopt."""
+    """Compute a verksamhetsplan's tables from the newest budget version."""
     plan = budget.plan(session, year, newest=True)
     exhibits: dict[str, tuple[domain.Exhibit, ...]] = {}
     lacks, ore = [], {}

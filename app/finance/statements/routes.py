@@ -24,7 +24,7 @@ def _title(found: Statements) -> str:
 @pages.get("/bokslut")
 @requires(SEE_STATEMENTS)
 def year(year: int) -> ViewResponse:
-    """Show the tables as the books are today, and "Avstämning"."""
+    """Show a year's financial statements from the current books, with the failed checks."""
     found = queries.closing(db.session(), known_year(year))
     return render_template(
         "finance/statements/year.html", found=found, title=_title(found), chapters=found.chapters
@@ -43,7 +43,7 @@ def accounts(year: int, key: str) -> ViewResponse:
 @pages.get("/bokslut.xlsx")
 @requires(SEE_STATEMENTS)
 def workbook(year: int) -> ViewResponse:
-    """Give the tables, or those under one heading, with a sheet for each."""
+    """Download all statement tables, or one chapter's, as Excel with a sheet per table."""
     found = queries.closing(db.session(), known_year(year))
     wanted = request.args.get("del")
     chapters = [one for key, one in found.chapters.items() if wanted in {None, key}]
@@ -67,6 +67,6 @@ def accruals(year: int) -> ViewResponse:
 @pages.get("/upplupet.xlsx")
 @requires(SEE_STATEMENTS)
 def accruals_workbook(year: int) -> ViewResponse:
-    """Give the same list to whoever keeps the books."""
+    """Download the year's accrued costs as an Excel file for the bookkeeper."""
     table = accruals_table(year, list_accruals(db.session(), known_year(year)))
     return download_xlsx(as_workbook(table.caption, [table]), table.caption)

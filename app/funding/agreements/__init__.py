@@ -1,1 +1,1 @@
-"""The agreement about a grant, from draft to signed, and what is in force after it."""
+"""Grant agreements, from draft to signed, and the terms in force afterwards."""

@@ -1,4 +1,4 @@
-"""The agreement as a document."""
+"""Template data for the agreement's Word document."""
 
 from collections.abc import Mapping
 from typing import Any
@@ -25,9 +25,9 @@ def agreement_context(
     granted: Mapping[int, int],
     moved: Mapping[tuple[str, int], int],
 ) -> Context:
-    """Return the data of the agreement, in OVERENSKOMMELSE's words; amounts are öre.
+    """Build the data for the OVERENSKOMMELSE template; input amounts are öre.
 
-    ``moved`` is what the office has moved between costs since the change was begun.
+    ``moved`` holds the amounts that the office has moved between costs since the change was begun.
     """
     answers = queries.answers(session, application.id)
     organisation = answers.get("organisation", {})
@@ -83,7 +83,7 @@ def agreement_context(
 
 
 def _follows(session: Session, application: Application) -> str:
-    """Return which agreement a later one changes or replaces, and the §§ behind it."""
+    """Describe the agreement that this one changes or replaces, citing its decisions."""
     earlier = queries.chain(session, application)[:0:-1]
     if not earlier:
         return ""
@@ -93,11 +93,13 @@ def _follows(session: Session, application: Application) -> str:
 
 
 def _decision(application: Application) -> str:
+    """Format the decision's § label, with its date when that is known."""
     label, decided_on = application.paragraph_label, application.decided_on
     return f"{label} den {format_day(decided_on)}" if decided_on else label
 
 
 def _moves(moved: Mapping[tuple[str, int], int]) -> str:
+    """Describe the amounts that the office has moved between costs; empty if none."""
     told = join_words(
         f"{money.format_kronor(abs(ore))} {'till' if ore > 0 else 'från'} {text} {year}"
         for (text, year), ore in sorted(moved.items(), key=lambda one: (one[0][1], one[1]))

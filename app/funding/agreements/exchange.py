@@ -1,4 +1,4 @@
-"""The rows that carry a grant from before the move, so that money and changes work as for any.
+"""Placeholder rows for an imported grant, so that payments and changes work as usual.
 
 They are marked ``moved_in``: no list shows them as an application, a § or a signed agreement.
 """
@@ -24,7 +24,10 @@ from app.kernel.database import audit_log
 def carry(
     session: Session, *, actor: Actor | None, grant: earlier_grants.EarlierGrant, case_id: int
 ) -> Agreement:
-    """Keep a grant with its amounts and terms; the caller writes the log."""
+    """Create the placeholder application, decision and agreement for an imported grant.
+
+    The caller writes the audit log.
+    """
     total, by = sum(grant.ore.values()), actor.name if actor else audit_log.SYSTEM_NAME
     carrier = models.Application(
         moved_in=True,
@@ -86,7 +89,7 @@ def describe(
     direction: domain.InitiativeDirection,
     goals: list[Any],
 ) -> None:
-    """Keep the direction and the goals where a later change inherits them."""
+    """Store an imported grant's direction and goals, for a later change to inherit."""
     carrier.direction = direction
     _answer(session, actor.name, carrier, "initiative", {"direction": str(direction)})
     _answer(session, actor.name, carrier, "goals", {"goals": goals})
@@ -102,7 +105,7 @@ def _answer(
 
 
 def drop(session: Session, carrier: models.Application) -> None:
-    """Remove what :func:`carry` made."""
+    """Delete the rows that :func:`create_imported_grant` made."""
     session.execute(delete(models.ApplicationSection).filter_by(application_id=carrier.id))
     for model in (Agreement, ApplicationDecision):
         session.delete(session.scalars(select(model).filter_by(application_id=carrier.id)).one())

@@ -1,4 +1,4 @@
-"""Forms of the agreement: its terms, letting it out, signing."""
+"""Forms for an agreement's terms, for approving sensitive content and for signing."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from app.kernel.http import forms
 
 
 class ReportRow(Plain):
-    """A day when the owner reports."""
+    """A due date for a report from the owner."""
 
     due_on = forms.DateField("Senast")
     final = BooleanField("Slutrapport")
@@ -43,7 +43,7 @@ class PaymentRow(Plain):
 
 
 class AgreementForm(NumbersForm, forms.EditForm):
-    """The agreement as a draft; the budget's rows are made by :func:`agreement_form`."""
+    """A draft agreement; the budget rows are made by :func:`build_agreement_form`."""
 
     where = "överenskommelsen"
 
@@ -63,7 +63,7 @@ class AgreementForm(NumbersForm, forms.EditForm):
     granted: Mapping[int, int] = {}
 
     def add_row(self, act: str) -> bool:
-        """Add an empty row ("add:costs"); False for other acts."""
+        """Add an empty row for an action such as "add:costs"; False for other actions."""
         what, _, name = act.partition(":")
         if what != "add" or name not in {"costs", "reports", "payments"}:
             return False
@@ -71,7 +71,7 @@ class AgreementForm(NumbersForm, forms.EditForm):
         return True
 
     def to_terms(self) -> Terms:
-        """Return what was typed as a value; empty rows are left out."""
+        """Convert the form's input to Terms, leaving out empty rows."""
         reports = (PlannedReport(**row) for row in self.reports.data if row["due_on"])
         payments = (PlannedPayment(**row) for row in self.payments.data if all(row.values()))
         return Terms(
@@ -85,7 +85,7 @@ class AgreementForm(NumbersForm, forms.EditForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was typed, as the service wants it."""
+        """The form's input as keyword arguments for the service."""
         return {"terms": self.to_terms(), "version": self.version.data or 0}
 
     def _budget(self) -> ApplicationBudget:
@@ -97,7 +97,7 @@ class AgreementForm(NumbersForm, forms.EditForm):
         )
 
     def validate(self, extra_validators: Any = None) -> bool:
-        """Ask for both parts of a payment: a half one would be lost."""
+        """Require both date and amount in a payment row; a half-filled one would be lost."""
         fine = bool(super().validate(extra_validators))
         for row in self.payments:
             typed = (row.form.due_on.data, row.form.ore.data)
@@ -116,7 +116,7 @@ def _cost(row: Mapping[str, Any], years: Sequence[int]) -> Cost:
 def agreement_form(
     terms: Terms, granted: Mapping[int, int], version: int, categories: Mapping[str, str]
 ) -> AgreementForm:
-    """Return the form with an amount for each granted year in every row of the budget."""
+    """Build the agreement form, with an amount field per granted year in each cost row."""
     years = sorted(granted)
     present = {cost.category: category_words(cost.category) for cost in terms.budget.costs}
     row_fields: dict[str, Any] = {
@@ -130,13 +130,13 @@ def agreement_form(
     form = AgreementForm.with_fields(parts, data={**_data(terms), "version": version})
     if not form.is_submitted():
         for name in ("costs", "reports", "payments"):
-            form[name].append_entry()  # an empty row after the filled ones; an emptied one goes
+            form[name].append_entry()  # An empty row after the filled ones.
     _ask_for(form)
     return form
 
 
 def _ask_for(form: AgreementForm) -> None:
-    """Leave out "(valfritt)": all of it is asked for before the agreement is offered."""
+    """Hide "(valfritt)" on the fields that are required before the agreement is offered."""
     rows = [*form.reports, *form.payments]
     for field in (form.owner_signatory, form.our_signatory, *(row.form.due_on for row in rows)):
         field.flags.optional = False
@@ -151,7 +151,7 @@ def _data(terms: Terms) -> dict[str, Any]:
 
 
 class LetOutForm(forms.Form):
-    """What somebody decides about a letter that may have to stay inside."""
+    """The reason for allowing a document with sensitive findings to be e-mailed."""
 
     release_reason = forms.ApprovalReasonField()
 

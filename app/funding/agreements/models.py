@@ -35,7 +35,7 @@ class Agreement(Base):
     number: Mapped[int]
     state: Mapped[AgreementState] = mapped_column(default=AgreementState.DRAFT)
     budget: Mapped[dict[str, Any]]  # the revised budget, as the form's section holds it
-    # Its budget, report days and payments are the whole of them, instead of all earlier ones.
+    # Its budget, report dates and payments replace those of all earlier agreements.
     restates: Mapped[bool] = mapped_column(default=False)
     terms: Mapped[str] = mapped_column(default="")
     owner_signatory: Mapped[str] = mapped_column(default="")
@@ -44,7 +44,7 @@ class Agreement(Base):
     signed_by: Mapped[SignedBy | None]
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # as offered
     signed_file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
-    # Nobody signed it here: it holds what was granted before the move, from the day ``signed_on``.
+    # Imported, not signed in Klubba: holds a grant made before the import, from ``signed_on``.
     moved_in: Mapped[bool] = mapped_column(default=False)
     # What a revised decision has taken from the signed budget: öre by cost, then calendar year.
     cuts: Mapped[dict[str, Any] | None]
@@ -72,7 +72,7 @@ class Agreement(Base):
 
 
 class AgreementReport(Base):
-    """A day when the owner reports; dates, not only how often."""
+    """A due date for a report from the owner."""
 
     __tablename__ = "agreement_report"
     __table_args__ = (UniqueConstraint("agreement_id", "due_on"),)
@@ -95,7 +95,7 @@ class AgreementPayment(Base):
     ore: Mapped[int] = mapped_column(BigInteger)
 
 
-# Rule AGR: what has been signed is neither changed nor taken back.
+# Rule AGR: a signed agreement can be neither changed nor recalled.
 freeze_once_set(
     Agreement,
     "signed_on",

@@ -48,7 +48,7 @@ _RELEASE = "release"
 
 @routes.view(f"{routes.ONE}/beslutsmeddelande", HANDLE_APPLICATION, GET_POST)
 def letter(found: Application, _: Access) -> ViewResponse:
-    """Read the letter about the decision, and send it."""
+    """Show an application's decision letter; on POST, send it or approve its findings."""
     session = db.session()
     if request.form.get("do") == _RELEASE:
         _let_out(found, _letter(found)[1])
@@ -93,13 +93,16 @@ def _list_recipients(application: Application) -> list[notifications.Recipient]:
 
 
 def _check_send(recipients: Sequence[notifications.Recipient], *, is_held_back: bool) -> SendCheck:
-    """The document is attached, so it needs a login only when it is held back."""
+    """Run the pre-send check; recipients need a login only if the attachment is held back."""
     names = {person.email: person.name for person in recipients} if is_held_back else None
     return check_before_send(db.session(), names_by_address=names)
 
 
 def _mail_states(application: Application, since: datetime, until: datetime) -> set[MailState]:
-    """Return how the e-mails of that time fared. Without a server, one that waits will be kept."""
+    """Return the delivery states of the application's e-mails created in a period.
+
+    Without a mail server, a waiting e-mail also counts as kept.
+    """
     messages = outbox.messages_about(
         db.session(), subject_type=notifications.SUBJECT_TYPE, subject_id=application.id
     )
@@ -119,7 +122,7 @@ def _inside(application: Application, context: documents.Context) -> list[Sensit
 
 
 def _let_out(application: Application, context: documents.Context) -> None:
-    """Keep why what was found in a letter may go by plain mail."""
+    """Record the posted reason why a letter's sensitive findings may go by plain e-mail."""
     form = LetOutForm()
     if form.validate_on_submit():
         finds, reason = _finds(application, context), form.release_reason.data or ""
@@ -138,7 +141,7 @@ def _letter(application: Application) -> tuple[ApplicationDecision, documents.Co
 
 @routes.view(f"{routes.ONE}/beslutsmeddelande/word", READ_APPLICATION)
 def letter_document(found: Application, access: Access) -> ViewResponse:
-    """Download the letter in Word: as sent, or for the office as it would be now."""
+    """Download the decision letter in Word: as sent, or as a preview for the office."""
     row, context = _letter(found)
     sent = ruling_queries.letter(db.session(), row.id)
     if sent is not None:
@@ -147,7 +150,7 @@ def letter_document(found: Application, access: Access) -> ViewResponse:
 
 
 def _as_now(access: Access, kind: kinds.DocumentKind, context: documents.Context) -> ViewResponse:
-    """Answer the office with a document that is not sent yet."""
+    """Render an unsent document for download; 404 for anyone but the office."""
     if not require_actor().may(HANDLE_APPLICATION, access):
         raise NotFound
     return routes.filled(kind, context)
@@ -159,7 +162,7 @@ def _agreement(application: Application) -> Agreement:
 
 @routes.view(_AGREEMENT, HANDLE_APPLICATION, GET_POST)
 def agreement(found: Application, _: Access) -> ViewResponse:
-    """Begin, write and read the agreement."""
+    """Show the page to begin, edit or read the agreement, depending on its state."""
     session = db.session()
     row = queries.agreement(session, found.id)
     if row is None:
@@ -174,7 +177,8 @@ def agreement(found: Application, _: Access) -> ViewResponse:
         row.version_id,
         tailoring.cost_categories(found.form),
     )
-    if form.is_submitted() and "version" not in request.form:  # the button that began it, again
+    # The begin button was submitted twice.
+    if form.is_submitted() and "version" not in request.form:
         return routes.see_page("applications.agreement", found.id)
     act = request.form.get("do", "")
     if form.is_submitted() and form.add_row(act):
@@ -241,7 +245,7 @@ def _reading(application: Application, row: Agreement) -> ViewResponse:
     )
 
 
-# The service, and what is said with and without a mail server.
+# Per action: the service, and the flash messages with and without a mail server.
 _STEPS: dict[str, tuple[Callable[..., Agreement], str, str]] = {
     "offer": (
         services.offer_agreement,
@@ -258,7 +262,7 @@ _STEPS: dict[str, tuple[Callable[..., Agreement], str, str]] = {
 
 @routes.view(f"{_AGREEMENT}/steg", HANDLE_APPLICATION, routes.POST)
 def agreement_step(found: Application, _: Access) -> ViewResponse:
-    """Offer the agreement, or take it back."""
+    """Offer or recall the agreement, or approve its sensitive findings."""
     act = request.form.get("do", "")
     if act == _RELEASE:
         context = services.agreement_context(db.session(), found, _agreement(found))
@@ -277,7 +281,7 @@ def agreement_step(found: Application, _: Access) -> ViewResponse:
 
 @routes.view(f"{_AGREEMENT}/lat-falla", HANDLE_APPLICATION, GET_POST)
 def give_up_agreement(found: Application, _: Access) -> ViewResponse:
-    """Ask, then give the agreement up."""
+    """Ask for confirmation, then void the unsigned agreement."""
     row = _agreement(found)
     if row.state is AgreementState.SIGNED:
         return routes.see_page("applications.agreement", found.id)
@@ -334,5 +338,5 @@ def agreement_document(found: Application, access: Access) -> ViewResponse:
 
 @routes.view(f"{_AGREEMENT}/undertecknad", READ_APPLICATION)
 def signed_document(found: Application, _: Access) -> ViewResponse:
-    """Download the signed pages."""
+    """Download the scan of the signed agreement."""
     return routes.stored(_agreement(found).signed_file)

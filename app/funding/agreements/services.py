@@ -1,4 +1,4 @@
-"""The agreement with the owner: written, offered, signed; then the initiative exists (AGR)."""
+"""Draft, offer and sign an agreement; signing creates the initiative (rule AGR)."""
 
 from collections import Counter
 from collections.abc import Callable, Mapping
@@ -51,7 +51,7 @@ from app.meetings.minutes import queries as minutes
 
 
 def granted(session: Session, application: Application) -> dict[int, int]:
-    """Return what the board has granted, in öre by calendar year; after a change, in all."""
+    """Return the öre granted per calendar year; for a change, the new totals."""
     found = Counter(ruling_queries.granted_by_year(session, [application.id]))
     if change := application.form.change:
         found.update(sums_by_year(change.before.amounts))
@@ -59,7 +59,7 @@ def granted(session: Session, application: Application) -> dict[int, int]:
 
 
 def usual_terms(session: Session, application: Application) -> Terms:
-    """Return what an agreement begins with, from the decision and the application."""
+    """Build a new agreement's initial terms from the decision and the application."""
     by_year, form = granted(session, application), application.form
     starts_on = application.starts_on or clock.today()
     ends_on = application.ends_on or starts_on
@@ -89,9 +89,9 @@ def usual_terms(session: Session, application: Application) -> Terms:
 
 
 def _changed_terms(session: Session, application: Application, change: Change) -> Terms:
-    """Return all that holds after a change: earlier conditions stay, and the days follow."""
+    """Build the full terms after a change, keeping earlier conditions and moving dates."""
     now = in_force.in_force(session, application)
-    if now is None:  # it was read in from a file, without its initiative
+    if now is None:  # It was imported from a file, without its initiative.
         raise DomainError("agreement.no_initiative")
     before, after = change.before, ruling_queries.after_change(session, application, change)
     old, today, cancels = now.terms, clock.today(), change.topic is Topic.CANCEL
@@ -115,7 +115,7 @@ def _list_conditions(session: Session, application: Application) -> list[str]:
 
 
 def _conditions(session: Session, application: Application) -> str:
-    """Return the conditions of the board's ruling as a list."""
+    """Format the conditions of the board's ruling as a bulleted list."""
     lines = [f"- {condition}" for condition in _list_conditions(session, application)]
     return "\n".join(["Styrelsens villkor:", *lines]) if lines else ""
 
@@ -123,7 +123,7 @@ def _conditions(session: Session, application: Application) -> str:
 def _granted_budget(
     session: Session, application: Application, by_year: dict[int, int]
 ) -> budget.ApplicationBudget:
-    """Return the granted lines as costs that the association pays."""
+    """Build a budget from the granted lines, as costs that the association pays."""
     row = ruling_queries.latest_in_effect(session, application.id)
     lines: dict[int, tuple[str, dict[str, int]]] = {}
     for line in row.lines if row else ():
@@ -142,7 +142,7 @@ def _granted_budget(
 
 
 def terms_of(row: Agreement) -> Terms:
-    """Return an agreement as a value."""
+    """Convert an agreement row to a Terms value."""
     return Terms(
         budget=budget.budget_of(row.budget),
         reports=tuple(domain.PlannedReport(one.due_on, one.final) for one in row.reports),
@@ -160,7 +160,7 @@ SCANS = frozenset({PDF, JPEG, PNG})
 
 
 def begin_agreement(session: Session, *, actor: Actor, application_id: int) -> Agreement:
-    """Begin an agreement with the usual report days, payments and terms, which add up already.
+    """Create a draft agreement with default reports, payments and terms that add up.
 
     Raises:
         DomainError: ``agreement.not_granted``, ``agreement.exists``.
@@ -181,7 +181,7 @@ def begin_agreement(session: Session, *, actor: Actor, application_id: int) -> A
 
 
 def write_terms(row: Agreement, terms: Terms) -> None:
-    """Put terms into an agreement's row."""
+    """Copy a Terms value onto an agreement row."""
     row.budget = budget.answers_of(terms.budget)
     row.terms = terms.terms
     row.owner_signatory, row.our_signatory = terms.owner_signatory, terms.our_signatory
@@ -192,7 +192,7 @@ def write_terms(row: Agreement, terms: Terms) -> None:
 def save_agreement(
     session: Session, *, actor: Actor, application_id: int, version: int, terms: Terms
 ) -> Agreement:
-    """Save a draft; what does not add up yet may be saved and is asked for when it is offered.
+    """Save a draft agreement; its sums are not checked until it is offered.
 
     Raises:
         NotFound: when there is none.
@@ -221,7 +221,7 @@ def save_agreement(
 
 
 def faults(session: Session, application: Application, row: Agreement) -> list[DomainError]:
-    """Return everything that keeps the agreement from being offered, each on its form field."""
+    """Return the errors that keep the agreement from being offered, each with its field."""
     of_decision = [
         *overdrawn(session, row),
         *_against_paragraph(session, row),
@@ -236,7 +236,7 @@ def faults(session: Session, application: Application, row: Agreement) -> list[D
 
 
 def overdrawn(session: Session, row: Agreement) -> list[DomainError]:
-    """Return the lines that a change would leave with less than has been paid (rule CHANGE)."""
+    """Return an error per line that a change would leave below what is paid (rule CHANGE)."""
     change = row.application.form.change
     now = in_force.in_force(session, row.application) if change else None
     if not (change and now):
@@ -251,7 +251,7 @@ def _lines(row: Agreement) -> dict[Line, int]:
 
 
 def _against_paragraph(session: Session, row: Agreement) -> list[DomainError]:
-    """Return the lines that are not as the § and the office's moves have them."""
+    """Return an error per budget line that differs from the § and the office's moves."""
     written = _lines(row)
     return [
         DomainError("agreement.line", text=text, year=year, decided=money.format_kronor(ore))
@@ -261,7 +261,7 @@ def _against_paragraph(session: Session, row: Agreement) -> list[DomainError]:
 
 
 def _get_decided_lines(session: Session, application: Application) -> Mapping[Line, int]:
-    """Return the lines that the § names. An amount that it does not divide has none."""
+    """Return the öre per line that the § decided; empty if it does not divide the amount."""
     if change := application.form.change:
         after = ruling_queries.after_change(session, application, change)
         return after.plus(_moved_since(session, application)).amounts
@@ -282,14 +282,14 @@ def _list_missing_conditions(session: Session, row: Agreement) -> list[DomainErr
 
 
 def _moved_since(session: Session, application: Application) -> dict[Line, int]:
-    """Return what the office has moved after a change was begun; the § does not tell of it."""
+    """Return the office's budget moves since a change was begun; the § does not list them."""
     change = application.form.change
     now = in_force.in_force(session, application) if change else None
     return now.moved_since(change) if change and now else {}
 
 
 def agreement_context(session: Session, application: Application, row: Agreement) -> Context:
-    """Return the agreement's data: as it was offered, or as it stands in the draft."""
+    """Return the agreement's template data: as offered, or built from the current draft."""
     if row.state is not AgreementState.DRAFT and row.file_version and row.file_version.data:
         return row.file_version.data
     return agreement_documents.agreement_context(
@@ -342,7 +342,7 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
 
 
 def recall_agreement(session: Session, *, actor: Actor | None, application_id: int) -> Agreement:
-    """Take an offered agreement back to be changed, and tell the owner's side not to sign it.
+    """Return an offered agreement to draft, and e-mail the owner not to sign it.
 
     What was sent stays in the register.
 
@@ -358,9 +358,9 @@ def recall_agreement(session: Session, *, actor: Actor | None, application_id: i
 
 
 def give_up_agreement(session: Session, *, actor: Actor | None, application_id: int) -> Agreement:
-    """Give up an agreement that will not be signed; another one can be begun.
+    """Void an agreement that will not be signed, so that another can be begun.
 
-    Once it has been offered, the owner's side is told not to sign it.
+    If it has been offered, the owner is e-mailed not to sign it.
 
     Raises:
         NotFound: when there is none.
@@ -377,9 +377,10 @@ def give_up_agreement(session: Session, *, actor: Actor | None, application_id: 
 def withdraw_unsigned(
     session: Session, actor: Actor | None, application: Application, *, keep_draft: bool
 ) -> None:
-    """Keep an agreement that was written for a superseded decision from being signed.
+    """Void or recall an unsigned agreement that was written for a superseded decision.
 
-    ``keep_draft``: its amounts and conditions still hold, and only the § that it cites is another.
+    ``keep_draft``: its amounts and conditions still apply, and only the § that it cites has
+    changed.
     """
     agreement = queries.agreement(session, application.id)
     if agreement is None or agreement.state is AgreementState.SIGNED:
@@ -391,7 +392,7 @@ def withdraw_unsigned(
 
 
 def set_cuts(session: Session, agreement: Agreement, cuts: Mapping[Line, int]) -> None:
-    """Store what the decision in effect takes from a signed budget, which itself never changes."""
+    """Store the cuts that the current decision makes in a signed, immutable budget."""
     by_cost: dict[str, dict[str, int]] = {}
     for (text, year), ore in cuts.items():
         by_cost.setdefault(text, {})[str(year)] = ore
@@ -400,7 +401,7 @@ def set_cuts(session: Session, agreement: Agreement, cuts: Mapping[Line, int]) -
 
 
 def _mail(session: Session, application: Application, *, new_one_follows: bool) -> None:
-    """Mail the owner's side that what was offered shall not be signed."""
+    """E-mail the owner's side that the offered agreement must not be signed."""
     email = render_email(
         "funding/agreements/email/recalled.txt",
         application=application,
@@ -419,7 +420,7 @@ def sign_agreement(
     filename: str,
     content: bytes,
 ) -> Agreement:
-    """Register that both parties have signed, with the signed pages; the initiative exists (AGR).
+    """Record the signing and its scan, which creates the initiative (rule AGR).
 
     Raises:
         NotFound: when there is none.
@@ -455,7 +456,7 @@ def sign_agreement(
 
 
 def _release_old_owner(session: Session, application: Application) -> None:
-    """Tell those who asked for a change of owner that it is done; they are its side no longer."""
+    """E-mail the old owner that the handover is done, and mark its writers as former."""
     email = render_email("funding/agreements/email/owner_changed.txt", application=application)
     notifications.queue_emails(session, application, email)
     for one in application_queries.collaborators(session, application.id):
@@ -489,7 +490,7 @@ def _step(
     done: str,
     sentence: str,
 ) -> None:
-    """Take a step of the agreement's machine, and tell it in the application's log too."""
+    """Apply an event to the agreement's state, and log it on the application too."""
     audit_log.Transitioner(AGREEMENT_MACHINE)(session, actor, row, event, sentence)
     services.note(session, actor, row.application, f"agreement_{done}", sentence)
 
@@ -497,9 +498,9 @@ def _step(
 def welcome_owner(
     session: Session, *, actor: Actor, application_id: int, link_of: Callable[[str], str], page: str
 ) -> None:
-    """Mail the owner that the agreement holds, with the initiative's ``page``.
+    """E-mail the owner that the agreement is in force, with a link to the initiative.
 
-    The contacts that a change of owner names get their logins.
+    The contacts named in a change of owner are given logins.
 
     Raises:
         DomainError: ``application.login_closed``.

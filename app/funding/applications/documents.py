@@ -1,4 +1,4 @@
-"""The Word documents of an application; here, what all of them are made of."""
+"""Shared building blocks for an application's Word documents."""
 
 from collections.abc import Iterable, Sequence
 from datetime import date
@@ -17,7 +17,7 @@ Context = dict[str, Any]
 def head(
     session: Session, kind: str, heading: str, number: str, *, by: str = "", day: date | None = None
 ) -> Context:
-    """Return what every document begins with; it is the office's and today's unless given."""
+    """Build a document's header data; issuer and date default to the office and today."""
     return {
         "forbund": letterhead(get_association(session)),
         "dokumenttyp": kind,
@@ -29,20 +29,20 @@ def head(
 
 
 def labelled(rows: Iterable[tuple[str, str]]) -> list[dict[str, str]]:
-    """Return short facts under their labels; what is not known is left out."""
+    """Build label and text rows for a template, omitting those without text."""
     return [{"etikett": label, "text": text} for label, text in rows if text]
 
 
 def numbered(cells: Sequence[str]) -> dict[str, str]:
-    """Return the cells of a row as k1, k2, …."""
+    """Key a row's cells as k1, k2, … for a template."""
     return {f"k{number}": cell for number, cell in enumerate(cells, start=1)}
 
 
 def table(heads: Sequence[str], rows: Iterable[Sequence[str]]) -> Context:
-    """Return a table under its headings."""
+    """Build a template table from headings and rows."""
     return {**numbered(heads), "rader": [numbered(row) for row in rows]}
 
 
 def board_filename(context: Context) -> str:
-    """Return the name of the file: "Beslutsmeddelande Vägen vidare.docx"."""
+    """Build a document's file name, such as "Beslutsmeddelande Vägen vidare.docx"."""
     return f"{context['dokumenttyp']} {clean_filename_part(context['insats'])}".strip() + ".docx"

@@ -31,13 +31,13 @@ from app.kernel.database.db import Base, enum_check
 
 
 def one_at_a_time(name: str, where: str) -> Index:
-    """Return an index that lets an application have one row of which a condition is true."""
+    """Build a partial unique index: one row per application may match the condition."""
     one = text(where)
     return Index(name, "application_id", unique=True, sqlite_where=one, postgresql_where=one)
 
 
 class Call(Base):
-    """An open call, or an invitation to those whom the office asks, with its last day."""
+    """A call for applications, public or by invitation, with its closing date."""
 
     __tablename__ = "application_call"
     __table_args__ = (
@@ -53,18 +53,18 @@ class Call(Base):
     closes_on: Mapped[date | None]  # the last day; None: applications are taken all the time
     open_to_all: Mapped[bool]  # on the public page, or only by invitation
     published_at: Mapped[datetime | None]
-    own_form: Mapped[dict[str, Any] | None]  # what it asks otherwise than the whole form
+    own_form: Mapped[dict[str, Any] | None]  # Its customisations of the full form.
     version_id: Mapped[int] = mapped_column()
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
     @property
     def form(self) -> tailoring.TailoredForm:
-        """Return what is asked of those who begin now."""
+        """The form that applications begun now will get."""
         return tailoring.read(LATEST_FORM, self.own_form)
 
     def state_on(self, day: date) -> CallState:
-        """Return where the call is on a day."""
+        """Return the call's state on a date."""
         days = CallDays(self.opens_on, self.closes_on, self.published_at is not None)
         return calls.call_state(days, day)
 
@@ -114,7 +114,7 @@ class Application(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), unique=True)
     call_id: Mapped[int | None] = mapped_column(ForeignKey("application_call.id"), index=True)
-    # The application that an extension or a change goes on from.
+    # The application that an extension or a change continues.
     extends_id: Mapped[int | None] = mapped_column(ForeignKey("application.id"), index=True)
     form_version: Mapped[int]
     own_form: Mapped[dict[str, Any] | None]  # the call's, as it was when this was begun
@@ -141,9 +141,9 @@ class Application(Base):
     decision_record_id: Mapped[int | None]
     # A body that decides it on the board's delegation.
     delegated_body_id: Mapped[int | None] = mapped_column(ForeignKey("body.id"))
-    # The day that the applicant said no to what was granted; the frame has its room back (FRAME).
+    # When the applicant declined the grant; the money returns to the frame (FRAME).
     declined_on: Mapped[date | None]
-    # No application: it carries a grant from before the move, and has no pages of its own.
+    # A placeholder for an imported grant; it has no pages of its own.
     moved_in: Mapped[bool] = mapped_column(default=False)
     version_id: Mapped[int] = mapped_column()
 
@@ -166,7 +166,7 @@ class Application(Base):
 
     @property
     def applicant(self) -> str:
-        """Return who applies: for a change of owner, the one who leaves."""
+        """The applying organisation; for a change of owner, the outgoing one."""
         change = self.form.change
         return change.before.owner if change else self.organisation
 
@@ -192,7 +192,7 @@ class Application(Base):
 
     @property
     def title(self) -> str:
-        """Return its name, so that a change is told from the application that it changes."""
+        """The name, with a change's topic added to distinguish it from the original."""
         return changes.title_of(self.name, self.topic) or "Ansökan utan namn"
 
     @property
@@ -202,12 +202,12 @@ class Application(Base):
 
     @property
     def decision_words(self) -> str:
-        """Return the decision with its day, which may be unknown of one that was moved in."""
+        """The decision's § and date; an imported decision may lack its date."""
         return domain.cited(self.paragraph_label, self.decided_on)
 
     @property
     def decision_cited(self) -> DecisionCited:
-        """Return the decision as the way to it is asked for."""
+        """The reference used to look up a link to the decision."""
         earlier_on = self.decided_on if self.moved_in else None
         return DecisionCited(self.decision_record_id or 0, self.paragraph_label, earlier_on)
 
@@ -235,9 +235,9 @@ class ApplicationSection(Base):
 
 
 class AppliedYear(Base):
-    """What is applied for in one calendar year, from the budget's answers; for sums and charts.
+    """The amount applied for in one calendar year, from the budget; for sums and charts.
 
-    Less than nothing when a change takes from what has been granted for the year.
+    Negative when a change reduces what has been granted for the year.
     """
 
     __tablename__ = "applied_year"
@@ -276,7 +276,7 @@ class Collaborator(Base):
 
 
 class ApplicationFile(Base):
-    """An attachment to the application; the row stays when it is taken off."""
+    """An attachment to the application; the row stays when it is removed."""
 
     __tablename__ = "application_file"
 
@@ -478,7 +478,7 @@ class Preparation(Base):
 
     @property
     def sentence(self) -> str:
-        """Return where the group stands in a sentence."""
+        """The group's position as a Swedish sentence."""
         return opinions.position_sentence(self.group, self.position, self.position_ore)
 
     @property
@@ -488,7 +488,7 @@ class Preparation(Base):
 
     @property
     def open(self) -> bool:
-        """Say whether the round goes on."""
+        """Whether the round is still open."""
         return self.closed_at is None
 
     def awaits_group(self, today: date) -> bool:
@@ -501,7 +501,7 @@ class Preparation(Base):
 
 
 class Opinion(Base):
-    """What one member organisation says, by the voice of any of its people (rule PREP)."""
+    """One member organisation's opinion, given by any of its people (rule PREP)."""
 
     __tablename__ = "opinion"
     __table_args__ = (

@@ -18,23 +18,23 @@ from app.kernel.core.actor import (
 
 
 def sees_others(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for those who read others' applications; an applicant's list is her own."""
+    """Allow roles that read other people's applications; an applicant sees only her own."""
     return any(
         holds(actor, obj) for holds in (is_office, is_board, is_preparatory_member, is_auditor)
     )
 
 
-# Every seat in a preparatory group gives this role; ``in_its_group`` checks which group.
+# Every seat in a preparatory group gives this role; ``is_in_assigned_group`` checks which group.
 group_seat = has_role(Role.MEMBER)
 
 
 def handed_over(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for somebody who applied for a change of owner that has been signed."""
+    """Allow a person who applied for a change of owner that has been signed."""
     return actor is not None and isinstance(obj, Access) and actor.person_id in obj.former
 
 
 def _has_part(*parts: WriterPart) -> Predicate:
-    """Hold for a collaborator with one of these parts in this application."""
+    """Build a predicate that allows collaborators with one of these parts."""
 
     def allows(actor: Actor | None, obj: object | None) -> bool:
         if actor is None or not isinstance(obj, Access):
@@ -50,29 +50,29 @@ leads = _has_part(WriterPart.SUBMIT)  # may invite others and submit
 
 
 def on_paper(_actor: Actor | None, obj: object | None) -> bool:
-    """Hold for an application that the office writes for the applicant."""
+    """Match an application that the office writes for the applicant."""
     return not isinstance(obj, Access) or obj.on_paper
 
 
 def handed_in(_actor: Actor | None, obj: object | None) -> bool:
-    """Hold for an application that has been submitted."""
+    """Match an application that has been submitted."""
     return not isinstance(obj, Access) or obj.handed_in
 
 
 def before_the_board(_actor: Actor | None, obj: object | None) -> bool:
-    """Hold for an application that has reached the board."""
+    """Match an application that has been on the board's agenda."""
     return not isinstance(obj, Access) or obj.state in domain.BOARD_SEES
 
 
 def in_its_group(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for a member of a preparatory group that has the application."""
+    """Allow a member of a preparatory group that the application is assigned to."""
     if actor is None or not isinstance(obj, Access):
         return actor is not None
     return any(body_id in obj.body_ids for _, body_id in actor.seats)
 
 
 def sits_in(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for somebody with a seat in a body, given by its id."""
+    """Allow a person with a seat in the body whose id is ``obj``."""
     if actor is None or not isinstance(obj, int):
         return actor is not None
     return any(body_id == obj for _, body_id in actor.seats)
@@ -82,7 +82,7 @@ def sits_in(actor: Actor | None, obj: object | None) -> bool:
 SEE_APPLICATIONS = permission(
     "applications.see", is_office, is_board, is_preparatory_member, is_auditor, is_applicant
 )
-# One application: a draft is its writers' own.
+# One application; a draft is private to its writers.
 READ_APPLICATION = permission(
     "applications.read",
     (is_office, handed_in),
@@ -101,11 +101,11 @@ WRITE_APPLICATION = permission("applications.write", writes, (is_office, on_pape
 COMMENT_APPLICATION = permission("applications.comment", takes_part, (is_office, on_paper))
 # Invite colleagues, submit, answer a request for completion, withdraw.
 SUBMIT_APPLICATION = permission("applications.submit", leads, (is_office, on_paper))
-# Say no to what was granted; the office does it for an applicant who has said so in another way.
+# Decline a grant; the office does it for an applicant who has declined outside Klubba.
 DECLINE_GRANT = permission("applications.decline", leads, (is_office, handed_in))
 # Register, ask for completion, assign, propose, put on the agenda, letters and agreements.
 HANDLE_APPLICATION = permission("applications.handle", (is_office, handed_in))
-# Let through what a rule stops; of a draft the office sees no more than its name (rule F5).
+# Override a blocking rule; of a draft the office sees only the name (rule F5).
 OVERRULE_APPLICATION = permission("applications.overrule", is_office)
 # Let somebody else answer for an application when its contact has left; of a draft no more is seen.
 REPLACE_CONTACT = permission("applications.replace_contact", is_office)
@@ -134,7 +134,7 @@ MANAGE_FRAME = permission("applications.manage_frame", is_office)
 SEE_MONEY = permission("applications.see_money", is_office, is_board, is_auditor)
 # The list as a file.
 EXPORT_APPLICATIONS = permission("applications.export", is_office, is_board, is_auditor)
-# Who has the door to money in the menu; the board meets sums where it decides.
+# Who gets the money entry in the menu; the board sees sums where it decides.
 FOLLOW_MONEY = permission("applications.follow_money", is_office, is_auditor)
 # The public's pages.
 READ_PUBLIC = permission("applications.read_public", allow_anyone)

@@ -1,4 +1,4 @@
-"""What every page of one application begins with: whether one may open it, and the ways on."""
+"""Shared route helpers for an application's pages: access checks, redirects, URLs."""
 
 from __future__ import annotations
 
@@ -32,10 +32,10 @@ POST = ("POST",)
 
 
 def opened(application_id: int, needed: Permission) -> tuple[models.Application, Access]:
-    """Return the application and its access facts for one who may; raises NotFound otherwise.
+    """Return the application and its access facts; 404 unless the actor is permitted.
 
-    Somebody else's application does not exist for those who may not read it: 404, never 403.
-    Nor does one that only carries a grant from before the move.
+    The response is 404, never 403, so that another's application stays hidden. The placeholder of
+    an imported grant gives 404 too.
     """
     session = db.session()
     found = queries.application(session, application_id)
@@ -48,9 +48,9 @@ def opened(application_id: int, needed: Permission) -> tuple[models.Application,
 def view(
     rule: str, needed: Permission, methods: Sequence[str] = ("GET",)
 ) -> Callable[[View], View]:
-    """Add a page about one application, as :func:`opened` lets a person have it.
+    """Register a route about one application, guarded by :func:`get_application_or_404`.
 
-    The view is called with the application and its access facts, then with the rest of the address.
+    The view is called with the application and its access facts, then the other URL arguments.
     """
 
     def add(show: View) -> View:
@@ -64,7 +64,7 @@ def view(
 
 
 def _removed(session: Session, application: models.Application, facts: Access) -> str:
-    """Say whom to ask, to somebody who wrote the application until a colleague said otherwise."""
+    """Return the 404 message that tells a removed collaborator whom to contact, or ""."""
     person_id = require_actor().person_id
     if person_id in facts.parts or not queries.was_removed(session, application, person_id):
         return ""
@@ -79,7 +79,7 @@ def _removed(session: Session, application: models.Application, facts: Access) -
 
 
 def part_address(application_id: int, key: str, field: str = "") -> str:
-    """Return the address of a part of an application, at one of its fields when it is named."""
+    """Build the URL of a form page, anchored at a field if one is given."""
     if key == tailoring.FILES:
         return url_for("applications.files", application_id=application_id)
     anchor = field or None
@@ -87,14 +87,14 @@ def part_address(application_id: int, key: str, field: str = "") -> str:
 
 
 def see_page(endpoint: str, application_id: int, told: str = "", **values: Any) -> Response:
-    """Send the browser on to a page of an application, where ``told`` stands above it."""
+    """Redirect to one of an application's pages, flashing ``message`` if given."""
     if told:
         flash(told, "success")
     return redirect_to(endpoint, application_id=application_id, **values)
 
 
 def if_sent(application: models.Application, told: str) -> str:
-    """Return ``told``, which says that a letter has gone; when it reached nobody, warn instead."""
+    """Return the success message if any recipient has e-mail; else flash a warning."""
     if any(one.email for one in notifications.list_recipients(db.session(), application)):
         return told
     flash(
@@ -106,37 +106,35 @@ def if_sent(application: models.Application, told: str) -> str:
 
 
 def back_from(endpoint: str, application: models.Application, told: str) -> Response:
-    """Send the office on to the application, or back to the page when it may not read the draft."""
+    """Redirect the office to the workspace, or to ``endpoint`` for an unreadable draft."""
     if application.on_paper or application.state is not ApplicationState.DRAFT:
         endpoint = "applications.workspace"
     return see_page(endpoint, application.id, told)
 
 
 def stored(file: FileVersion | None) -> Response:
-    """Answer with a stored file; raises NotFound when there is none."""
     return download_stored(db.or_404(file))
 
 
 def word(made: RenderedFile) -> Response:
-    """Answer with a Word document that is not kept."""
+    """Send a rendered Word document as a download, without storing it."""
     return download(made.rendered.content, filename=made.filename, media_type=DOCX)
 
 
 def filled(kind: DocumentKind, context: documents.Context) -> Response:
-    """Answer with a document of the board's as it would be now."""
+    """Render a Word document from its context and send it, without storing it."""
     return word(RenderedFile(board_filename(context), render_document(db.session(), kind, context)))
 
 
 def page_address(endpoint: str, **values: object) -> str:
-    """Return the whole address of a page."""
     return settings.absolute_url(url_for(endpoint, **values))  # type: ignore[arg-type]
 
 
 def application_page(application_id: int) -> str:
-    """Return the whole address of an application's own page."""
+    """Build the absolute URL of an application's workspace."""
     return page_address("applications.workspace", application_id=application_id)
 
 
 def login_link(token: str) -> str:
-    """Return the whole address where a new login chooses its password."""
+    """Build the absolute URL where an invited user chooses a password."""
     return page_address("accounts.use_invitation", token=token)

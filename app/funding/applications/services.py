@@ -1,4 +1,4 @@
-"""What can be done with applications; here, what every act leaves behind in log and case."""
+"""Shared application services: state changes, audit log, case records, collaborators."""
 
 from __future__ import annotations
 
@@ -57,9 +57,9 @@ def advance(
     reason: str = "",
     **known: bool,
 ) -> None:
-    """Take one step of the application's machine.
+    """Apply an event to the application's state machine, and log it.
 
-    ``known`` are facts that its guards look at; whether a completion is waited for is looked up.
+    ``facts`` go to the guards; whether a completion is open is looked up if not given.
 
     Raises:
         DomainError: what the machine says no to.
@@ -76,7 +76,7 @@ def join(
     person_id: int,
     part: WriterPart,
 ) -> Collaborator:
-    """Make somebody one of those who write an application."""
+    """Add a collaborator row to an application, without logging."""
     made = Collaborator(application_id=application.id, person_id=person_id, part=part)
     made.added_at, made.added_by = clock.now(), actor.name if actor else audit_log.SYSTEM_NAME
     session.add(made)
@@ -103,7 +103,7 @@ def put_in_case(
     *,
     dated: date | None = None,
 ) -> None:
-    """Register what has come from the applicant or goes there, with its files (rule O2)."""
+    """Register a record to or from the applicant in the case, with its files (rule O2)."""
     register.register_record(
         session,
         actor=actor,
@@ -117,7 +117,7 @@ def put_in_case(
 
 
 def keep_text(session: Session, actor: Actor | None, title: str, text: str) -> FileVersion:
-    """Keep what somebody has written as a text file, so that a record of it can be read.
+    """Store a written message as a text file, so that its record can be read.
 
     A caller that also keeps the text in a row must add it to ``erasure/queries/copies.py``.
     """
@@ -135,7 +135,7 @@ def keep_text(session: Session, actor: Actor | None, title: str, text: str) -> F
 def news(
     session: Session, actor: Actor | None, application: Application, text: str, path: str = ""
 ) -> None:
-    """Let the office hear by mail what has come; ``path`` goes on from the application's page."""
+    """E-mail the office about an arrival; ``path`` extends the application's URL."""
     arriving.arrived(
         session, actor=actor, text=text, place=build_application_path(application, path)
     )
@@ -144,7 +144,7 @@ def news(
 def keep_scan(
     session: Session, actor: Actor, title: str, filename: str, media_type: str, content: bytes
 ) -> FileVersion:
-    """Keep the scan of something on paper."""
+    """Store the scan of a paper document."""
     return files.store(
         session,
         actor=actor,
@@ -157,21 +157,21 @@ def keep_scan(
 
 
 def refuse_number_in_reason(reason: str) -> None:
-    """Refuse a reason that itself has something like a personnummer."""
     if sensitive.personal_number_spans(reason):
         raise DomainError("release.holds_number", field="what_number")
 
 
-# What is said of a personnummer depends on where the text goes.
+# The personnummer error code depends on where the text goes.
 IN_ANSWERS, IN_DECISION = "application.personal_number", "grant.personal_number"
 IN_LETTER, IN_OPINION = "completion.personal_number", "opinion.personal_number"
 
 
 def refuse_personal_numbers(session: Session, place: str, code: str, **texts: str) -> None:
-    """Stop texts, named as their fields, with something like a personnummer (rule F4, rule F6).
+    """Refuse texts, keyed by field, with an unapproved personnummer (rule F4, rule F6).
 
-    ``place`` is what they are about (``notifications.get_screening_place``): what :func:`explain`
-    has kept there is let through. What is e-mailed is screened like everything else that leaves.
+    ``place`` is their subject (``notifications.letter_place``); numbers approved there by
+    :func:`approve_false_positives` pass. Text for a letter gets the same scan as everything
+    outgoing.
 
     Raises:
         DomainError: ``code`` on the field, with the ``number``.
@@ -182,7 +182,7 @@ def refuse_personal_numbers(session: Session, place: str, code: str, **texts: st
 
 
 def _undecided(session: Session, text: str, place: str, *, mailed: bool) -> Iterator[str]:
-    """Yield what looks like a personnummer and that nobody has explained."""
+    """Yield the personnummer-like numbers in a text that nobody has approved."""
     found = [text[start:end] for start, end in sensitive.personal_number_spans(text)]
     for number in found if mailed else sensitive.find_personal_numbers(text):
         if screening_queries.list_unapproved_findings(
@@ -194,9 +194,9 @@ def _undecided(session: Session, text: str, place: str, *, mailed: bool) -> Iter
 def explain(
     session: Session, *, actor: Actor, place: str, where: str, texts: Mapping[str, Any], reason: str
 ) -> None:
-    """Keep why what looks like a personnummer in ``texts`` is none; without a reason, do nothing.
+    """Record why numbers in ``texts`` are not personnummer; do nothing without a reason.
 
-    ``where`` says for the log which text it stands in.
+    ``where`` names the text for the audit log.
 
     Raises:
         DomainError: ``release.holds_number`` on ``what_number``.
@@ -209,7 +209,7 @@ def explain(
 
 
 def masked(session: Session, text: str, *, place: str) -> str:
-    """Return a text that is mailed without anybody looking at it, as :func:`explain` allows."""
+    """Mask unapproved personnummer in a text that is e-mailed without review."""
     for number in _undecided(session, text, place, mailed=True):
         text = text.replace(number, sensitive.MASKED)
     return text
@@ -217,7 +217,7 @@ def masked(session: Session, text: str, *, place: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Colleague:
-    """Somebody to work with: the name, where mail goes, and what she or he may do."""
+    """A person to add as a collaborator: name, e-mail address and part."""
 
     given_name: str
     family_name: str
@@ -233,7 +233,7 @@ def let_in(
     link_of: Callable[[str], str],
     self_service: bool = False,
 ) -> Person:
-    """Return the person behind an e-mail address as an applicant, invited to a login if need be.
+    """Find or create a person, seat them as applicant, and invite them if they lack a login.
 
     Raises:
         DomainError: as :func:`find_or_create_colleague`.
@@ -248,7 +248,10 @@ def let_in(
 
 
 def is_office_address(session: Session, email: str) -> bool:
-    """The office checks and approves what applicants ask for, so it is never on their side."""
+    """Return whether an e-mail address belongs to someone in the office.
+
+    The office checks and approves what applicants ask for, so it is never on their side.
+    """
     office = organisation.office_at(session, clock.today())
     user = accounts.user_by_email(session, email)
     if user is not None:
@@ -307,9 +310,10 @@ def add(
     person: Person,
     part: WriterPart,
 ) -> Collaborator:
-    """Put somebody among those who write an application."""
+    """Add a person as a collaborator on an application, and log it."""
     former = {"application_id": application.id, "person_id": person.id, "part": WriterPart.FORMER}
-    session.execute(delete(Collaborator).filter_by(**former))  # she goes on with the new owner
+    # A former collaborator may continue with the new owner.
+    session.execute(delete(Collaborator).filter_by(**former))
     made = join(session, actor, application, person.id, part)
     is_own_act = actor is not None and actor.person_id == person.id
     act = "tackade ja till en inbjudan" if is_own_act else f"bjöd in {person.name}"

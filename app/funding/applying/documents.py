@@ -1,4 +1,4 @@
-"""The application as a document, its answers and budget, and the request for completion."""
+"""Template data for the application, its budget and the request for completion."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
@@ -35,7 +35,7 @@ _SHARE = 10_000  # hundredths of a percent
 
 
 def budget_parts(answers: Mapping[str, Any]) -> list[Context]:
-    """Return the budget's tables, with sums; nothing is printed of a table without rows."""
+    """Build the budget's tables with totals, omitting tables without rows."""
     budget = budget_of(answers)
     if not (budget.costs or budget.financing or budget.applied):
         return [{"rubrik": "", "text": [{"stycke": "—"}]}]
@@ -48,12 +48,12 @@ def budget_parts(answers: Mapping[str, Any]) -> list[Context]:
 
 
 def amount(ore: int) -> str:
-    """Return an amount without its unit, which the table's caption says."""
+    """Format öre as kronor without the unit, which the table's heading gives."""
     return format_kronor(ore, unit=False)
 
 
 def _by_category(budget: ApplicationBudget) -> list[Context]:
-    """Return costs by category and period; more periods than fit go on in a table below."""
+    """Build tables of costs by category and period, split when the periods do not fit."""
     chunks = [
         budget.periods[start : start + _PERIODS]
         for start in range(0, len(budget.periods), _PERIODS)
@@ -87,7 +87,7 @@ def _sum(budget: ApplicationBudget, category: str, period: str) -> int:
 
 
 def _cost_rows(budget: ApplicationBudget) -> list[Context]:
-    """Return the rows behind the sums, when they say more than the categories do."""
+    """Build the table of individual costs, if any has its own text or financier."""
     told = any(
         cost.financier != TOGETHER or cost.text not in {"", category_words(cost.category)}
         for cost in budget.costs
@@ -158,7 +158,7 @@ def amounts_part(
     rows: Sequence[Sequence[str]],
     sums: Sequence[Sequence[str]],
 ) -> Context:
-    """Return a table of amounts as the vocabulary has it; the first column is words."""
+    """Build a titled template table of amounts, whose first column is text."""
     whole = table(heads, rows) | {"summor": [numbered(row) for row in sums]}
     return {"rubrik": title, f"belopp{len(heads)}": [whole]}
 
@@ -169,9 +169,9 @@ _SHORT = frozenset(Sort) - {Sort.TEXT, Sort.ROWS}
 
 
 def section_parts(section: Section, answers: Mapping[str, Any] | None) -> list[Context]:
-    """Return the parts of one page in order: short answers together, texts and tables alone.
+    """Build a form page's document parts: short answers grouped, texts and tables apart.
 
-    A question that is not answered reads "—" when an answer is required and is left out otherwise.
+    An unanswered question reads "—" if it is required, and is otherwise left out.
     """
     found = answers or {}
     if section.key == BUDGET:
@@ -192,7 +192,7 @@ def section_parts(section: Section, answers: Mapping[str, Any] | None) -> list[C
 
 
 def _fact(parts: list[Context], label: str, text: str) -> None:
-    """Put a short answer with the ones just before it."""
+    """Append a short answer to the preceding group of short answers, or start one."""
     if not parts or "uppgifter" not in parts[-1]:
         parts.append({"rubrik": "", "uppgifter": []})
     parts[-1]["uppgifter"].append({"etikett": label, "text": text})
@@ -229,7 +229,7 @@ def _in_table(column: Field, value: Any) -> str:
 
 
 def answer(field: Field, value: Any) -> str:
-    """Return one answer in words; "—" when there is none."""
+    """Format one answer for the document; "—" when it is empty."""
     if value is None or value in ("", []):
         return _EMPTY
     if field.sort in {Sort.WHOLE, Sort.EURO}:
@@ -239,7 +239,7 @@ def answer(field: Field, value: Any) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Sending:
-    """The facts of one sending, printed at the end of the document."""
+    """The details of one submission, printed at the end of the document."""
 
     number: int
     at: datetime
@@ -264,7 +264,7 @@ def application_context(
     *,
     sending: Sending | None = None,
 ) -> Context:
-    """Return the data of the application in the vocabulary of ANSOKAN; without sending a draft."""
+    """Build the data for the ANSOKAN template; marked as a draft without a submission."""
     kind = application.about if sending else "Utkast till ansökan"
     name, by = application.name or "Ansökan utan namn", application.applicant or "Sökande"
     day = clock.local_date(sending.at) if sending else None
@@ -287,7 +287,7 @@ def application_context(
 
 
 def _compared(shown: ShownTable) -> Context:
-    """Return a part of the document with a change beside what held."""
+    """Build the document part with a change's before/after table."""
     both = table([column.label for column in shown.columns], shown.rows)
     return {"rubrik": "Ändringar", "svar": [{"rubrik": "", "tabell3": [both]}]}
 
@@ -302,7 +302,7 @@ def _change(application: Application, content: Content) -> list[Context]:
 def declining_context(
     session: Session, application: Application, *, by: str, reason: str
 ) -> Context:
-    """Return the data of the note that an applicant declines, in the vocabulary of ANSOKAN."""
+    """Build the ANSOKAN template data for the notice that an applicant declines a grant."""
     facts = {
         "Sökande": application.applicant,
         "Ansökan gällde": application.kind_words,
@@ -328,7 +328,7 @@ def _draft_words(application: Application) -> str:
 
 
 def _summary(application: Application) -> list[dict[str, str]]:
-    """Return the head of the application in a few rows; what is not known is left out."""
+    """Build the summary rows at the top of the application, omitting unknown values."""
     rows = (
         ("Sökande", application.applicant),
         ("Organisationsnummer", "" if application.topic else application.organisation_number),
@@ -363,14 +363,14 @@ def _sending(sending: Sending | None) -> Mapping[str, str]:
 
 
 def application_filename(application: Application, number: int) -> str:
-    """Return "Ansökan Vägen vidare.docx"; a later sending carries its number, a draft the word."""
+    """Build "Ansökan Vägen vidare.docx", with "utkast" or a later submission's number."""
     name = clean_filename_part(application.name) or "utan namn"
     tail = " utkast" if not number else f" {number}" if number > 1 else ""
     return f"Ansökan {name}{tail}.docx"
 
 
 def rebuilt_context(session: Session, application: Application, found: Submission) -> Context:
-    """Return the data of a sending that was kept without them, from its frozen answers."""
+    """Rebuild a submission's template data from its frozen answers, if none was stored."""
     files = [AttachedFile(**one) for one in found.content["files"]]
     sending = Sending(found.number, found.submitted_at, found.submitted_by, found.sha256)
     return application_context(
@@ -394,7 +394,7 @@ _HOW_TO_ANSWER = (
 def completion_context(
     session: Session, application: Application, made: CompletionRequest
 ) -> Context:
-    """Return the data of the request, in the vocabulary of KOMPLETTERING."""
+    """Build the KOMPLETTERING template data for a request for completion."""
     association = organisation_queries.get_association(session)
     known = completions.every_title(application.form_version)
     heading = f"Komplettera {application.about.lower()}: {application.name}"

@@ -15,7 +15,7 @@ from app.kernel.database.db import Base, enum_check
 
 
 class SectionComment(Base):
-    """A remark between those who write, about one page of the form."""
+    """A comment between an application's writers about one page of the form."""
 
     __tablename__ = "section_comment"
     __table_args__ = (CheckConstraint("text <> ''", name="has_text"),)
@@ -43,7 +43,8 @@ class Question(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), index=True)
     text: Mapped[str]
-    wanted_until: Mapped[date | None]  # more time is asked for, to and with this day
+    # An extension is requested up to and including this date.
+    wanted_until: Mapped[date | None]
     asked_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     asked_by: Mapped[str]
     asked_at: Mapped[datetime]

@@ -1,4 +1,4 @@
-"""What the applicant's side asks: drafts, what is sent, remarks and questions."""
+"""Queries for the applicant's side: drafts, submissions, comments and questions."""
 
 from collections.abc import Sequence
 from datetime import date, datetime
@@ -68,7 +68,7 @@ INVITED = "Du är inbjuden till en ansökan"
 
 
 def drafts_of(session: Session, actor: Actor) -> Sequence[Application]:
-    """Return the drafts that a person may write in, the one begun first first."""
+    """List the drafts that a person may write in, oldest first."""
     drafts = _written_by(actor).where(
         Application.state == application_domain.ApplicationState.DRAFT
     )
@@ -88,7 +88,7 @@ def offered_to(session: Session, actor: Actor) -> Sequence[Application]:
 
 
 def comments(session: Session, application_id: int, key: str) -> Sequence[SectionComment]:
-    """Return the remarks on one part, in the order that they were written."""
+    """List the comments on one page, oldest first."""
     return session.scalars(
         select(SectionComment)
         .where(SectionComment.application_id == application_id, SectionComment.key == key)
@@ -97,7 +97,7 @@ def comments(session: Session, application_id: int, key: str) -> Sequence[Sectio
 
 
 def unsettled_comments(session: Session, application_id: int) -> dict[str, int]:
-    """Return how many remarks wait on each part that has any."""
+    """Count the unsettled comments per page, omitting pages with none."""
     found = session.execute(
         select(SectionComment.key, func.count().label("number"))
         .where(SectionComment.application_id == application_id, SectionComment.settled_at.is_(None))
@@ -108,13 +108,13 @@ def unsettled_comments(session: Session, application_id: int) -> dict[str, int]:
 
 
 def comment(session: Session, application_id: int, comment_id: int) -> SectionComment:
-    """Return one remark on this application; raises NotFound."""
+    """Return one comment on this application; raises NotFound."""
     asked = select(SectionComment).filter_by(id=comment_id, application_id=application_id)
     return db.or_404(session.scalar(asked))
 
 
 def places(session: Session, day: date) -> list[str]:
-    """Return the kommuner that belong to the association, as places: "Norsjö"."""
+    """List the short names of the association's member kommuner: "Norsjö"."""
     members = organisation.members(session, day)
     return [
         domain.place_name(one.name) for one in members if one.party_type is PartyType.MUNICIPALITY
@@ -122,7 +122,7 @@ def places(session: Session, day: date) -> list[str]:
 
 
 def last_submission_number(session: Session, application_id: int) -> int:
-    """Return the number of the latest sending, 0 before the first."""
+    """Return the number of the latest submission; 0 before the first."""
     found = session.scalar(
         select(func.max(models.Submission.number)).where(
             models.Submission.application_id == application_id
@@ -132,7 +132,7 @@ def last_submission_number(session: Session, application_id: int) -> int:
 
 
 def questions(session: Session, application_id: int) -> Sequence[Question]:
-    """Return what has been asked about an application, the latest first."""
+    """List the questions to the office about an application, the latest first."""
     return session.scalars(
         select(Question)
         .where(Question.application_id == application_id)
@@ -141,13 +141,13 @@ def questions(session: Session, application_id: int) -> Sequence[Question]:
 
 
 def question(session: Session, application_id: int, question_id: int) -> Question:
-    """Return one question about this application, locked where one writes; raises NotFound."""
+    """Return one question, locked in a write transaction; raises NotFound."""
     asked = select(Question).filter_by(id=question_id, application_id=application_id)
     return db.or_404(session.scalar(asked.with_for_update()))
 
 
 def submission(session: Session, application_id: int, number: int) -> Submission:
-    """Return one sending; raises NotFound."""
+    """Return an application's submission by number; raises NotFound."""
     asked = select(Submission).filter_by(application_id=application_id, number=number)
     return db.or_404(session.scalar(asked))
 
@@ -161,7 +161,7 @@ def completion_request(
 
 
 def attachment(session: Session, application_id: int, file_id: int) -> ApplicationFile:
-    """Return one attachment that has not been taken off this application; raises NotFound."""
+    """Return an attachment that has not been removed; raises NotFound."""
     found = (one for one in attached_files(session, application_id) if one.id == file_id)
     return db.or_404(next(found, None))
 
@@ -178,7 +178,7 @@ def declined_unnoted(session: Session) -> Sequence[Application]:
 
 
 def changeable(session: Session, actor: Actor) -> list[Application]:
-    """Return the first application of each initiative that somebody can ask to have changed."""
+    """List the first application of each initiative that the actor can apply to change."""
     found = {}
     for one in granted_of(session, actor):
         now = in_force(session, one)
@@ -191,7 +191,7 @@ def changeable(session: Session, actor: Actor) -> list[Application]:
 def obstacle_to_sending(
     session: Session, draft: Application, now: InForce | None
 ) -> DomainError | None:
-    """Return what has come in the way of a change since it was begun, or None."""
+    """Return the error that now blocks submitting a draft change, or None."""
     if draft.extends is None or draft.state is not ApplicationState.DRAFT:
         return None
     if now and now.applications[-1].id != draft.extends_id:
@@ -230,7 +230,10 @@ def list_drafts_begun_by(session: Session, user_id: int) -> list[tuple[Applicati
 
 
 def _is_open_invitation() -> ColumnElement[bool]:
-    """Hold while an invitation can be accepted. It ends when its sender may no longer invite."""
+    """Build the SQL condition for an invitation that can still be accepted.
+
+    It lapses when its sender may no longer invite.
+    """
     sender_id = ColleagueInvitation.invited_by_id
     leads = exists().where(
         Collaborator.application_id == ColleagueInvitation.application_id,
@@ -258,13 +261,13 @@ def list_invitations(session: Session, application_id: int) -> Sequence[Colleagu
 
 
 def find_open_invitation(session: Session, token_hash: str) -> ColleagueInvitation | None:
-    """In a transaction that writes, the row is locked, so that it is answered once."""
+    """Find an open invitation by token hash; locked when writing, so it is answered once."""
     statement = select(ColleagueInvitation).filter_by(token_hash=token_hash)
     return session.scalar(statement.where(_is_open_invitation()).with_for_update())
 
 
 def find_joined_application_id(session: Session, token_hash: str) -> int | None:
-    """Return where an accepted invitation leads, for somebody who opens its e-mail again."""
+    """Return the application id of an accepted invitation, for a link opened again."""
     return session.scalar(
         select(ColleagueInvitation.application_id).filter_by(
             token_hash=token_hash, state=InvitationState.ACCEPTED

@@ -1,4 +1,4 @@
-"""When a login counts as a person of its own, and who may confirm that it does (rule PAY)."""
+"""When an approver's login counts as confirmed, and who may confirm it (rule PAY)."""
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field

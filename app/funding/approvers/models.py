@@ -9,7 +9,7 @@ from app.kernel.database.db import Base
 
 
 class ApproverConfirmation(Base):
-    """Says that a login was used by its own person, as of one entry of the log."""
+    """A confirmation that a login was used by its own person, as of an audit log entry."""
 
     __tablename__ = "approver_confirmation"
 

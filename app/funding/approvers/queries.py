@@ -1,4 +1,4 @@
-"""The approvers, and what the log says that others have done to their logins."""
+"""The approvers, and what the audit log shows that others have done to their logins."""
 
 from collections import defaultdict
 from collections.abc import Collection, Sequence
@@ -37,7 +37,7 @@ _APPROVING_SEAT = or_(
 
 
 def list_approvers(session: Session) -> list[Approver]:
-    """Return those who can log in and have an approver's seat now or later, by name."""
+    """List the people with a login and a current or future approver's seat, by name."""
     rows = _list_logins(session)
     entries = defaultdict(list)
     for entry in _list_handling(session, [row.person_id for row in rows]) if rows else ():
@@ -65,7 +65,7 @@ def _find_confirmations(session: Session) -> dict[int, int]:
 
 
 def find_handlers(session: Session, person_ids: Collection[int]) -> dict[int, frozenset[int]]:
-    """Return who has entered each person, or given out or changed the login."""
+    """Map each person id to the people who created them, or issued or changed the login."""
     entries = [row for row in _list_handling(session, list(person_ids)) if row.action != _SET_UP]
     return {
         person_id: frozenset(row.handler_id for row in entries if row.person_id == person_id)
@@ -81,13 +81,13 @@ def _find_managers(session: Session) -> frozenset[int]:
 
 
 def find_unconfirmed(session: Session) -> dict[int, frozenset[int]]:
-    """Return who could be using each unconfirmed approver's login, both by person id."""
+    """Map each unconfirmed approver's id to the ids of those who could use the login."""
     waiting = (row for row in list_approvers(session) if not row.is_established)
     return {row.person_id: row.possible_users for row in waiting}
 
 
 def find_confirmers(session: Session, approvers: Collection[Approver]) -> dict[int, list[Approver]]:
-    """Return who may confirm each of the approvers that wait, by person id."""
+    """Map each unconfirmed approver's id to the approvers who may confirm them."""
     waiting = [row for row in approvers if not row.is_established]
     confirmed = set(session.scalars(select(ApproverConfirmation.person_id))) if waiting else set()
     return {
@@ -96,7 +96,7 @@ def find_confirmers(session: Session, approvers: Collection[Approver]) -> dict[i
 
 
 def get_person_id(subject: object) -> int | None:
-    """Return whom the subject of a log entry is about."""
+    """Return the id of the person that an audit log subject is about, or None."""
     if isinstance(subject, Seat | User):
         return subject.person_id
     return subject.id if isinstance(subject, Person) else None
@@ -134,7 +134,7 @@ def _select_logins(*, today: date) -> db.Statement:
 
 
 def _list_handling(session: Session, person_ids: Sequence[int]) -> Sequence[_Row]:
-    """Return the log's entries in which somebody handled one of these people or their seats."""
+    """List the audit entries in which somebody handled these people or their seats."""
     return db.fetch_rows(session, _select_handling(person_ids=person_ids)).all()
 
 

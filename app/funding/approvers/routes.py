@@ -68,7 +68,7 @@ def confirm(person_id: int) -> ViewResponse:
 
 
 def _hash_candidate(candidate: Approver) -> str:
-    """Return what a passkey or an e-ID confirms."""
+    """Return the digest that a passkey or e-ID confirmation is bound to."""
     return hashlib.sha256(f"attestant {candidate.person_id}".encode()).hexdigest()
 
 

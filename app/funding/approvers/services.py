@@ -1,4 +1,4 @@
-"""Confirming an approver's login, and telling the others when one waits for that."""
+"""Confirm an approver's login, and notify the others when one awaits confirmation."""
 
 from sqlalchemy.orm import Session
 
@@ -23,7 +23,7 @@ _REMINDERS = Limit("approver-reminder", 1, 7 * DAY, "")
 
 
 def confirm(session: Session, *, actor: Actor, person_id: int, last_entry_id: int) -> None:
-    """Record that the login is its own person's; ``last_entry_id`` is what the page showed.
+    """Confirm that a login belongs to its person; ``last_entry_id`` is what the page showed.
 
     Raises:
         DomainError: the login does not wait, has changed, or is not this actor's to confirm.
@@ -79,7 +79,7 @@ def _confirm(
 
 
 def announce_waiting(session: Session, entry: audit_log.AuditEntry, subject: object) -> None:
-    """Tell the approvers when a logged action leaves an approver's login unconfirmed."""
+    """Notify the approvers when a logged action leaves an approver's login unconfirmed."""
     person_id = queries.get_person_id(subject) if entry.action in _WATCHED else None
     if person_id is None:
         return
@@ -104,7 +104,7 @@ def remind_confirmers(session: Session) -> None:
 
 
 def announce_renaming(session: Session, entry: audit_log.AuditEntry, _subject: object) -> None:
-    """Tell the approvers when one of them gets another name, since documents show the name."""
+    """Notify the approvers when one of them is renamed, since documents show the name."""
     if entry.action != "accounts.edit_person":
         return
     before = entry.details["before"]

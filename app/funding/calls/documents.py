@@ -1,4 +1,4 @@
-"""The empty form of a call: every question, with a place for its answer."""
+"""Template data for a call's blank Word form: every question, with room for its answer."""
 
 from collections.abc import Iterator, Sequence
 from itertools import groupby
@@ -38,7 +38,7 @@ _ROWS, _ROWS_OF_COSTS = 3, 8
 
 
 def blank_context(session: Session, form: TailoredForm, call: Call | None) -> Context:
-    """Return the data of the empty form, in the vocabulary of ANSOKNINGSBLANKETT."""
+    """Build the ANSOKNINGSBLANKETT template data for a blank application form."""
     closes_on = call.closes_on if call else None
     reports = f"Rapporter till förbundet: {RHYTHM_WORDS[form.reports].lower()}."
     terms = "" if form.start is Start.IDEA else f"{form.terms or USUAL_TERMS}\n{reports}"
@@ -60,7 +60,7 @@ def blank_context(session: Session, form: TailoredForm, call: Call | None) -> Co
 
 
 def _questions(page: Section) -> Iterator[Context]:
-    """Yield short questions together, texts and tables alone."""
+    """Yield a page's template blocks: short questions grouped, texts and tables apart."""
     for alone, some in groupby(page.fields, lambda one: one.sort in {Sort.TEXT, Sort.ROWS}):
         if alone:
             yield from (

@@ -30,7 +30,7 @@ class FilledInForm(Form):
 
 
 class StartingForm(Form):
-    """Which of the ready forms a call begins from."""
+    """The preset form that a call begins from."""
 
     start = RadioField(
         "Formulär",
@@ -66,13 +66,13 @@ class CallForm(EditForm):
     open_to_all = BooleanField("Öppen för alla. Visas på de publika sidorna.", default=True)
 
     def to_facts(self) -> CallFacts:
-        """Return what was typed, as the service wants it."""
+        """Convert the input to CallFacts."""
         given = self.service_kwargs
         return CallFacts(**{one.name: given[one.name] for one in fields(CallFacts)})
 
 
 class NewCallForm(CallForm):
-    """The same for a new one, with the form that it begins from."""
+    """A new call, with the form that it begins from."""
 
     start = RadioField(
         "Formulär",

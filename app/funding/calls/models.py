@@ -1,4 +1,4 @@
-"""Rows of those who ask for a link to begin an application."""
+"""Sign-ups: requests for a link to begin an application."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ from app.kernel.database.db import Base
 
 
 class SignUp(Base):
-    """Somebody's wish to apply; a login is made when the one-time link is used, never before.
+    """A request to apply; a login is created when the one-time link is used, never before.
 
-    An address that has a login already leaves a row without a token: it counts for the limits and
-    tells nobody anything.
+    An e-mail address that already has a login leaves a row without a token: it counts towards the
+    limits and reveals nothing.
     """
 
     __tablename__ = "application_sign_up"
@@ -30,7 +30,7 @@ class SignUp(Base):
     given_name: Mapped[str]
     family_name: Mapped[str]
     email: Mapped[str]  # as it is compared
-    address: Mapped[str]  # where the question came from; for the limit
+    address: Mapped[str]  # The requester's network address, for the rate limit.
     token_hash: Mapped[str | None] = mapped_column(unique=True)
     created_at: Mapped[datetime]
     expires_at: Mapped[datetime]

@@ -15,7 +15,7 @@ from app.kernel.core.errors import NotFound
 
 
 def shown_to_all(today: date) -> ColumnElement[bool]:
-    """Hold for the calls that are open to all and not over."""
+    """Build the SQL condition for published calls that are open to all and not closed."""
     return and_(
         Call.published_at.is_not(None),
         Call.open_to_all,
@@ -24,7 +24,7 @@ def shown_to_all(today: date) -> ColumnElement[bool]:
 
 
 def public_calls(session: Session, today: date) -> Sequence[Call]:
-    """Return the calls that are open to all and not over, the one that closes first first."""
+    """List the calls that are open to all and not closed, earliest closing date first."""
     return session.scalars(
         select(Call)
         .where(shown_to_all(today))
@@ -61,7 +61,7 @@ def public_call(session: Session, call_id: int) -> Call:
 
 
 def sign_up(session: Session, token_hash: str) -> SignUp | None:
-    """Return the question behind a link with its call, locked in a transaction that writes."""
+    """Find a sign-up by token hash, with its call; locked in a write transaction."""
     return session.scalar(
         select(SignUp)
         .where(SignUp.token_hash == token_hash)
@@ -71,14 +71,14 @@ def sign_up(session: Session, token_hash: str) -> SignUp | None:
 
 
 def sign_ups_since(session: Session, since: datetime, *, email: str = "", address: str = "") -> int:
-    """Return how many links have been asked for to an e-mail address, or from an address."""
+    """Count the recent sign-ups for an e-mail address, or from a network address."""
     mine = SignUp.email == email if email else SignUp.address == address
     statement = select(func.count()).select_from(SignUp).where(mine, SignUp.created_at > since)
     return session.scalar(statement) or 0
 
 
 def applications_in(session: Session, call_id: int) -> Sequence[Application]:
-    """Return what has been begun in a call, in the order that it was begun."""
+    """List a call's applications, including drafts, oldest first."""
     return session.scalars(
         select(Application).where(Application.call_id == call_id).order_by(Application.id)
     ).all()

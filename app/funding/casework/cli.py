@@ -1,4 +1,4 @@
-"""Commands: a whole application out to a file and in from one."""
+"""Commands to export an application to a JSON file and import one."""
 
 from typing import BinaryIO
 

@@ -1,7 +1,7 @@
-"""A whole application as one JSON file, out of one association's register and into another's.
+"""Export and import a whole application as one JSON file, between associations.
 
-``docs/reference/application.schema.json`` is generated from the table here and
-the form. Rows are moved as they are, with the same bytes and hashes; exporting what was imported
+The file is described by ``docs/application.schema.json``, which is generated from the table here
+and the form. Rows are copied unchanged, with the same bytes and hashes; exporting what was imported
 gives the same file again, byte for byte.
 """
 
@@ -57,7 +57,7 @@ _MANY = {Sort.CHOICES, Sort.MUNICIPALITIES}
 
 
 def answers() -> exchange.Json:
-    """Return the schema of the sections, which may all be missing."""
+    """Build the JSON schema of the form sections, all of which are optional."""
     found = {one.key: _section(one) for one in every_section(LATEST_FORM)}
     # Only files with ``own_form``, which tells their version, have answers there.
     more = {f"^{MORE}$": found.pop(MORE)}
@@ -106,22 +106,22 @@ def _budget() -> exchange.Json:
 
 
 class _Earlier(exchange.Reference):
-    """The application that another goes on from, by its case's number."""
+    """A reference to the application that another continues, by case number."""
 
     shape: exchange.Json = BODY.shape
 
     def serialize(self, file: transfer.Exporter, own: Any) -> str:
-        """Return the number."""
+        """Return the application's case number."""
         number = select(Case.number).join(models.Application).where(models.Application.id == own)
         return file.session.scalars(number).one()
 
     def check_in_database(self, file: exchange.ValidationContext, given: Any) -> str | None:
-        """Say that it is not here."""
+        """Return an error message if the referenced application is not in this database."""
         found = file.session.scalar(_by_number(given))
         return None if found else f"ansökan {given} finns inte här. Läs in den först."
 
     def resolve(self, file: transfer.Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
-        """Return the id of the application here."""
+        """Return the referenced application's id in this database."""
         return int(file.session.scalars(_by_number(given)).one())
 
 
@@ -130,7 +130,7 @@ def _by_number(number: str) -> Any:
 
 
 class _Record(exchange.InlineReference):
-    """A record of the application's case, which is registered here; no hook is called."""
+    """A reference to a record in the application's case, registered here without hooks."""
 
     def resolve(self, file: transfer.Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the record with these facts, or of a new one."""
@@ -150,7 +150,7 @@ _NOT_MOVED = {
 
 
 def _own(model: Any, *order: str, **more: Any) -> exchange.FilePart:
-    """Return a part whose rows belong to the application itself."""
+    """Build a file part for rows that belong directly to the application."""
     return exchange.FilePart(model=model, parent="application_id", order=order or ("id",), **more)
 
 
@@ -295,7 +295,7 @@ def _named(session: Session, name: str) -> models.Application:
 def import_application(
     session: Session, *, actor: Actor | None, content: bytes | BinaryIO
 ) -> models.Application:
-    """Make the application that a file holds, with the people and files that are missing here.
+    """Import an application from a file, creating any missing people and files.
 
     Never commits: the caller's transaction keeps all of it or nothing.
 
@@ -348,7 +348,7 @@ def _form(document: exchange.Json) -> Iterator[JsonProblem]:
 
 
 def _head(document: exchange.Json) -> Iterator[JsonProblem]:
-    """Report what is said twice and differently: amounts and places follow the answers."""
+    """Report amounts and kommuner that disagree with the answers they are derived from."""
     answers = {key: one["content"] for key, one in document["sections"].items()}
     budget = budget_of(answers.get("budget"))
     with suppress(ValueError):  # what cannot be read is reported as no such form, or as other sums

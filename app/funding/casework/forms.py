@@ -17,7 +17,7 @@ _MOST = 2_000
 
 
 class DismissForm(NumbersForm):
-    """Why the application is written off."""
+    """The reason for dismissing an application."""
 
     where = "skälet"
 
@@ -30,7 +30,7 @@ class DismissForm(NumbersForm):
 
 
 class PartiesForm(Form):
-    """Why one slag of parties is enough (rule F5)."""
+    """The reason why one type of party is enough (rule F5)."""
 
     reason = LongTextField(
         "Skäl",
@@ -67,14 +67,14 @@ class ListForm(Form):
 
     @classmethod
     def from_query(cls, query: Any, years: Sequence[int], municipalities: Sequence[str]) -> Self:
-        """Read the address."""
+        """Build the form from the URL's query parameters."""
         form = cls(query, meta={"csrf": False})
         form.year.choices = {"": "Alla"} | {str(year): str(year) for year in years}
         form.municipality.choices = {"": "Alla"} | {name: name for name in municipalities}
         return form
 
     def to_wanted(self) -> Wanted:
-        """Return what to look for; what cannot be understood is left out."""
+        """Convert the input to a filter, ignoring invalid values."""
         years = self.year.choices or {}
         kommuner = self.municipality.choices or {}
         return Wanted(
@@ -88,7 +88,7 @@ class ListForm(Form):
 
 
 class ViewForm(Form):
-    """The name of a choice to come back to."""
+    """The name under which to save the current filters."""
 
     name = TextField(
         "Namn på urvalet",

@@ -1,4 +1,4 @@
-"""Exhibits as files: a paper for the Word template ``rapport``, and tables as a workbook."""
+"""Export reports: template data for the Word template ``rapport``, and Excel workbooks."""
 
 import io
 import re
@@ -42,7 +42,7 @@ _LISTED, _DEEPEST = 2, 4  # levels of headings: in the contents, and at all
 
 
 def context(paper: WholeDocument, association: Letterhead, body: str) -> Block:
-    """Return the data in the vocabulary of RAPPORT."""
+    """Build the RAPPORT template data for a document."""
     outline = _Outline()
     chapters = list(outline.blocks(paper.chapters, annexes=False))
     signing = [outline.heading("Underskrifter", 1, annexes=False)] if paper.signers else []
@@ -78,7 +78,7 @@ def context(paper: WholeDocument, association: Letterhead, body: str) -> Block:
 
 @dataclass(slots=True)
 class _Outline:
-    """The headings so far: their numbers, as the delivered template counts, and their places."""
+    """Tracks heading numbers, as the delivered template counts them, and bookmarks."""
 
     entries: list[Block] = field(default_factory=list)
     notes: dict[str, int] = field(default_factory=dict)
@@ -106,7 +106,7 @@ class _Outline:
             yield from found
 
     def heading(self, text: str, level: int, *, annexes: bool) -> Block:
-        """Return a heading, never more than one level below the one before."""
+        """Number a heading and return its block, at most one level below the previous one."""
         numbers = self.numbers[annexes]
         level = min(level, len(numbers) + 1, _DEEPEST)
         numbers[level - 1 :] = [[*numbers, 0][level - 1] + 1]
@@ -141,7 +141,7 @@ class _Outline:
             yield {"anmarkning": table.remark}
 
     def link_notes(self, blocks: Iterable[Block]) -> None:
-        """Let the number of a note lead to what is called "Not" and that number."""
+        """Link each note number in a table to the heading "Not" with that number."""
         for table in filter(None, (block.get("uppstallning") for block in blocks)):
             for row in table["rader"] if table.get("kolumner", [])[1:2] == [_NOTE_COLUMN] else ():
                 if (first := row["celler"][1].partition(",")[0]) in self.notes:
@@ -177,7 +177,7 @@ def _table(table: Table) -> Block:
 
 
 def _unbroken(text: str) -> str:
-    """Keep a sign with its number."""
+    """Put a non-breaking space between a number and its percent sign."""
     return _PER_CENT.sub("\u00a0%", text)
 
 
@@ -186,7 +186,7 @@ def _flags(row: Row) -> dict[str, bool]:
 
 
 def _chart(chart: Chart) -> Block:
-    """Print each number once: in a chart if that shows them all, or else in a table with bars."""
+    """Build a chart block if it can show every number, otherwise a table with bars."""
     table = chart.table
     rows = [(row.label, chart.drawn(row)) for row in table.rows]
     cells = [cell for _, drawn in rows for cell in drawn]
@@ -265,7 +265,7 @@ _LONGEST_NAME, _WIDEST, _HEAD = 31, 60, 2  # letters, letters, the row of the he
 
 
 def workbook(title: str, tables: Iterable[Table], made_on: date) -> bytes:
-    """Return the workbook; the same tables and day give the same bytes."""
+    """Build an Excel file, a sheet per table; the same input gives the same bytes."""
     out = io.BytesIO()
     book = new_workbook(out, title, made_on)
     taken: set[str] = set()

@@ -13,7 +13,7 @@ from app.kernel.database.erasure_log import ERASED_TEXT
 
 
 class Breakdown(Base):
-    """A breakdown of the association's own, or a usual one as the association has changed it."""
+    """An association's own breakdown option, or its edited version of a default one."""
 
     __tablename__ = "breakdown"
     __table_args__ = (
@@ -80,7 +80,7 @@ class Figure(Base):
 
 
 class Goal(Base):
-    """A goal as it read when its result was given."""
+    """A goal as it was worded when its result was reported."""
 
     __tablename__ = "goal"
     __table_args__ = (

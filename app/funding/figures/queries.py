@@ -1,4 +1,4 @@
-"""Questions about figures, goals and breakdowns."""
+"""Queries for figures, goals and breakdowns."""
 
 from collections.abc import Collection
 from dataclasses import fields
@@ -26,22 +26,20 @@ def choices(session: Session) -> list[BreakdownChoice]:
 
 
 def breakdown(session: Session, key: str) -> Breakdown | None:
-    """Return a breakdown's row; a usual one has none until it is changed."""
+    """Return a breakdown's row; a default one has none until it is edited."""
     return session.scalar(select(Breakdown).where(Breakdown.key == key))
 
 
 def is_used(session: Session, key: str) -> bool:
-    """Say whether some figure is broken down by it."""
+    """Return whether any stored figure uses this breakdown."""
     return session.scalar(select(Figure.id).where(Figure.breakdown == key).limit(1)) is not None
 
 
 def counts(session: Session, batch_ids: Collection[int]) -> dict[int, list[FigureCount]]:
-    """Return the figures of each batch."""
     return _by_batch(session, Figure, FigureCount, batch_ids)
 
 
 def goals(session: Session, batch_ids: Collection[int]) -> dict[int, list[JudgedGoal]]:
-    """Return the goals of each batch."""
     return _by_batch(session, Goal, JudgedGoal, batch_ids)
 
 

@@ -18,7 +18,7 @@ _YEAR = [Optional(), NumberRange(2000, 2100, "Skriv året med fyra siffror, till
 
 
 class BreakdownForm(InlineConflictForm):
-    """A reason to end, or somebody who refers."""
+    """A breakdown option: a reason for ending, or a referrer."""
 
     name = TextField("Namn", "Skriv vad alternativet ska heta.", limit=80)
     common = RadioField(
@@ -30,7 +30,7 @@ class BreakdownForm(InlineConflictForm):
     last_year = WholeNumberField("Sista år", _YEAR)
 
     def choice(self, before: domain.BreakdownChoice) -> domain.BreakdownChoice:
-        """Return the breakdown as it was typed."""
+        """Return the breakdown updated with the form's input."""
         return replace(
             before,
             name=self.name.data or "",
@@ -43,7 +43,7 @@ class BreakdownForm(InlineConflictForm):
 @pages.get("")
 @requires(domain.EDIT_BREAKDOWNS)
 def index() -> ViewResponse:
-    """List what owners choose among."""
+    """List the breakdown options that owners choose among in their reports."""
     return render_template(
         "funding/figures/index.html",
         choices=queries.choices(db.session()),

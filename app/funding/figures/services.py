@@ -41,7 +41,7 @@ def save_batch(
     replaces_id: int | None,
     reason: str,
 ) -> FigureBatch:
-    """Save figures for good; the caller logs the act that brought them."""
+    """Save an immutable batch of figures and goals; the caller writes the audit log."""
     batch = FigureBatch(
         subject_type=subject.__tablename__,
         subject_id=subject.id,
@@ -93,7 +93,7 @@ def as_workbook(title: str, tables: Iterable[Table]) -> bytes:
 
 
 def as_word(session: Session, paper: WholeDocument) -> bytes:
-    """Return a paper in the association's look; the same paper and look give the same bytes."""
+    """Render a document in the association's Word template, reproducibly byte for byte."""
     return files.render_document(session, RAPPORT, *_for_word(session, paper)).content
 
 
@@ -105,7 +105,7 @@ def keep_as_word(
     filename: str,
     after: FileVersion | None = None,
 ) -> FileVersion:
-    """Keep a paper as a Word file: a new document, or a new version ``after`` another."""
+    """Store a document as a Word file: a new one, or a new version ``after`` another."""
     data, properties = _for_word(session, paper)
     return files.render_and_store(
         session, RAPPORT, data, properties, actor=actor, filename=filename, after=after

@@ -49,8 +49,8 @@ class InitiativeAccess:
 class InitiativePanel:
     """A part of an initiative's page: a template that is rendered with ``values``.
 
-    The page's own parts have the orders 20 (money), 40 (goals) and 80 (decisions).
-    A panel with the order of one of them takes its place. ``tasks`` stand first on the page.
+    The page's own parts have the orders 20 (money), 40 (goals) and 80 (decisions). A panel with one
+    of those orders replaces that part. ``tasks`` come first on the page.
     """
 
     order: int
@@ -104,7 +104,7 @@ STATE_WORDS = {
 
 
 def status_word(state: InitiativeState, ends_on: date, today: date) -> str:
-    """Return a word that is true also before the office has noted the start or the end."""
+    """Return a status label that is right even before the office records start or end."""
     if state is InitiativeState.RUNNING and ends_on < today:
         return "Slutredovisas"
     return "Beviljad" if state is InitiativeState.AGREED else STATE_WORDS[state]
@@ -138,7 +138,7 @@ SENTENCES = {
 
 
 def owns(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for somebody on the owner's side of this initiative."""
+    """Allow a person on the owner's side of this initiative."""
     if actor is None:
         return False
     return not isinstance(obj, InitiativeAccess) or actor.person_id in obj.owner_side

@@ -1,4 +1,4 @@
-"""What the office adds to an initiative that was moved in."""
+"""Forms for describing an imported initiative."""
 
 from typing import Any
 
@@ -20,7 +20,7 @@ class GoalForm(wtforms.Form):
     target = TextField("Målvärde", limit=200)
 
     def validate(self, extra_validators: None = None) -> bool:  # type: ignore[override]
-        """Refuse a row without its goal, and one that tells of a person (rule F4)."""
+        """Refuse a row without its goal, or with a personnummer (rule F4)."""
         super().validate(extra_validators)
         written = " ".join(filter(None, self.data.values()))
         if written and not self.goal.data:
@@ -38,6 +38,6 @@ class DescriptionForm(InlineConflictForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return the direction, and the rows that say something."""
+        """The direction and the non-empty goal rows, as service arguments."""
         goals = [row for row in self.goals.data if row["goal"]]
         return {"direction": InitiativeDirection(self.direction.data), "goals": goals}

@@ -48,7 +48,8 @@ class Initiative(Base):
     # False: the office has said what had been paid. None: nobody has been asked.
     payments_missing: Mapped[bool | None]
     state: Mapped[InitiativeState] = mapped_column(default=InitiativeState.AGREED)
-    moved_in: Mapped[bool] = mapped_column(default=False)  # granted before the move to Klubba
+    # Imported: granted before Klubba was in use.
+    moved_in: Mapped[bool] = mapped_column(default=False)
     version_id: Mapped[int] = mapped_column()
 
     application: Mapped[Application] = relationship()

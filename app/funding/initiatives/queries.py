@@ -1,4 +1,4 @@
-"""Every question about initiatives, with a deterministic order."""
+"""Queries for initiatives, in a deterministic order."""
 
 from collections import Counter
 from collections.abc import Sequence
@@ -58,7 +58,7 @@ def initiatives(session: Session, actor: Actor, *, everything: bool) -> Sequence
 
 
 def every(session: Session) -> Sequence[Initiative]:
-    """Return all initiatives, each with the application that it began with."""
+    """List all initiatives, each with the application that it began with."""
     asked = select(Initiative).options(joinedload(Initiative.application))
     return session.scalars(asked.order_by(Initiative.id)).all()
 
@@ -73,7 +73,10 @@ def select_with_extensions(*where: ColumnElement[bool]) -> Select[Initiative]:
 
 
 def owned_by(person_id: int, *, writing: bool = False) -> ColumnElement[bool]:
-    """Hold for the initiatives on whose owner's side somebody is, or is as one who writes."""
+    """Build the SQL condition for initiatives where a person is on the owner's side.
+
+    With ``writing``, commenters do not count.
+    """
     without = {WriterPart.FORMER, WriterPart.COMMENT} if writing else {WriterPart.FORMER}
     own = select(models.Collaborator.application_id).where(
         models.Collaborator.person_id == person_id, models.Collaborator.part.not_in(sorted(without))
@@ -83,7 +86,7 @@ def owned_by(person_id: int, *, writing: bool = False) -> ColumnElement[bool]:
 
 
 def signed_applications() -> Subquery:
-    """Return each initiative with each of its signed applications."""
+    """Build a subquery of (application id, initiative id) for every signed application."""
     return (
         select(Initiative.application_id, Initiative.id.label("initiative_id"))
         .union_all(select(InitiativeExtension.application_id, InitiativeExtension.initiative_id))
@@ -92,9 +95,9 @@ def signed_applications() -> Subquery:
 
 
 def _sides() -> Subquery:
-    """Return the applications whose writers are the owner's side: those since it took over.
+    """Build a subquery of the current owner's applications, whose writers are its side.
 
-    Other short changes only borrow the persons, so that one who leaves is taken away once.
+    Other short changes only borrow the people, so that one who leaves is removed only once.
     """
     parts = signed_applications()
     taken_over = (
@@ -117,7 +120,7 @@ def _sides() -> Subquery:
 
 
 def owner_side(session: Session, found: Initiative) -> list[models.Collaborator]:
-    """Return each person on the owner's side once, with the part that was given last."""
+    """List each person on the owner's side once, with their most recent part."""
     return db.memoize(
         session, f"owner side {found.id}", lambda: list_owner_sides(session, [found])[found.id]
     )
@@ -126,7 +129,7 @@ def owner_side(session: Session, found: Initiative) -> list[models.Collaborator]
 def list_owner_sides(
     session: Session, initiatives: Sequence[Initiative]
 ) -> dict[int, list[models.Collaborator]]:
-    """Return :func:`owner_side` of each initiative."""
+    """Return :func:`list_owner_side` for several initiatives, by id."""
     sides: dict[int, dict[int, models.Collaborator]] = {row.id: {} for row in initiatives}
     for collaborator, initiative_id in db.execute(session, _select_owner_sides(ids=list(sides))):
         sides[initiative_id][collaborator.person_id] = collaborator
@@ -146,7 +149,7 @@ def _select_owner_sides(*, ids: list[int]) -> db.Statement:
 
 
 def former_owners(session: Session, found: Initiative) -> list[tuple[str, Person]]:
-    """Return those who have handed the initiative over, each after the owner's name then."""
+    """List (former owner's name, person) for those who have handed the initiative over."""
     changes = {one.application_id: one.application.form.change for one in found.extensions}
     rows = select(models.Collaborator).where(
         models.Collaborator.application_id.in_(changes),
@@ -160,7 +163,7 @@ def former_owners(session: Session, found: Initiative) -> list[tuple[str, Person
 
 
 def is_marked_case() -> ColumnElement[bool]:
-    """Hold for the initiatives with a mark on the case of any of their applications (rule O3)."""
+    """Build the SQL condition for initiatives with a confidential case (rule O3)."""
     parts = signed_applications()
     application, its_case = aliased(models.Application), aliased(Case)
     return Initiative.id.in_(
@@ -172,9 +175,9 @@ def is_marked_case() -> ColumnElement[bool]:
 
 
 def list_closed_ids(session: Session, actor: Actor) -> frozenset[int]:
-    """Return the marked initiatives whose free text this reader may not read (rule O3).
+    """Return the ids of confidential initiatives whose text the actor may not read (rule O3).
 
-    It is open to the register's readers, and to those who write for the initiative's owner.
+    It is open to the register's readers, and to the writers on the initiative's owner's side.
     """
     if actor.may(READ_REGISTER):
         return frozenset()
@@ -186,13 +189,16 @@ def list_closed_ids(session: Session, actor: Actor) -> frozenset[int]:
 def list_events(
     session: Session, actor: Actor, initiative: Initiative
 ) -> Sequence[audit_log.AuditEntry]:
-    """Return the initiative's log. It quotes reasons, so it is closed with them (rule O3)."""
+    """List the initiative's audit log; empty if its text is closed to the actor (rule O3).
+
+    The log quotes reasons, so it is closed with them.
+    """
     is_closed = initiative.id in list_closed_ids(session, actor)
     return () if is_closed else audit_log.list_entries(session, initiative)
 
 
 def owners_application(found: Initiative) -> models.Application:
-    """Return the application where today's owner has named its people and its account."""
+    """Return the application in which the current owner named its people and account."""
     handed = [one.application for one in found.extensions if one.application.topic is Topic.OWNER]
     return handed[-1] if handed else found.application
 
@@ -210,19 +216,19 @@ def initiative_of(session: Session, application_id: int) -> Initiative | None:
 
 
 def moved_in_with(session: Session, case_id: int) -> int | None:
-    """Return the application id of the initiative that was moved in with a case, or None."""
+    """Return the application id of the initiative imported with a case, or None."""
     own = select(Initiative.application_id).filter_by(case_id=case_id, moved_in=True)
     return db.memoize(session, f"moved in with {case_id}", lambda: session.scalar(own))
 
 
 def granted_in(session: Session, case_id: int) -> int | None:
-    """Return the id of the application that a case is about, also one that was moved in."""
+    """Return the id of a case's application, including an imported grant's placeholder."""
     application = applications.application_of_case(session, case_id)
     return application.id if application else moved_in_with(session, case_id)
 
 
 def open_initiatives(session: Session) -> dict[int, Initiative]:
-    """Return the initiative of each application, but none that is secret or masked (rule O2)."""
+    """Map application ids to their initiatives, except secret or masked ones (rule O2)."""
     return db.memoize(session, "open initiatives", lambda: _load_open_initiatives(session))
 
 
@@ -290,7 +296,7 @@ def _select_names(is_secret: ColumnElement[bool]) -> db.Statement:
 
 
 def list_case_names(session: Session, case_number: str | None) -> list[MarkedName]:
-    """Return what one case's grant and initiative are called, or those of all marked cases."""
+    """List the grant and initiative names of one case, or of all confidential cases."""
     application, parts = models.Application, signed_applications()
     rows = session.execute(
         select(application.name, Initiative.name.label("initiative_name"))
@@ -310,14 +316,14 @@ def list_case_names(session: Session, case_number: str | None) -> list[MarkedNam
 
 
 def access(session: Session, found: Initiative) -> InitiativeAccess:
-    """Return the facts that the policies look at."""
+    """Load the facts about an initiative that the access policies check."""
     return InitiativeAccess(frozenset(one.person_id for one in owner_side(session, found)))
 
 
 def initiative_for(
     session: Session, actor: Actor, initiative_id: int, needed: Permission
 ) -> Initiative:
-    """Return the initiative for one who may; raises NotFound also for somebody else's."""
+    """Return an initiative if the actor has the permission; otherwise raise NotFound."""
     found = initiative(session, initiative_id)
     if not actor.may(needed, access(session, found)):
         former = any(one.id == actor.person_id for _, one in former_owners(session, found))
@@ -326,12 +332,12 @@ def initiative_for(
 
 
 def owners(session: Session, found: Initiative) -> Sequence[Person]:
-    """Return the persons on the owner's side today, to whom letters about the initiative go."""
+    """List the people now on the owner's side, who get e-mail about the initiative."""
     return [one.person for one in owner_side(session, found)]
 
 
 def application_ids(found: Initiative) -> list[int]:
-    """Return the applications that the initiative's money comes from, the first one first."""
+    """List the ids of the applications that fund an initiative, the original first."""
     return [found.application_id, *(one.application_id for one in found.extensions)]
 
 
@@ -345,7 +351,7 @@ def _list_agreement_ids(initiative: Initiative) -> list[int]:
 
 
 def list_signed_agreements(session: Session, found: Initiative) -> Sequence[Agreement]:
-    """Return its signed agreements that still say something, in the order they were signed."""
+    """List an initiative's signed agreements that are not superseded, in signing order."""
     ids = _list_agreement_ids(found)
     query = _select_agreements(ids=ids)
     rows = db.memoize(
@@ -355,7 +361,7 @@ def list_signed_agreements(session: Session, found: Initiative) -> Sequence[Agre
 
 
 class ReportDayRow(NamedTuple):
-    """A day when the owner reports."""
+    """A due date for a report from the owner."""
 
     due_on: date
     final: bool
@@ -380,7 +386,7 @@ def _select_agreed_reports(*, agreement_ids: list[int]) -> db.Statement:
 def list_report_days(
     session: Session, initiatives: Sequence[Initiative]
 ) -> dict[int, list[ReportDayRow]]:
-    """Return each initiative's reports, by day, after all changes: the only place for it."""
+    """Return each initiative's report due dates after all changes; the single source."""
     ids = {initiative.id: _list_agreement_ids(initiative) for initiative in initiatives}
     if not ids:
         return {}
@@ -404,7 +410,7 @@ def report_days(session: Session, found: Initiative) -> list[ReportDayRow]:
 
 
 def planned_payments(session: Session, found: Initiative) -> list[PlannedPayment]:
-    """Return the payments that are planned, by day, after all changes: the only place for it."""
+    """List the planned payments by date, after all changes; the single source."""
     plan = [
         payment
         for agreement in list_signed_agreements(session, found)
@@ -417,7 +423,7 @@ def planned_payments(session: Session, found: Initiative) -> list[PlannedPayment
 
 
 def granted_lines(session: Session, found: Initiative) -> tuple[GrantedLine, ...]:
-    """Return what is granted by cost and year after all changes: the only place for it.
+    """Return the grant by cost and year after all changes; the single source.
 
     It is the budget that both parties have signed, less what revised decisions have cut; each year
     adds up to what §§ have granted.
@@ -431,7 +437,7 @@ def granted_lines(session: Session, found: Initiative) -> tuple[GrantedLine, ...
 
 
 def signed_moves(session: Session, found: Initiative) -> Counter[Line]:
-    """Return the office's moves that later agreements have in their budgets, by line.
+    """Sum, by line, the office's budget moves that later agreements have absorbed.
 
     They are those from before a change was begun, and what its budget has beyond its §.
     """
@@ -448,7 +454,7 @@ def signed_moves(session: Session, found: Initiative) -> Counter[Line]:
 
 
 def moves_signed_until(found: Initiative) -> date:
-    """Return the last day whose moves have become part of an agreement."""
+    """Return the last date whose budget moves have become part of an agreement."""
     signed = (one.added_at for one in found.extensions if one.application.topic)
     return max(map(clock.local_date, signed), default=date.min)
 

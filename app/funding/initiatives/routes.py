@@ -133,14 +133,15 @@ def initiative(initiative_id: int) -> ViewResponse:
 @public.get("/<int:initiative_id>", endpoint="show")
 @requires(PUBLIC)
 def public_initiative(initiative_id: int) -> ViewResponse:
-    """Show everybody what holds of an initiative; one with a confidentiality mark has no page."""
+    """Show an initiative's public page; a confidential one has none."""
     session = db.session()
     found = queries.initiative(session, initiative_id)
     ids = queries.application_ids(found)
     changes = agreement_queries.list_changes_under_way(session, ids)
     unsigned = [change.id for change in changes if change.awaits_agreement]
     grants = open_data_queries.granted(session, among=[*ids, *unsigned])
-    if not grants or not all(one.open for one in grants):  # what is moved in is not published
+    # Imported grants are not published.
+    if not grants or not all(one.open for one in grants):
         raise NotFound
     cited = {DecisionCited(one.record_id, one.paragraph_label) for one in grants}
     results = report_panels.public_panel(session, found)
@@ -163,7 +164,7 @@ def public_initiative(initiative_id: int) -> ViewResponse:
 
 
 def public_addresses(session: Session, application_ids: Collection[int]) -> dict[int, PanelLink]:
-    """Return the public page of each application's initiative, where it has one."""
+    """Map application ids to links to their initiatives' public pages, where they exist."""
     every, masked = queries.open_initiatives(session), open_data_queries.masked(session)
     listed = {key: every[key] for key in application_ids if key in every}
     granted = read_grants(session).by_initiative(Measure.GRANTED) if listed else {}
@@ -203,7 +204,7 @@ def _change_link(application: Application) -> PanelLink:
 
 
 def _rendered(found: Initiative, panels: Iterable[InitiativePanel]) -> list[Markup]:
-    """Return the panels in their order; of two with the same order the later one is shown."""
+    """Render the panels in order; of two with the same order, the later one wins."""
     placed = {panel.order: panel for panel in panels}
     return [
         Markup(render_template(panel.template, **{"initiative": found, **panel.values}))  # noqa: S704 -- a template's own output
@@ -212,7 +213,7 @@ def _rendered(found: Initiative, panels: Iterable[InitiativePanel]) -> list[Mark
 
 
 def _moving_in(session: Session, found: Initiative) -> list[audit_log.AuditEntry]:
-    """Return who moved it in, which stands in the log of its case."""
+    """Return the audit entry about the initiative's import, from its case's log."""
     logged = audit_log.list_entries(session, found.case) if found.moved_in else ()
     return [one for one in logged if one.action == "initiative.moved_in"][:1]
 
@@ -232,7 +233,7 @@ def initiative_link(session: Session, application_id: int, actor: Actor) -> Pane
 
 
 def initiative_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
-    """Return the way from a case to the initiative that it led to."""
+    """Build the case page's panel that links to the case's initiative."""
     carried = queries.granted_in(session, case.id)
     link = initiative_link(session, carried, actor) if carried else None
     return CasePanel("Insats", (link,)) if link else CasePanel()
@@ -251,7 +252,7 @@ def _steps(found: Initiative) -> list[dict[str, str]]:
 
 
 def _reasons(found: Initiative) -> list[str]:
-    """Return the codes of what keeps it from starting; empty when nothing does or it has."""
+    """List the error codes that block starting; empty if none do or it has started."""
     if found.state is not InitiativeState.AGREED:
         return []
     facts = services.facts(db.session(), found)
@@ -261,7 +262,7 @@ def _reasons(found: Initiative) -> list[str]:
 @pages.route("/<int:initiative_id>/mal", methods=GET_POST)
 @requires(domain.HANDLE_INITIATIVE)
 def describe(initiative_id: int) -> ViewResponse:
-    """Ask for what an office's list seldom says of an initiative: its direction and its goals."""
+    """Edit an imported initiative's direction and goals, which lists seldom include."""
     found = queries.initiative_for(
         db.session(), require_actor(), initiative_id, domain.HANDLE_INITIATIVE
     )

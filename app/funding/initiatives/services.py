@@ -43,9 +43,9 @@ _advance = audit_log.Transitioner(domain.INITIATIVE_MACHINE)
 
 
 def begin_or_extend(session: Session, actor: Actor, signed: SignedAgreement) -> None:
-    """Let a signed agreement begin an initiative, or add to the one that it goes on from (AGR).
+    """Create an initiative from a signed agreement, or extend the earlier one (rule AGR).
 
-    Safe to run again: an application that has its initiative already changes nothing.
+    Idempotent: an application that already has its initiative changes nothing.
 
     Raises:
         DomainError: ``agreement.no_initiative`` for an extension of something that has none;
@@ -104,7 +104,7 @@ def _extend(
     for fault in agreement_services.overdrawn(session, agreement) if agreement else ():
         raise fault
     ends_on = max(filter(None, (found.ends_on, application.ends_on)))
-    if application.topic:  # it says all that holds; the whole form only adds
+    if application.topic:  # A short change restates everything; the full form only adds.
         found.owner = application.organisation
         found.starts_on = application.starts_on or found.starts_on
         ends_on = application.ends_on or ends_on
@@ -157,7 +157,7 @@ def follow_revision(
 def move_in(
     session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id: int
 ) -> Initiative:
-    """Keep an initiative that was granted before the move; ended once its final report was due."""
+    """Create an initiative for an imported grant; ended if its final report was due."""
     agreement = agreement_exchange.carry(session, actor=actor, grant=grant, case_id=case_id)
     today = clock.today()
     state = InitiativeState.AGREED if today < grant.starts_on else InitiativeState.RUNNING
@@ -178,14 +178,14 @@ def move_in(
     )
     session.add(made)
     session.flush()
-    # In the case's log: a row that is taken back may leave its id to another.
+    # Logged on the case: if the import is undone, the initiative's id may be reused.
     sentence = f"importerade insatsen {grant.name}, {format_kronor(total_granted(session, made))}"
     _note(session, actor, made.case, "moved_in", sentence)
     return made
 
 
 def move_out(session: Session, *, actor: Actor | None, found: Initiative) -> None:
-    """Remove an initiative that was moved in; the database refuses when anything points at it."""
+    """Undo an initiative's import; the database refuses if anything references it."""
     carrier, sentence = found.application, f"ångrade importen av insatsen {found.name}"
     _note(session, actor, found.case, "moved_out", sentence)
     session.delete(found)
@@ -194,7 +194,10 @@ def move_out(session: Session, *, actor: Actor | None, found: Initiative) -> Non
 
 
 def can_be_described(session: Session, found: Initiative) -> bool:
-    """Say whether it was moved in, and nothing rests on its direction and goals (rule TYPE)."""
+    """Return whether an imported initiative's direction and goals may change (rule TYPE).
+
+    They may until a report, an extension or a change depends on them.
+    """
     if not found.moved_in or found.extensions or report_queries.has_begun_reporting(session, found):
         return False
     own = [found.application_id]
@@ -212,7 +215,7 @@ def describe(
     direction: InitiativeDirection,
     goals: list[Any],
 ) -> None:
-    """Give an initiative that was moved in its direction and its goals.
+    """Set an imported initiative's direction and goals.
 
     Raises:
         DomainError: ``initiative.described``.
@@ -255,7 +258,7 @@ def _step(
 
 
 def facts(session: Session, found: Initiative) -> InitiativeFacts:
-    """Return what the machine looks at: the agreement is signed by today (rule AGR)."""
+    """Load the facts that the initiative's state machine guards check (rule AGR)."""
     changes = agreement_queries.list_changes_under_way(session, queries.application_ids(found))
     return InitiativeFacts(
         agreement_signed=found.agreement_signed_on <= clock.today(),

@@ -53,9 +53,9 @@ class _Scope(Enum):
 
 
 def with_activity(statement: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
-    """Add the columns that :func:`to_activity` reads to a statement that joins ``Application``.
+    """Add the columns that :func:`to_activity` reads to a statement that joins Application.
 
-    A change belongs to the initiative that it goes on from, also before its agreement is signed.
+    A change belongs to the initiative that it continues, even before its agreement is signed.
     """
     own_and_earlier = [Application.id, Application.extends_id]
     begun = aliased(Initiative)
@@ -254,7 +254,7 @@ def _select_reported(scope: _Scope, *, keys: Sequence[Any]) -> db.Statement:
 
 
 def _reported_entries(rows: Sequence[Any]) -> Iterator[Entry]:
-    """Yield what reports say. They are dated by the period that they cover, not by their arrival.
+    """Yield ledger entries from reports, dated by the period covered, not by arrival.
 
     A report states what is used so far in each year, so its entry is what it adds to the last one.
     """
@@ -301,7 +301,7 @@ def _read(session: Session, scope: _Scope, keys: Sequence[int], *, reports: bool
 def read_entries(
     session: Session, years: Collection[int] | None = None, *, reports: bool = True
 ) -> list[Entry]:
-    """Return the entries of some years or of all, whatever their days. Two statements at most."""
+    """Load the entries of some years or all, whatever their dates, in two queries at most."""
     scope, keys = (_Scope.ALL, []) if years is None else (_Scope.YEARS, sorted(years))
     return db.memoize(
         session,
@@ -313,7 +313,7 @@ def read_entries(
 def read_grants(
     session: Session, years: Collection[int] | None = None, as_of: date | None = None
 ) -> Ledger:
-    """Return a ledger that knows only what is granted, returned and paid."""
+    """Load a ledger with only granted, returned and paid amounts."""
     return Ledger.on(read_entries(session, years, reports=False), as_of)
 
 
@@ -329,7 +329,7 @@ def _select_granted_here(*, years: Sequence[int]) -> db.Statement:
 
 
 def sum_granted_here(session: Session, years: Collection[int]) -> dict[int, int]:
-    """Return ``Ledger.by_year`` of what is granted, without applications that were moved in."""
+    """Sum the öre granted per year, excluding imported grants."""
     rows = db.fetch_rows(session, _select_granted_here(years=sorted(years)))
     return {row.year: row.ore for row in rows if row.ore}
 
@@ -348,12 +348,12 @@ def read_initiative(
 
 
 def total_granted(session: Session, initiative: Initiative) -> int:
-    """Return what an initiative is granted in all its years."""
+    """Sum the öre granted to an initiative over all its years."""
     return read_initiative(session, initiative).total(Measure.GRANTED)
 
 
 def list_totals_granted(session: Session, initiatives: Collection[Initiative]) -> dict[int, int]:
-    """Return what some initiatives are granted in all their years, by id."""
+    """Map initiative ids to the öre granted over all their years."""
     extended = select(InitiativeExtension.application_id).where(
         InitiativeExtension.initiative_id.in_({initiative.id for initiative in initiatives})
     )

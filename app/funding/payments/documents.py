@@ -1,4 +1,4 @@
-"""What a request says in Word and on its page, and the tables for the accounting firm."""
+"""Template data for a payment request, and Excel tables for the accounting firm."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def _cited(grants: Iterable[Application]) -> str:
 
 
 def grants_of(session: Session, row: PaymentRequest) -> list[Application]:
-    """Return the applications whose §§ pay a request, or would if it were approved today."""
+    """List the applications whose grants pay a request, or would if approved today."""
     if row.payment:
         return row.payment.grants
     found = row.initiative
@@ -54,7 +54,7 @@ def _figures(lines: Sequence[LineAccount], amounts: Mapping[Key, int]) -> dict[s
 
 
 def table(money: Account, amounts: Mapping[Key, int]) -> dict[str, Any]:
-    """Return every line of the years that a request is about, and their sum."""
+    """Build the table of every budget line in a request's years, with a totals row."""
     years = {key.year for key in amounts}
     keys = dict.fromkeys([*(one.key for one in money.lines if one.key.year in years), *amounts])
     lines = [money.line(key) for key in keys]
@@ -79,7 +79,7 @@ def _describe_invoice(row: PaymentRequest) -> Iterator[str]:
 
 
 def request_context(session: Session, row: PaymentRequest, sent: str = "") -> dict[str, Any]:
-    """Return the data of a request that is not yet a payment, in the vocabulary of REKVISITION."""
+    """Build the REKVISITION template data for a request that is not yet a payment."""
     found = row.initiative
     return {
         "forbund": letterhead(organisation.get_association(session)),
@@ -106,7 +106,7 @@ def request_context(session: Session, row: PaymentRequest, sent: str = "") -> di
 
 
 def afterwards(row: PaymentRequest) -> dict[str, Any]:
-    """Return the frozen data of a request that is done with, under what became of it."""
+    """Return a closed request's frozen template data, retitled with its outcome."""
     paid_on = row.payment.paid_on if row.payment else None
     ended = {RequestState.PAID: f"utbetald {paid_on}", RequestState.WITHDRAWN: "återtagen"}
     how = ended.get(row.state, "stoppad" if row.payment else "avslagen")
@@ -166,7 +166,7 @@ def _listed(session: Session, payment: Payment, row: PaymentRequest) -> list[Cel
 
 
 def list_as_xlsx(session: Session, listed: PaymentList) -> bytes:
-    """Return a row for each transfer; fetched again, it has no amount for what is done with."""
+    """Render a payment list in Excel; paid or stopped transfers have no amount."""
     rows = [_listed(session, one, one.request) for one in listed.payments if one.request]
     to_pay = (row[_LIST_HEAD.index("Att betala, kr")] for row in rows)
     total = sum(cell.ore for cell in to_pay if isinstance(cell, Ore))
@@ -183,7 +183,7 @@ _BOOK_HEAD = (
 
 
 def payments_as_xlsx(title: str, payments: Iterable[Payment]) -> bytes:
-    """Return what has been paid, a row for each line and §, to be held against the books."""
+    """Render paid payments in Excel, a row per line and §, to reconcile with the books."""
     rows: list[list[Cell]] = [
         [
             one.paid_on,
@@ -214,7 +214,7 @@ def _amount(money: YearAccount, name: str) -> Cell:
 def year_as_xlsx(
     title: str, year: int, activities: Iterable[tuple[Application, str, YearAccount]]
 ) -> bytes:
-    """Return a year's money, a row for each initiative."""
+    """Render a year's amounts in Excel, a row per initiative."""
     columns = list_columns(year)
     rows: list[list[Cell]] = [
         [

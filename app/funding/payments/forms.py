@@ -29,16 +29,16 @@ _MAILED = "Insatsägaren får läsa det du skriver."
 
 
 class StepForm(VersionForm):
-    """Something done to what the page showed; its other fields are called as the service's."""
+    """A versioned action on the shown page; its fields are named as service arguments."""
 
     class Meta(Form.Meta):
-        """Several stand on one page with prefixes; the request's token is checked before them."""
+        """Several appear on one page with prefixes; the request's CSRF token is checked first."""
 
         csrf = False
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was filled in, as the service takes it."""
+        """The input as service arguments."""
         own = {
             name: self[name].data
             for name in ("note", "day", "confirmed", "project_code")
@@ -66,7 +66,7 @@ class AccountForm(StepForm):
 
 
 class ApprovalForm(AccountForm, ReauthForm):
-    """The second person's word, given with a second factor."""
+    """The second person's approval, confirmed with a second factor."""
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
@@ -74,7 +74,7 @@ class ApprovalForm(AccountForm, ReauthForm):
 
 
 class CheckForm(AccountForm):
-    """The first person's word."""
+    """The first person's check of a request."""
 
     project_code = TextField(
         "Projektkod",
@@ -84,7 +84,7 @@ class CheckForm(AccountForm):
 
 
 class NoteForm(StepForm):
-    """Why something is done."""
+    """A step that requires a reason."""
 
     note = LongTextField("Skäl", "Skriv skälet.", limit=_NOTE, description=_MAILED)
 
@@ -96,7 +96,7 @@ class StopForm(NoteForm):
 
 
 class PaidForm(StepForm):
-    """When money left or came."""
+    """The date when money was paid or received."""
 
     day = DateField("Betalningsdatum", "Ange dagen då beloppet betalades.")
 
@@ -110,7 +110,7 @@ class _GiroForm(StepForm):
     giro = TextField("Gironummer", "Skriv bankgironumret eller plusgironumret.", limit=40)
 
     def validate_giro(self, field: TextField) -> None:
-        """Tell of a wrong number together with everything else that is wrong."""
+        """Validate the giro number here, so that its error is shown with all the others."""
         try:
             if self.giro_kind.data in GIROS:
                 account_number(self.giro_kind.data, field.data or "")
@@ -119,23 +119,23 @@ class _GiroForm(StepForm):
 
 
 def giro_fields(account: str) -> dict[str, str]:
-    """Return "Bankgiro 670-6600" as a form's two fields."""
+    """Split "Bankgiro 670-6600" into a form's two fields."""
     kind, _, number = account.partition(" ")
     return {"giro_kind": kind or "Bankgiro", "giro": number}
 
 
 class LinesForm(StepForm):
-    """An amount for each of some lines; made by :func:`with_lines`."""
+    """A form with an amount field per budget line; made by :func:`build_lines_form`."""
 
     lines: Sequence[LineAccount] = ()
 
     @property
     def amounts(self) -> dict[Key, int]:
-        """Return the lines that something is written on."""
+        """The entered non-zero amounts, by line."""
         return {one.key: ore for one in self.lines if (ore := self[one.key.field].data)}
 
     def fits(self, faults: Iterable[DomainError]) -> bool:
-        """Put every fault beside its line, and say whether there was none."""
+        """Add the errors to the form, and return whether the form is free of errors."""
         for fault in faults:
             self.add_domain_error(fault)
         return not self.summary_errors
@@ -147,14 +147,14 @@ L = TypeVar("L", bound=LinesForm)
 def with_lines(
     kind: type[L], lines: Sequence[LineAccount], amounts: Mapping[Key, int], **data: Any
 ) -> L:
-    """Return a form of a kind with a field for each line."""
+    """Instantiate a form class with an added amount field for each budget line."""
     fields = {one.key.field: MoneyField(str(one.key)) for one in lines}
     data |= {key.field: ore or None for key, ore in amounts.items()}
     return kind.with_fields({**fields, "lines": lines}, **data)
 
 
 class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
-    """A rekvisition."""
+    """A payment request (rekvisition)."""
 
     linked_prefixes = ("giro",)
     purpose = PrintedTextField(
@@ -191,7 +191,7 @@ class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
 
     @property
     def asked(self) -> Asked:
-        """Return what was written."""
+        """The input as the request's content."""
         names = ("purpose", "giro_kind", "giro", "signatory", "reference", "invoice_number")
         texts = {name: self[name].data or "" for name in names}
         return Asked(self.amounts, vat_ore=self.vat.data or 0, **texts)
@@ -203,11 +203,11 @@ class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
 
 
 class ReleaseForm(LinesForm, NoteForm):
-    """What goes back to the frame without having been paid."""
+    """Unpaid amounts to release back to the frame."""
 
 
 class EarlierForm(LinesForm, PaidForm):
-    """A payment that stands in the books."""
+    """An earlier payment that is already in the books."""
 
     note = TextField(
         "Verifikation eller anteckning",
@@ -217,7 +217,7 @@ class EarlierForm(LinesForm, PaidForm):
 
 
 class RepaymentForm(EarlierForm):
-    """Money that has come back."""
+    """A repayment from the owner."""
 
     goes_to = RadioField(
         "Vad händer med medlen?",
@@ -238,7 +238,7 @@ class MoveForm(NoteForm):
 
 
 class ClaimForm(NoteForm, _GiroForm):
-    """What the owner is to pay back."""
+    """A claim for repayment from the owner."""
 
     amount = MoneyField("Belopp att återbetala", [InputRequired("Skriv beloppet.")])
     day = DateField("Betalas senast", "Ange sista dag att betala.")

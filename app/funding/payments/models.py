@@ -1,4 +1,4 @@
-"""Rows about requests, payments and changed lines. What is wrong is struck, never removed."""
+"""Payment requests, payments and line changes. A wrong entry is voided, never deleted."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class _OnLine:
 
 
 class PaymentRequest(Base):
-    """A rekvisition. It hangs on an initiative, which has a signed agreement (rule AGR)."""
+    """A payment request (rekvisition) for an initiative with a signed agreement (rule AGR)."""
 
     __tablename__ = "payment_request"
     __table_args__ = (
@@ -102,12 +102,12 @@ class PaymentRequest(Base):
 
     @property
     def amounts(self) -> dict[Key, int]:
-        """Return what it asks for, by line."""
+        """The requested öre by line."""
         return {one.key: one.ore for one in self.lines}
 
     @property
     def ore(self) -> int:
-        """Return what it asks of the grant, which is without moms."""
+        """The total requested from the grant, without moms."""
         return sum(one.ore for one in self.lines)
 
     @property
@@ -123,7 +123,7 @@ class PaymentRequest(Base):
 
     @property
     def frozen(self) -> dict[str, Any]:
-        """Return what its document said when it was last sent or approved."""
+        """The template data of its document when it was last sent or approved."""
         return (self.file_version.data if self.file_version else None) or {}
 
     @property
@@ -132,12 +132,12 @@ class PaymentRequest(Base):
 
     @property
     def tag(self) -> tuple[str, str]:
-        """Return its state as a shape and a word."""
+        """The state as (icon, label)."""
         return STATE_TAGS[self.state]
 
     @property
     def place(self) -> str:
-        """Return the path of its page."""
+        """The URL path of the request's page."""
         return f"/insatser/{self.initiative_id}/rekvisitioner/{self.number}"
 
 
@@ -177,12 +177,12 @@ class PaymentList(Base):
 
     @property
     def unpaid(self) -> list[Payment]:
-        """Return those that are still to be paid."""
+        """The payments that are neither paid nor voided."""
         return [one for one in self.payments if not (one.paid_on or one.struck_on)]
 
 
 class Payment(Base):
-    """Money to the owner, from the day it is approved; less than nothing when it came back."""
+    """A payment to the owner, from its approval; negative for a repayment."""
 
     __tablename__ = "payment"
     __table_args__ = (
@@ -201,7 +201,7 @@ class Payment(Base):
     list_id: Mapped[int | None] = mapped_column(ForeignKey("payment_list.id"), index=True)
     paid_on: Mapped[date | None] = mapped_column(index=True)
     struck_on: Mapped[date | None]
-    # Who wants it struck, and why; another person does it (rule PAY).
+    # Who has asked to void it, and why; another person does the voiding (rule PAY).
     doubted_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     doubt: Mapped[str] = mapped_column(default="")
 
@@ -228,7 +228,7 @@ class Payment(Base):
 
     @property
     def grants(self) -> list[Application]:
-        """Return the applications whose §§ it rests on."""
+        """The applications whose decisions fund the payment."""
         return list(dict.fromkeys(one.application for one in self.parts))
 
 
@@ -293,7 +293,7 @@ class RepaymentClaim(Base):
 
     @property
     def outstanding(self) -> int:
-        """Return what is still to come."""
+        """The öre still to be repaid."""
         back = sum(one.ore for one in self.payments if not one.struck_on)
         return 0 if self.struck_on else max(self.ore + back, 0)
 

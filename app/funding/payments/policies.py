@@ -1,4 +1,4 @@
-"""What a reader gets of the notes on money in a marked case (rule O3)."""
+"""Withhold the notes on money entries in a confidential case (rule O3)."""
 
 from collections.abc import Sequence
 from typing import Any, TypeVar, cast
@@ -27,7 +27,10 @@ class _WithoutNotes:
 
 
 def withhold_notes(session: Session, actor: Actor, rows: Sequence[Row]) -> list[Row]:
-    """Return the rows as this reader may see them; amounts and dates are never secret."""
+    """Return the rows with notes hidden where the actor may not read them.
+
+    Amounts and dates are never secret.
+    """
     has_notes = any(row.note for row in rows)
     closed = initiatives.list_closed_ids(session, actor) if has_notes else frozenset()
     return [cast("Row", _WithoutNotes(row)) if row.initiative_id in closed else row for row in rows]

@@ -1,4 +1,4 @@
-"""Every question about requests and payments, with a deterministic order."""
+"""Queries for payment requests and payments, in a deterministic order."""
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Mapping, Sequence
@@ -52,14 +52,14 @@ from app.kernel.text.swedish import format_day
 
 
 def lock(session: Session, found: Initiative) -> None:
-    """Wait for whoever else is at the initiative's money, and forget what was read before."""
+    """Lock the initiative's row for a change to its money, and expire cached objects."""
     session.flush()
     session.execute(select(Initiative.id).where(Initiative.id == found.id).with_for_update())
     session.expire_all()
 
 
 def account(session: Session, found: Initiative) -> Account:
-    """Return an initiative's money cost by cost, which limits what can be paid."""
+    """Return an initiative's balances per budget line; memoized."""
     return db.memoize(session, f"account {found.id}", lambda: _compute_account(session, found))
 
 
@@ -113,7 +113,7 @@ def _unsigned(session: Session, signed: Sequence[int]) -> list[int]:
 
 
 def _decided_lines(session: Session, changes: Sequence[int]) -> Counter[tuple[int, Key]]:
-    """Return what the §§ about some changes add to each line, or take from it."""
+    """Sum what the decisions on some changes add to or take from each line."""
     found: Counter[tuple[int, Key]] = Counter()
     for decision in filter(
         None, (ruling_queries.latest_in_effect(session, one) for one in changes)
@@ -124,7 +124,7 @@ def _decided_lines(session: Session, changes: Sequence[int]) -> Counter[tuple[in
 
 
 def _cut(sums: Mapping[Key, Counter[str]], decided: Counter[tuple[int, Key]]) -> None:
-    """Count what unsigned changes take; an advance that only is to change lines is not owed."""
+    """Add unsigned changes' cuts to ``sums``; an advance that only changes line is not owed."""
     raised = sum_by_key((key.year, ore) for (_, key), ore in (+decided).items())
     for (_, key), ore in (-decided).items():
         if line := sums.get(key):  # a cut that names no line is felt in its year
@@ -137,7 +137,7 @@ def _cut(sums: Mapping[Key, Counter[str]], decided: Counter[tuple[int, Key]]) ->
 def _grants(
     session: Session, signed: Sequence[int], unsigned: Sequence[int]
 ) -> dict[tuple[int, int], int]:
-    """Return what the §§ stand for: more money once it is signed (rule AGR), less at once."""
+    """Return each decision's funding: increases count once signed (rule AGR), cuts at once."""
     decided = [
         (one, ruling_queries.granted_by_year(session, [one])) for one in (*signed, *unsigned)
     ]
@@ -148,18 +148,18 @@ def _grants(
 
 
 def committed_by_line(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
-    """Return what each line of the agreement must keep, whatever is changed."""
+    """Return the öre that each line must keep, whatever is changed."""
     return dict(rules.committed(account(session, found)).items())
 
 
 def moved_by_line(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
-    """Return what the office has moved to or from each line, and that no agreement has yet."""
+    """Return the öre per line that the office has moved and no agreement includes yet."""
     lines = account(session, found).lines if line_changes(session, found) else ()
     return {one.key: one.moved for one in lines if one.moved}
 
 
 def released_by_line(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
-    """Return what the office has given back to the frame from each line."""
+    """Return the öre per line that the office has released to the frame."""
     lines = account(session, found).lines if line_changes(session, found) else ()
     return {one.key: one.released for one in lines}
 
@@ -167,10 +167,10 @@ def released_by_line(session: Session, found: Initiative) -> dict[tuple[str, int
 def already_returned_by_year(
     session: Session, application_id: int, change: Mapping[tuple[str, int], int]
 ) -> dict[int, int]:
-    """Return by year what the frame would get twice, were a change added to what it has back.
+    """Return the öre per year that a change would return to the frame a second time.
 
-    ``application_id`` is the application that the change goes on from, and ``change`` is what
-    each line gets or gives up.
+    ``application_id`` is the application that the change continues, and ``change`` is each line's
+    increase or decrease.
     """
     found = initiatives.initiative_of(session, application_id)
     if found is None or not line_changes(session, found):
@@ -181,21 +181,21 @@ def already_returned_by_year(
 
 
 def agreement_is_out(session: Session, found: Initiative) -> bool:
-    """Say whether a new budget has been sent to be signed."""
+    """Return whether a change's agreement, with a new budget, is waiting to be signed."""
     changes = agreement_queries.list_changes_under_way(session, initiatives.application_ids(found))
     rows = (agreement_queries.agreement(session, one.id) for one in changes if one.topic)
     return any(one and one.state is AgreementState.OFFERED for one in rows)
 
 
 def unrecorded(session: Session, found: Initiative, money: Account) -> bool:
-    """Say whether money may have been paid that is not entered; the office's own word counts."""
+    """Return whether payments may be missing; the office's own statement takes precedence."""
     if found.payments_missing is not None:
         return found.payments_missing
     return rules.unrecorded(money, due_now(session, found, money), clock.today())
 
 
 def payments_missing(session: Session) -> Sequence[Initiative]:
-    """Return the initiatives of which the office has yet to say what was paid before."""
+    """List the initiatives whose earlier payments the office has yet to enter."""
     return db.execute(session, _select_payments_missing()).scalars().all()
 
 
@@ -210,7 +210,7 @@ def _select_payments_missing() -> db.Statement:
 
 
 def doubted(session: Session) -> Sequence[Payment]:
-    """Return the entered payments that somebody wants struck."""
+    """List the entered payments that somebody has asked to have voided."""
     return db.execute(session, _select_doubted()).scalars().all()
 
 
@@ -220,7 +220,7 @@ def _select_doubted() -> db.Statement:
 
 
 def lowered(session: Session, case_id: int | None = None) -> list[Initiative]:
-    """Return the initiatives that a § has taken from, while its agreement is not signed."""
+    """List the initiatives with a decided cut whose agreement is not yet signed."""
     cuts = _select_cuts()
     if case_id:
         cuts = cuts.where(Application.case_id == case_id)
@@ -253,7 +253,7 @@ def _select_revised() -> db.Statement:
 
 
 def lowering(session: Session, found: Initiative) -> dict[Application, set[int]]:
-    """Return the changes under way that would take from a line, each with the years."""
+    """Map each pending change to the years in which it would lower a line."""
     return {
         one: {
             year
@@ -268,7 +268,7 @@ def lowering(session: Session, found: Initiative) -> dict[Application, set[int]]
 
 
 def reported(session: Session, found: Initiative) -> dict[Key, int]:
-    """Return what the report sent last says was used, in the years that it covers to their end."""
+    """Return the öre used per line by the latest report, for the years it fully covers."""
     own = reports.schedule(session, found)
     if not own.sent:
         return {}
@@ -290,7 +290,7 @@ def list_year_accounts(
 
 
 def of_year(session: Session, year: int) -> list[tuple[Application, str, YearAccount]]:
-    """Return each activity with money for a year: its first application, its owner, its sums."""
+    """List (first application, owner, sums) for each activity with money for a year."""
     ledger, rows = read_grants(session, [year]), []
     for activity in ledger.list_activities(year, [Measure.GRANTED, Measure.PAID_FOR_YEAR]):
         application = session.get_one(Application, activity.application_id)
@@ -303,7 +303,7 @@ def of_year(session: Session, year: int) -> list[tuple[Application, str, YearAcc
 
 
 def marked() -> ColumnElement[bool]:
-    """Hold when a request's case, or a record with some version of it, is secret (rule O3)."""
+    """Build the SQL condition for requests with a confidential case or record (rule O3)."""
     documents = (
         select(FileVersion.document_id)
         .join(RecordFile)
@@ -322,13 +322,13 @@ def is_marked(session: Session, row: PaymentRequest) -> bool:
 
 
 def due_now(session: Session, found: Initiative, money: Account) -> Due:
-    """Return what the agreement's plan lets the owner request today."""
+    """Return the amount that the payment plan lets the owner request today."""
     plan = [(one.due_on, one.ore) for one in initiatives.planned_payments(session, found)]
     return rules.due(money, plan, clock.today())
 
 
 def version(session: Session, found: Initiative) -> int:
-    """Return a number that grows with each entry, so that a form sent twice enters once."""
+    """Return a counter that grows with each money entry, to detect a double submit."""
     entries = select(func.count()).where(
         AuditEntry.subject_type == Initiative.__tablename__,
         AuditEntry.subject_id == found.id,
@@ -338,7 +338,7 @@ def version(session: Session, found: Initiative) -> int:
 
 
 def line_changes(session: Session, found: Initiative) -> Sequence[LineChange]:
-    """Return what the office has moved or given back, the oldest first."""
+    """List the office's moves and releases for an initiative, oldest first."""
     own = select(LineChange).where(LineChange.initiative_id == found.id)
     return session.scalars(own.order_by(LineChange.id)).all()
 
@@ -376,7 +376,7 @@ def _select_requests_in(*, states: list[RequestState]) -> db.Statement:
 
 
 def awaited_reports(session: Session, found: Initiative) -> list[DomainError]:
-    """Return a reason to wait for each report that is overdue (rule PAY)."""
+    """Return an error for each overdue report, since it holds up payments (rule PAY)."""
     return [
         DomainError(
             "payment.report_due",
@@ -389,13 +389,13 @@ def awaited_reports(session: Session, found: Initiative) -> list[DomainError]:
 
 
 def list_holds(session: Session, found: Initiative, money: Account) -> list[DomainError]:
-    """Return why no request of an initiative can be checked or approved for now (rule PAY)."""
+    """List the errors that now block checking or approving any request (rule PAY)."""
     unknown = [DomainError("payment.earlier_unknown")] if money.unknown else []
     return [*unknown, *awaited_reports(session, found)]
 
 
 def faults(session: Session, row: PaymentRequest) -> list[DomainError]:
-    """Return why a request that is not yet paid does not fit what holds today."""
+    """Return the errors of an unpaid request against today's balances and owner."""
     found, money = row.initiative, account(session, row.initiative)
     if row.state is RequestState.APPROVED:
         return rules.unpayable(money.before(row.amounts), row.amounts)
@@ -405,13 +405,13 @@ def faults(session: Session, row: PaymentRequest) -> list[DomainError]:
 
 
 def former_payees(session: Session, row: PaymentRequest) -> list[Person]:
-    """Return those who sent a request and have since handed the initiative over."""
+    """List the people of a request's payee, if it has since handed the initiative over."""
     former = initiatives.former_owners(session, row.initiative) if row.sent_on else ()
     return [person for owner, person in former if owner == row.payee != row.initiative.owner]
 
 
 def hands(session: Session, row: PaymentRequest, person_id: int) -> Hands:
-    """Return what the machine's guards look at."""
+    """Load the facts about who has handled a request, for the state machine's guards."""
     side = initiatives.access(session, row.initiative).owner_side
     unconfirmed = find_unconfirmed(session) if row.state in domain.NEXT_STEP else {}
     writers = _writers(session, row)
@@ -421,7 +421,7 @@ def hands(session: Session, row: PaymentRequest, person_id: int) -> Hands:
 
 
 def _writers(session: Session, row: PaymentRequest) -> frozenset[int]:
-    """Return who has saved or sent a request that the association has; the row has the last."""
+    """Return the ids of everyone who saved or sent a request that awaits the association."""
     if row.state not in domain.WITH_ASSOCIATION:
         return frozenset()
     logged = (
@@ -442,7 +442,7 @@ def presidium(session: Session) -> list[SeatRow]:
 
 
 def in_turn(session: Session, row: PaymentRequest) -> list[SeatRow]:
-    """Return who is asked to take the next step: the office, or the chairs when it has nobody."""
+    """List who should check or approve next: the office, or else the chairs."""
     side, step = initiatives.access(session, row.initiative).owner_side, domain.NEXT_STEP[row.state]
     writers = _writers(session, row) if step is domain.RequestEvent.APPROVE else frozenset()
 
@@ -454,7 +454,7 @@ def in_turn(session: Session, row: PaymentRequest) -> list[SeatRow]:
 
 
 def second_persons(session: Session, row: Payment) -> list[SeatRow]:
-    """Return who is asked to strike a payment that somebody doubts."""
+    """List who can be the second person to confirm voiding a payment."""
     side = initiatives.access(session, row.initiative).owner_side
     return _asked(session, lambda person_id: person_id not in {*side, row.doubted_by_id})
 
@@ -471,7 +471,7 @@ def _asked(session: Session, able: Callable[[int], bool]) -> list[SeatRow]:
 
 @dataclass(frozen=True, slots=True)
 class Payee:
-    """What the association knows of an owner from before; the account to suggest comes first."""
+    """An owner's known payment details; the account to suggest comes first."""
 
     organisation_number: str
     giros: tuple[str, ...]
@@ -479,7 +479,10 @@ class Payee:
 
 
 def payee(session: Session, found: Initiative, owner: str = "") -> Payee:
-    """Return what the applications and approved requests of an owner say; by default today's."""
+    """Collect an owner's payment details from its applications and approved requests.
+
+    ``owner`` defaults to the current one.
+    """
     owner = owner or found.owner
     approved = [
         one
@@ -518,32 +521,32 @@ def _select_payments(*where: ColumnElement[bool]) -> Select[Payment]:
 
 
 def payments(session: Session, found: Initiative) -> Sequence[Payment]:
-    """Return an initiative's payments by day, struck ones too."""
+    """List an initiative's payments by date, including voided ones."""
     return _payments(session, Payment.initiative_id == found.id)
 
 
 def paid_in(session: Session, year: int) -> Sequence[Payment]:
-    """Return what was paid or came back during a year, struck entries too."""
+    """List the payments and repayments made during a year, including voided ones."""
     during = Payment.paid_on.between(date(year, 1, 1), date(year, 12, 31))
     return _payments(session, during)
 
 
 def paid_in_or_for(session: Session, year: int) -> Sequence[Payment]:
-    """Return what was paid during a year, and what was paid at another time of its grants."""
+    """List the payments made during a year, or at another time from that year's grants."""
     during = Payment.paid_on.between(date(year, 1, 1), date(year, 12, 31))
     of_grants = Payment.paid_on.is_not(None) & Payment.parts.any(PaymentPart.year == year)
     return _payments(session, during | of_grants)
 
 
 def paid_by_case(session: Session, case_id: int) -> Sequence[Payment]:
-    """Return the payments that rest on a decision in a case."""
+    """List the non-zero payments funded by a decision in a case."""
     own = select(PaymentPart.payment_id).join(Application).where(Application.case_id == case_id)
     found = _payments(session, Payment.id.in_(own), Payment.struck_on.is_(None))
     return [one for one in found if one.ore]
 
 
 def payment_list(session: Session, number: int) -> PaymentList:
-    """Return one list; raises NotFound."""
+    """Return a payment list by number; raises NotFound."""
     row = session.scalar(select(PaymentList).filter_by(number=number))
     return db.or_404(row)
 
@@ -560,7 +563,7 @@ def payment_lists(session: Session, year: int) -> Sequence[PaymentList]:
 
 
 def claims(session: Session, found: Initiative | None = None) -> list[models.RepaymentClaim]:
-    """Return what is claimed back and has not come, of one initiative or of all."""
+    """List the repayment claims not yet fully repaid, for one initiative or all."""
     statement = _select_claims()
     if found:
         statement = statement.where(models.RepaymentClaim.initiative_id == found.id)
@@ -575,7 +578,7 @@ def _select_claims() -> db.Statement:
 
 
 def strikable(session: Session, found: Initiative) -> dict[tuple[str, int], models.Strikable]:
-    """Return the office's own entries that count, by what their addresses call them."""
+    """Map (URL kind, id) to each of the office's own entries that can still be voided."""
     entered = {PaymentKind.EARLIER, PaymentKind.REPAID}
     signed_for = initiatives.moves_signed_until(found)
     changes = [
@@ -596,14 +599,14 @@ def own_giro(session: Session) -> str:
 
 
 def unsettled(session: Session) -> dict[Initiative, int]:
-    """Return the initiatives that wait to be settled, each with its final report's version."""
+    """Map each initiative that awaits settlement to its final report's version id."""
     return {found: version for found, version, settled in ending(session) if not settled}
 
 
 def ending(session: Session) -> list[tuple[Initiative, int, bool]]:
-    """Return those with an accepted final report that wait to be settled or closed.
+    """List initiatives with an accepted final report that await settlement or closing.
 
-    Each comes with that report's version, and whether it is settled.
+    Each comes with that report's version id, and whether it is settled.
     """
     rows = db.execute(session, _select_ending())
     return [(found, version, bool(done)) for found, version, done in rows]

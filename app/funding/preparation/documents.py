@@ -29,11 +29,11 @@ from app.funding.rulings.domain.frame import FrameYear, YearWith
 from app.kernel.core import clock, money
 from app.kernel.text.swedish import format_day, join_words
 
-_SHORT = 280  # characters of one opinion in the brief; the whole opinion lies in the case
+_SHORT = 280  # Per opinion in the brief; the whole opinion is in the case.
 
 
 def report_context(session: Session, meeting: GroupMeeting) -> Context:
-    """Return the data of a group's report as the meeting stands now, in GRUPPRAPPORT's words."""
+    """Build the GRUPPRAPPORT template data for a group's meeting."""
     rounds = queries.treated(session, meeting.id)
     matters = sorted({one.application for one in rounds}, key=lambda one: one.id)
     numbers = ", ".join(filter(None, (one.case_number for one in matters)))
@@ -93,7 +93,7 @@ def _list_receipts(round_: Preparation) -> list[dict[str, str]]:
 
 
 def position_clause(found: Preparation, name: str) -> str:
-    """Return where the group stands as an att-sats without "att", or nothing."""
+    """Format the group's position as an att-sats without "att"; empty if it has none."""
     if found.position is None:
         return ""
     amount = money.format_kronor(found.position_ore) if found.position_ore is not None else ""
@@ -110,10 +110,10 @@ def position_clause(found: Preparation, name: str) -> str:
 def brief_context(
     session: Session, application: Application, *, frame: Iterable[YearWith], clauses: Sequence[str]
 ) -> Context:
-    """Return the data of the brief to the board as things stand, in BEREDNINGSUNDERLAG's words.
+    """Build the BEREDNINGSUNDERLAG template data for the brief to the board.
 
-    ``frame`` is what the office knows of the money, ``clauses`` the proposal; what
-    is not known is left out.
+    ``frame`` is the office's figures on the money and ``clauses`` the proposal; anything unknown is
+    left out.
     """
     found = queries.standing(session, application.id)
     answers = application_queries.counting_answers(session, application.id)
@@ -136,7 +136,7 @@ def _lead(session: Session) -> str:
 
 
 def _summary(session: Session, application: Application, answers: dict[str, Any]) -> list[Any]:
-    """Return the application in short; of a change, what it would change and why."""
+    """Build the application's summary; for a change, what would change and why."""
     table = ruling_queries.comparison(session, application)
     if table is None:
         return parse_prose(answers.get("initiative", {}).get("summary") or "", pasted=True)
@@ -216,7 +216,7 @@ def _opinion(one: Opinion) -> dict[str, str]:
 
 
 def opinion_word(one: Opinion) -> str:
-    """Return what an opinion says in a word: "Tillstyrker", "Jäv", "Inte lämnat"."""
+    """Return an opinion's label: "Tillstyrker", "Jäv", "Inte lämnat"."""
     if one.state is OpinionState.OPEN:
         return "Inte lämnat"
     return domain.STANCE_WORDS[one.stance] if one.stance else OPINION_WORDS[one.state]
@@ -231,7 +231,7 @@ def _reasons(one: Opinion) -> str:
 
 
 def _shortened(text: str) -> str:
-    """Return a text for a cell of a table, its points on lines of their own."""
+    """Shorten a text for a table cell, keeping its points on separate lines."""
     lines = "\n".join(" ".join(line.split()) for line in text.splitlines() if line.strip())
     return lines if len(lines) <= _SHORT else f"{lines[:_SHORT].rsplit(maxsplit=1)[0]} …"
 
@@ -271,7 +271,7 @@ def official_letter_context(
     *,
     frame: Sequence[FrameYear],
 ) -> Context:
-    """Return the data of the office's letter to the board, in TJANSTESKRIVELSE's words."""
+    """Build the TJANSTESKRIVELSE template data for the office's letter to the board."""
     lines = ruling_queries.lines_of(session, application.id)
     answers = application_queries.answers(session, application.id)
     found = queries.standing(session, application.id)
@@ -302,9 +302,9 @@ def official_letter_context(
 def _frame_rows(
     frame: Sequence[FrameYear], ruling: Ruling, *, proposed: bool
 ) -> list[dict[str, str]]:
-    """Return the years that the ruling takes from; a row adds up from the frame to what is left.
+    """Build a row, from frame to remainder, for each year that the ruling draws on.
 
-    ``proposed`` says that what is on agendas holds the ruling already.
+    ``proposed`` means that the amount on agendas already includes the ruling.
     """
     asked = ruling.by_year
     return [

@@ -1,4 +1,4 @@
-"""What the member organisations say together, and who may be recused (PREP, K12). Pure."""
+"""Rules for opinions, and detection of possible recusals (PREP, K12). Pure."""
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
@@ -140,7 +140,7 @@ class LinkHolder:
 
 
 def check_stance(stance: Stance | None, ore: int | None, text: str, applied_ore: int) -> int | None:
-    """Return the amount in öre that belongs to a stance: only a grant in part has one (PART).
+    """Validate a stance and return its öre; only a partial grant has an amount (PART).
 
     Raises:
         DomainError: on ``stance``, ``ore`` or ``text``.
@@ -161,7 +161,7 @@ def check_stance(stance: Stance | None, ore: int | None, text: str, applied_ore:
 def check_due(
     due_on: date | None, meets_on: date | None, *, today: date, meeting_only: bool = False
 ) -> None:
-    """Refuse a last day for opinions that has been, or that comes after the group's meeting.
+    """Refuse a due date for opinions that is past, or after the group's meeting.
 
     Raises:
         DomainError: on ``due_on``.
@@ -179,12 +179,12 @@ def check_due(
 def sees_opinions(
     *, unbound: bool, own: Sequence[OpinionState], others_open: bool, decided: bool = False
 ) -> bool:
-    """Say whether a person may see what the organisations said (rule PREP).
+    """Return whether a person may see the organisations' opinions (rule PREP).
 
-    ``unbound`` for those who give no opinion at all: the office, the auditor, the board. ``own``
-    are the states of the person's own organisations' opinions; a member of the group who speaks
-    for none of them waits until nobody is left to influence (``others_open``). Whoever has declared
-    a recusal has no part in the matter before it is ``decided`` (rule K12).
+    ``unbound`` is for those who give no opinion at all: the office, the auditor, the board. ``own``
+    are the states of the person's own organisations' opinions; a group member who speaks for none
+    of them waits until nobody is left to influence (``others_open``). A person who has declared a
+    recusal has no part in the matter before it is ``decided`` (rule K12).
     """
     if unbound:
         return True
@@ -218,7 +218,7 @@ class Contact:
 
 @dataclass(frozen=True, slots=True)
 class Involved:
-    """Everybody that an application is about: persons, and (what it is, organisation)."""
+    """The people, (role, organisation) pairs and e-mail domains in an application."""
 
     contacts: tuple[Contact, ...] = ()
     organisations: tuple[tuple[str, str], ...] = ()
@@ -227,7 +227,7 @@ class Involved:
 
 @dataclass(frozen=True, slots=True)
 class Sitting:
-    """Somebody who prepares or decides; ``members`` are those whom the person represents."""
+    """A person who prepares or decides; ``members`` are the organisations they represent."""
 
     name: str
     email: str = ""
@@ -236,7 +236,7 @@ class Sitting:
 
 
 def involved(answers: Mapping[str, Mapping[str, Any]]) -> Involved:
-    """Return whom the answers of an application name: rule K12, rule K13."""
+    """Extract the people and organisations that an application names (rule K12, rule K13)."""
     organisation = answers.get("organisation", {})
     contacts = tuple(
         Contact(
@@ -259,7 +259,7 @@ def involved(answers: Mapping[str, Mapping[str, Any]]) -> Involved:
 
 
 def reasons(person: Sitting, about: Involved) -> tuple[str, ...]:
-    """Return in Swedish what points to a recusal; a suggestion, never a ruling (K12, K13)."""
+    """List, in Swedish, what suggests that a person is recused; only a hint (K12, K13)."""
     members = (
         f"företräder en medlem som berörs: {reason}"
         for member in person.members
@@ -302,7 +302,7 @@ def _plain(name: str) -> tuple[str, ...]:
 
 
 def same_organisation(one: str, other: str) -> bool:
-    """Say whether two names mean the same organisation: equal, or the one stands in the other."""
+    """Return whether two names mean one organisation: equal, or one contains the other."""
     short, long = sorted((_plain(one), _plain(other)), key=len)
     if not short or (len(short) == 1 and not _distinctive(short[0])):
         return False

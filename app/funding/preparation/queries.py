@@ -44,7 +44,7 @@ def rounds(session: Session, application_id: int) -> tuple[Preparation, ...]:
 
 
 def treated(session: Session, meeting_id: int) -> tuple[Preparation, ...]:
-    """Return the rounds that a group treats in a meeting, in the order they came."""
+    """List the rounds on a group meeting's agenda, oldest first."""
     return _rounds(session, Preparation.meeting_id == meeting_id)
 
 
@@ -52,7 +52,7 @@ _GOES_ON = Preparation.closed_at.is_(None) & (Application.state == ApplicationSt
 
 
 def open_rounds(session: Session) -> tuple[Preparation, ...]:
-    """Return the rounds in which groups prepare applications now, in the order they came."""
+    """List the rounds that are now open, oldest first."""
     return tuple(db.execute(session, _select_open_rounds()).scalars())
 
 
@@ -62,7 +62,7 @@ def _select_open_rounds() -> db.Statement:
 
 
 def addable(session: Session, meeting: GroupMeeting) -> list[Preparation]:
-    """Return the group's open rounds outside a meeting."""
+    """List the group's open rounds that are not in this meeting."""
     own = _rounds(session, _GOES_ON, Preparation.body_id == meeting.body_id)
     return [one for one in own if one.meeting_id != meeting.id]
 
@@ -83,7 +83,7 @@ def _select_rounds(*where: ColumnElement[bool]) -> Select[Preparation]:
 
 
 def open_preparation(session: Session, application_id: int) -> Preparation | None:
-    """Return the round that goes on, locked until the commit, or None."""
+    """Return the application's open round, locked until commit, or None."""
     return session.scalar(
         select(Preparation)
         .where(Preparation.application_id == application_id, Preparation.closed_at.is_(None))
@@ -131,7 +131,7 @@ _HAS_MARK = (Case.confidentiality_provision != "") | (Record.confidentiality_pro
 
 
 def is_confidential(session: Session, application: Application) -> bool:
-    """Say whether its case, a record in it, or an application that it extends is marked (O3)."""
+    """Return whether its case, a record in it, or an application it extends is secret (O3)."""
     marked = (
         select(Case.id)
         .outerjoin(Record, Record.case_id == Case.id)
@@ -143,7 +143,7 @@ def is_confidential(session: Session, application: Application) -> bool:
 
 
 def list_confidential_files(session: Session, checksums: Collection[str]) -> set[str]:
-    """Return those of the SHA-256 checksums that are marked anywhere in the register."""
+    """Return those SHA-256 checksums that are confidential anywhere in the register."""
     return set(
         session.scalars(
             select(FileVersion.sha256)
@@ -192,7 +192,7 @@ def list_report_provisions(session: Session, meeting: GroupMeeting) -> list[str]
 
 
 def list_marked_reports(session: Session, checksums: Collection[str]) -> set[str]:
-    """Return those of the files that are groups' reports with a provision on secrecy today."""
+    """Return those checksums that belong to group reports that are now confidential."""
     rows = session.execute(
         select(FileVersion.sha256, GroupMeeting)
         .join(GroupMeeting, GroupMeeting.file_version_id == FileVersion.id)
@@ -227,7 +227,7 @@ def seated_members(session: Session, *, body_id: int, day: date) -> Sequence[Mem
 
 
 def spoken_for(session: Session, person_id: int, day: date) -> dict[int, frozenset[int]]:
-    """Return which members a person speaks for in each body on a day: {body id: member ids}."""
+    """Map each body id to the member ids that a person represents there on a date."""
     found: dict[int, set[int]] = defaultdict(set)
     rows = session.execute(
         select(Seat.body_id, Seat.member_organisation_id).where(
@@ -241,14 +241,14 @@ def spoken_for(session: Session, person_id: int, day: date) -> dict[int, frozens
 
 
 def own_opinions(session: Session, found: Preparation, person_id: int) -> list[Opinion]:
-    """Return the opinions in a round of the organisations that a person speaks for today."""
+    """List a round's opinions for the organisations that a person represents today."""
     members = spoken_for(session, person_id, clock.today()).get(found.body_id, ())
     return [one for one in found.opinions if one.member_organisation_id in members]
 
 
 @dataclass(frozen=True, slots=True)
 class AskedRow:
-    """One opinion that somebody may write, with what the list says of its application."""
+    """An opinion that a person may write, with the list's details of its application."""
 
     application_id: int
     name: str

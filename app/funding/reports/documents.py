@@ -49,7 +49,7 @@ _LONGEST_NAME = 80
 
 
 def filename(title: str, suffix: str = "docx") -> str:
-    """Return the name of a file."""
+    """Build a file name from a title's slug."""
     return f"{unique_slugs([title])[0][:_LONGEST_NAME]}.{suffix}"
 
 
@@ -62,7 +62,7 @@ def report_context(
     serial: int,
     today: date,
 ) -> Context:
-    """Return the data in the vocabulary of INSATSRAPPORT."""
+    """Build the INSATSRAPPORT template data for a progress or final report."""
     period = sheet.period
     parts = [_participants("Deltagare under perioden", sheet, sheet.rows, sheet.counts)]
     if period.final and sheet.earlier:
@@ -129,7 +129,7 @@ def _participants(
 
 
 def goal_row(goal: JudgedGoal) -> Context:
-    """Return a goal as it is printed."""
+    """Format a goal as a template row."""
     return {
         "mal": goal.text,
         "varde": ": ".join(filter(None, (goal.indicator, goal.target))),
@@ -189,7 +189,7 @@ def _sums(found: Situation, ledger: Ledger) -> list[int | None]:
 
 
 def _deviations(found: Situation, ledger: Ledger) -> Iterator[str]:
-    """Yield what the board may want to ask about."""
+    """Yield Swedish notes on missed goals, overspending and reports made elsewhere."""
     if found.outside:
         yield (
             "Inte med i tabellerna, eftersom rapporterna kom tidigare: "
@@ -211,7 +211,7 @@ def _deviations(found: Situation, ledger: Ledger) -> Iterator[str]:
 def situation_context(
     found: Situation, ledger: Ledger, association: Letterhead, *, body: str, today: date
 ) -> Context:
-    """Return the data in the vocabulary of LAGET."""
+    """Build the LAGET template data for a year's overview of all initiatives."""
     results, standings = found.results, found.standings
     attended = sum(one.attended for one in standings)
     notes = [
@@ -272,7 +272,7 @@ def situation_context(
 
 
 def situation_table(found: Situation, ledger: Ledger) -> Iterator[Row]:
-    """Yield the head, a row for each initiative, and the sums."""
+    """Yield a year's overview as spreadsheet rows: header, initiatives, totals."""
     yield (
         "Insats",
         "Ärende",
@@ -302,7 +302,7 @@ def _cell(value: int | None) -> int | str:
 
 
 def charts_table(found: Situation) -> Iterator[Row]:
-    """Yield the head and the rows of the charts."""
+    """Yield the charts' data as spreadsheet rows, header first."""
     yield ("Fråga", "Svar", "Antal")
     for heading, bars in found.results.charts.items():
         yield from ((heading, one.label, _cell(one.value)) for one in bars)
@@ -313,7 +313,7 @@ def figures_table(
     counts: Mapping[int, Sequence[FigureCount]],
     choices: Sequence[BreakdownChoice],
 ) -> Iterator[Row]:
-    """Yield the head and every figure that holds, with who gave it and when."""
+    """Yield every current figure as a spreadsheet row, with who reported it and when."""
     yield (
         "Insats",
         "Rapport",
@@ -334,7 +334,7 @@ def figures_table(
             for one in counts[batch.id]:
                 money = one.measure.is_money
                 if money and batch is not batches[-1]:
-                    continue  # said again by the latest report, and would be summed twice
+                    continue  # The latest report repeats it, so it would be summed twice.
                 yield (
                     own.initiative.name,
                     batch.source,

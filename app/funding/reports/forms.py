@@ -1,4 +1,4 @@
-"""The form of a report, made from its questions, and that of an act on it."""
+"""The form of a report, built from its questions, and the forms for actions on it."""
 
 from typing import Any
 
@@ -23,12 +23,12 @@ _MOST = 100_000
 
 
 class ActForm(VersionForm):
-    """Something done with a report as it was read."""
+    """An action on the version of a report that was shown, with an optional reason."""
 
     reason = LongTextField("Skäl", limit=2_000)
 
     def asks(self, label: str) -> None:
-        """Ask for the reason in the words of this act."""
+        """Label the reason field for this action, and show it as required."""
         self.reason.label.text = label
         self.reason.flags.optional = False
 
@@ -47,7 +47,7 @@ class ReportForm(EditForm):
 
     @property
     def summary_errors(self) -> list[tuple[str | None, str]]:
-        """Name the field in each sentence: the same one fits many cells."""
+        """The errors, each prefixed with its field's label, as one message fits many cells."""
         labels: dict[str | None, str] = {
             f"#{one.id}": f"{one.label.text.rstrip('?')}: " for one in self
         }
@@ -68,10 +68,10 @@ class _Count(WholeNumberField):
 
 
 class _Amount(MoneyField):
-    """What is used or will be."""
+    """An amount used or forecast."""
 
     def parse(self, text: str) -> int:
-        """Read the amount, which is never below nothing."""
+        """Parse the amount, refusing a negative one."""
         ore = super().parse(text)
         if ore < 0:
             raise ValidationError("Skriv beloppet utan minustecken.")

@@ -1,4 +1,4 @@
-"""Rows about reports: the one that is written in, and each version as it was sent."""
+"""Reports: the editable row, and each version as it was sent."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is done with a report: written, sent, accepted or sent back, corrected, waived."""
+"""Save, send, accept, return, correct and waive reports."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def _open(session: Session, initiative: Initiative, number: int) -> tuple[querie
 
 
 def _row(session: Session, own: queries.Schedule, number: int) -> ProgressReport:
-    """Return the report's row, made if need be, with the days that hold now."""
+    """Return the report's row, created if needed, with its dates brought up to date."""
     period = own.period(number)
     row = own.rows.get(number) or ProgressReport(
         initiative_id=own.initiative.id, number=number, state=ReportState.DRAFT, answers={}
@@ -56,7 +56,7 @@ def _row(session: Session, own: queries.Schedule, number: int) -> ProgressReport
 
 
 def _as_read(own: queries.Schedule, number: int, version: int) -> ProgressReport:
-    """Return the row, unless it has changed since the person read it."""
+    """Return the report's row; raise if its version differs from the one that was shown."""
     row = own.rows.get(number)
     if row is None or row.version_id != version:
         raise DomainError("report.changed")
@@ -84,7 +84,7 @@ def save(
     version: int,
     answers: Mapping[str, Any],
 ) -> ProgressReport:
-    """Save a draft, whether it adds up or not.
+    """Save a draft report, even if its figures do not add up.
 
     Raises:
         DomainError: ``report.personal_number``, or why it is closed.
@@ -115,7 +115,7 @@ def save(
 def send(
     session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
 ) -> None:
-    """Send a report: its figures are saved for good and its document is registered in the case.
+    """Send a report: store its figures immutably and register its document in the case.
 
     Raises:
         DomainError: the first of its faults, ``report.changed``, or why it is closed.
@@ -173,7 +173,7 @@ def send(
 def accept(
     session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
 ) -> None:
-    """Accept the version that the office has read; an initiative that reports has started."""
+    """Accept the version that the office has read, and start the initiative if it is due."""
     row = _as_read(queries.schedule(session, initiative), number, version)
     _step(session, actor, row, ReportEvent.ACCEPT, "godkände rapporten")
     row.versions[-1].accepted_at = clock.now()
@@ -203,7 +203,7 @@ def send_back(
 def correct(
     session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
 ) -> None:
-    """Open a sent report for a new version; the one before holds until that is sent."""
+    """Open a sent report for a new version; the previous one applies until that is sent."""
     row = _as_read(queries.schedule(session, initiative), number, version)
     _step(session, actor, row, ReportEvent.CORRECT, "började rätta rapporten")
 
@@ -211,7 +211,7 @@ def correct(
 def drop_correction(
     session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
 ) -> None:
-    """Give up a correction that is not sent."""
+    """Cancel a correction that has not been sent."""
     row = _as_read(queries.schedule(session, initiative), number, version)
     accepted = row.versions and row.versions[-1].accepted_at
     event = ReportEvent.KEEP_ACCEPTED if accepted else ReportEvent.KEEP_SENT
@@ -222,7 +222,7 @@ def drop_correction(
 def waive(
     session: Session, *, actor: Actor, initiative: Initiative, number: int, reason: str
 ) -> None:
-    """Do without the report that is next; the one after covers its time."""
+    """Waive the next report; the following one covers its period."""
     own = queries.schedule(session, initiative)
     if any(one.unsent for one in own.periods[: number - 1]):
         raise DomainError("report.in_order")
@@ -241,7 +241,7 @@ def extend_deadline(
     day: date | None,
     reason: str,
 ) -> None:
-    """Give a report a new last day, which lateness, reminders and the payment stop follow."""
+    """Extend a report's deadline, which lateness, reminders and the payment hold follow."""
     own = queries.schedule(session, initiative)
     day = domain.check_extension(own.period(number), day, clock.today())
     _check_reason(reason)
@@ -255,7 +255,7 @@ def extend_deadline(
 def ask_again(
     session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
 ) -> None:
-    """Ask for a waived report after all, as long as no later one is sent or waived."""
+    """Request a waived report after all, unless a later one is sent or waived."""
     own = queries.schedule(session, initiative)
     row = _as_read(own, number, version)
     if not all(one.unsent for one in own.periods[number:]):
@@ -264,14 +264,14 @@ def ask_again(
 
 
 def move_in(session: Session, initiative: Initiative) -> None:
-    """Let nobody be late with what was due before the initiative came here."""
+    """Mark an imported initiative's past reports as made elsewhere, so none is late."""
     passed = domain.before(queries.schedule(session, initiative).periods, clock.today())
     if passed:
         session.add(ProgressReport(initiative_id=initiative.id, answers={}, **asdict(passed)))
 
 
 def move_out(session: Session, initiative: Initiative) -> None:
-    """Remove what :func:`move_in` made."""
+    """Delete the placeholder that :func:`mark_past_reports_imported` made."""
     made = select(ProgressReport).filter_by(initiative_id=initiative.id, state=ReportState.BEFORE)
     for row in session.scalars(made).all():
         session.delete(row)

@@ -63,7 +63,7 @@ _NEXT = {
 
 
 def get_office_signatory(session: Session) -> dict[str, str]:
-    """Return the director, who writes for the office."""
+    """Return the director's name and title, or "Kansliet" if there is no director."""
     seats = organisation_queries.office_at(session, clock.today())
     found = next((seat for seat in seats if seat.role is Role.DIRECTOR), None)
     if found is None:
@@ -92,7 +92,7 @@ def letter_context(
     *,
     appeal_ends: date | None,
 ) -> Context:
-    """Return the data of the letter about a decision in effect, in BESLUTSMEDDELANDE's words."""
+    """Build the BESLUTSMEDDELANDE template data for a decision in effect."""
     ruling = queries.ruling_of(row)
     charter = organisation_queries.charter(session)
     # The answer to a change goes to the owner that asked for it, also when another takes over.

@@ -21,7 +21,7 @@ _TEXT = 4000
 
 
 class RulingForm(NumbersForm, forms.EditForm):
-    """A proposal; the amounts are fields of their own, see :func:`ruling_form`."""
+    """A proposal; its amount fields are added by :func:`build_ruling_form`."""
 
     where = "beslutet"
     linked_prefixes = ("kind",)
@@ -74,7 +74,7 @@ class RulingForm(NumbersForm, forms.EditForm):
 
     @property
     def ruling(self) -> Ruling:
-        """Return what was typed as a value."""
+        """The input as a Ruling."""
         return Ruling(
             kind=self.kind.data,
             amounts={cell: self.cell(*cell).data or 0 for cell in self.cells},
@@ -87,11 +87,11 @@ class RulingForm(NumbersForm, forms.EditForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was typed, as the services want it."""
+        """The input as service arguments."""
         return {"wanted": self.ruling, "version": self.version.data or 0}
 
     def validate(self, extra_validators: Any = None) -> bool:
-        """Say beside each cell what is wrong with its amount (rule PART)."""
+        """Validate the amounts, showing each error beside its cell (rule PART)."""
         fine = bool(super().validate(extra_validators))
         if self.kind.data is DecisionKind.GRANT and self._amount_typed():
             told = "Du har ändrat ett belopp. Välj Bevilja delvis, eller skriv det sökta igen."
@@ -106,7 +106,7 @@ class RulingForm(NumbersForm, forms.EditForm):
         return fine and not faults
 
     def _amount_typed(self) -> bool:
-        """Say whether a cell holds something else than is applied for and than it was given."""
+        """Return whether any cell differs from both its applied and its initial amount."""
         full = domain.in_full(self.lines)
         fields = ((self.cell(*cell), full.get(cell)) for cell in self.cells)
         return any(one.data not in {None, one.object_data, ore} for one, ore in fields)

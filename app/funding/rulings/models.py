@@ -74,7 +74,8 @@ class ApplicationDecision(Base):
     record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))
     written_at: Mapped[datetime]
     written_by: Mapped[str]
-    moved_in: Mapped[bool] = mapped_column(default=False)  # in effect by minutes from before
+    # Imported: in effect by minutes from before Klubba.
+    moved_in: Mapped[bool] = mapped_column(default=False)
     # Only a revision has these: why it replaced a decision, and the att-satser of its § by then.
     cause: Mapped[str] = mapped_column(default="")
     clauses: Mapped[list[Any] | None]
@@ -93,7 +94,7 @@ class ApplicationDecision(Base):
 
 
 class RecordedDecision(Base):
-    """A § about a case, as the attested minutes sent it back; nothing else decides (rule DEC)."""
+    """An attested § about a case, recorded from the minutes; nothing else decides (rule DEC)."""
 
     __tablename__ = "recorded_decision"
     __table_args__ = (UniqueConstraint("case_id", "record_id"),)
@@ -110,9 +111,9 @@ class RecordedDecision(Base):
 
 
 class GrantLine(Base):
-    """An amount granted (or proposed) for one line of the budget in one calendar year.
+    """An amount granted (or proposed) for one budget line in one calendar year.
 
-    Less than nothing when a change takes from what was granted before: the sum is what holds.
+    Negative when a change reduces an earlier grant; the sum is the current grant.
     """
 
     __tablename__ = "grant_line"

@@ -14,7 +14,7 @@ _IPV6_PREFIX = 64
 
 @dataclass(frozen=True, slots=True)
 class Limit:
-    """At most ``most`` times within ``window``. ``refusal`` is the Swedish sentence for it."""
+    """At most ``most`` times within ``window``. ``refusal`` is the Swedish error message."""
 
     name: str
     most: int
@@ -32,7 +32,10 @@ class Limit:
 
 
 def network_of(address: str) -> str:
-    """Return what counts as one sender. A single IPv6 subscriber has a whole /64 to choose from."""
+    """Return the IPv4 address or IPv6 /64 network that counts as one sender.
+
+    A single IPv6 subscriber has a whole /64 to choose from.
+    """
     try:
         parsed = ipaddress.ip_address(address.strip("[]"))
     except ValueError:

@@ -244,7 +244,7 @@ def drop_triggers(connection: Connection, trigger_names: Iterable[str]) -> None:
 def create_triggers(
     connection: Connection, wanted: Mapping[str, str], known_names: Iterable[str]
 ) -> None:
-    """Create the ``wanted`` triggers, which must not exist, and drop functions no longer used."""
+    """Create the given triggers, which must not exist, and drop functions no longer used."""
     for statement in wanted.values():
         connection.execute(text(statement))
     if connection.dialect.name == "postgresql":

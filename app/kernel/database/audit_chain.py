@@ -331,7 +331,7 @@ def verify_chain(session: Session) -> list[Verification]:
 
 
 def _verify_erased_rows(session: Session) -> Iterator[Verification]:
-    """Count the erased rows aloud, and check that those with fixed blanks hold nothing else."""
+    """Report the number of erased rows, and check that fixed blanks hold nothing else."""
     count = session.scalar(select(func.count(ErasedRow.id)))
     if not count:
         return

@@ -55,7 +55,7 @@ def _read_sealed_values(session: Session, table: Table, row_id: int) -> dict[str
 
 
 def blank_log_entry(session: Session, erasure: Erasure, entry: AuditEntry) -> None:
-    """Erase an entry's words. Its time, person, action and subject stay."""
+    """Erase an audit entry's text and details. Its time, person, action and subject stay."""
     overwrite(session, erasure, entry, sentence=ERASED_TEXT, details={})
 
 
@@ -65,7 +65,7 @@ def release_file(session: Session, sha256: str) -> None:
 
 
 def release_file_on_rollback(session: Session, sha256: str) -> None:
-    """Keep a refused request from leaving its upload on the disk."""
+    """Queue an uploaded file for removal if the transaction rolls back."""
 
     def release() -> None:
         with db.new_transaction() as own_session:

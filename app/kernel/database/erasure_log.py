@@ -1,4 +1,4 @@
-"""The sealed account of every erasure, and the queue of what is left to remove (ADR 58)."""
+"""The sealed record of every erasure, and the queue of pending cleanups (ADR 58)."""
 
 from datetime import datetime
 

@@ -81,7 +81,7 @@ long_writers: Hook[[], str] = Hook()
 
 
 def name_writer(outage: Outage) -> Outage:
-    """Say what the database is locked by, when Klubba itself is the cause."""
+    """Return the outage with a message naming Klubba's own long job, if that holds the lock."""
     words = next(filter(None, long_writers()), "") if outage is DATABASE_LOCKED else ""
     return Outage(words, outage.reason, "Låset släpps när det är klart.") if words else outage
 

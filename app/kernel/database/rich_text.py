@@ -16,7 +16,7 @@ def blocks_column() -> MappedColumn[Any]:
 
 
 def is_storable(stored: Any, words: str) -> bool:
-    """Tell whether a value from outside is what a blocks column would hold beside these words."""
+    """Return whether an imported blocks value is normalized and matches these words."""
     try:
         blocks = normalize_blocks(stored["blocks"])
     except (AttributeError, KeyError, TypeError, ValueError):

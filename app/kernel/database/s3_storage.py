@@ -166,7 +166,7 @@ class S3Storage(Storage):
             raise StorageUnavailableError(*_CAUSES.get(code, _REFUSED), detail) from error
         except BotoCoreError as error:
             cause = _UNTRUSTED if isinstance(error, SSLError) else _UNREACHABLE
-            # Not its text, which names the object: the worker logs each different text anew.
+            # Omit its text, which names the object: the worker logs every distinct text.
             detail = f"{self.location}: {type(error).__name__}"
             raise StorageUnavailableError(*cause, detail) from error
 

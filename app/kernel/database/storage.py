@@ -198,7 +198,8 @@ It holds a SHA-256 or a JSON list of {"sha256", "filename"}. A complete backup h
 class StorageUnavailableError(Exception):
     """The bucket cannot be used now, which says nothing about the file.
 
-    It is no OSError, so that code which gives up on a lost file never takes an outage for one.
+    It is not an OSError, so that code which gives up on a lost file does not mistake an outage for
+    one.
     """
 
     def __init__(self, reason: str, advice: str, detail: str) -> None:

@@ -58,6 +58,6 @@ class Admission:
 
 
 def refuse(message: str) -> WSGIApplication:
-    """Answer 503 without the application, which may be what does not answer."""
+    """Return a plain 503 response that does not involve the application, which may be hung."""
     headers = {"Cache-Control": "no-store", "Retry-After": "60"}
     return Response(message, HTTPStatus.SERVICE_UNAVAILABLE, headers, "text/plain")

@@ -365,7 +365,7 @@ class ReauthForm(Form):
 
     @property
     def credentials(self) -> dict[str, str]:
-        """What shows who the person is, as keyword arguments for re-authentication."""
+        """The submitted credentials, as keyword arguments for re-authentication."""
         names = ("password", "code", "assertion", *_EID_FIELDS)
         return {name: self[name].data or "" for name in names if name in self}
 

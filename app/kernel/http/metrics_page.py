@@ -26,7 +26,7 @@ def init_app(app: Flask) -> None:
 @requires(PUBLIC)
 @anonymous_view
 def show_metrics() -> Response:
-    """Answer only to the token; a login gives no access."""
+    """Serve Prometheus metrics to a client with the bearer token; a login gives no access."""
     scheme, _, token = request.headers.get("Authorization", "").partition(" ")
     is_right = hmac.compare_digest(token.strip().encode(), settings().metrics_token.encode())
     if scheme.lower() != "bearer" or not is_right:

@@ -105,6 +105,7 @@ def _clean_words(text: str) -> str:
 
 
 def _check_size(block: Block) -> str:
+    """Return an error message if a block has too many cells or formats, otherwise ""."""
     if "tabell" in block:
         rows = block["stycke"].split("\n")
         columns = rows[0].count("\t") + 1

@@ -1,4 +1,4 @@
-"""Tells cheaply whether a database has been written to, without reading any table."""
+"""Detects cheaply whether a database has been written to, without reading any table."""
 
 from contextlib import suppress
 from pathlib import Path

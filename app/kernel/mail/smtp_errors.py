@@ -127,7 +127,7 @@ def classify_sender_reply(reply: Reply, sender: str, host: str) -> MailError:
 
 
 def explain_oauth_demand(host: str) -> str:
-    """Say that no password will be accepted, whether it is right or not."""
+    """Return the Swedish message for a server that accepts only OAuth, not passwords."""
     return (
         f"{host} tar inte längre emot lösenord. Använd OAuth i stället (SMTP_OAUTH_CLIENT_ID, "
         "se docs/operations/email.md)."

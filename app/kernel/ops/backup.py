@@ -285,6 +285,7 @@ def _format_missing_files(files: list[tuple[str, str]]) -> str:
 
 
 def _seal(connection: Connection) -> str:
+    """Return the SHA-256 of the newest audit seal, or ""."""
     table = Base.metadata.tables["audit_seal"]
     newest = select(table.c.sha256).order_by(table.c.id.desc()).limit(1)
     return connection.scalar(newest) or ""
@@ -417,6 +418,7 @@ def copy_database(source: Engine, target: Engine) -> dict[str, backup_convert.Fi
 
 
 def _digest(path: Path, *, flush: bool = False) -> str:
+    """Return a file's SHA-256, first syncing it to disk if ``flush`` is set."""
     with path.open("rb") as file:
         if flush:
             os.fsync(file.fileno())

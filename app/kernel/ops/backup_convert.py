@@ -89,6 +89,7 @@ def _read_raw_rows(connection: Connection, table: Table) -> Iterator[tuple[Any, 
 
 
 def _copy(reader: Connection, writer: Connection, table: Table) -> None:
+    """Copy one table's raw rows from the reader's database to the writer's."""
     quote = writer.dialect.identifier_preparer
     columns = ", ".join(quote.format_column(column) for column in table.columns)
     target = f"{quote.format_table(table)} ({columns})"

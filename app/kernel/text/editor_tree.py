@@ -195,5 +195,5 @@ def _list_formats(letters: Sequence[Letter]) -> Iterator[Block]:
 
 
 def normalize_blocks(blocks: Iterable[Block]) -> list[Block]:
-    """Return the one form that blocks which print alike have after a trip through the tree."""
+    """Return the blocks in canonical form, which is equal for blocks that print alike."""
     return parse_tree(build_tree(blocks))

@@ -32,7 +32,7 @@ def protect_signs(typed: str, stored: str = "") -> str:
 
 
 def _pad_heads(lines: Sequence[str], old_lines: Container[str]) -> Iterator[str]:
-    """The notation moves a first row that is one cell short to the right."""
+    """Pad a table's short first row with tabs; the notation would shift it to the right."""
     for has_tabs, group in groupby(lines, lambda line: "\t" in line):
         first, *others = group
         missing = max((line.count("\t") for line in others), default=0) - first.count("\t")
@@ -41,7 +41,10 @@ def _pad_heads(lines: Sequence[str], old_lines: Container[str]) -> Iterator[str]
 
 
 def _protect_markers(lines: Sequence[str], old_lines: Container[str]) -> Iterator[str]:
-    """Dashes are signs if each line has a number after its dash; a lone star is a footnote."""
+    """Keep minus signs and footnote stars from being read as bullets.
+
+    Dashes are minus signs if each line has a number after its dash; a lone star is a footnote.
+    """
     for _, group in groupby(lines, lambda line: BULLET.match(line.lstrip()) is not None):
         run = list(group)
         marker = _FOOTNOTE if len(run) == 1 and _FOOTNOTE.match(run[0]) else _DASH_BEFORE_NUMBER

@@ -114,7 +114,7 @@ class RichText(str):  # noqa: SLOT000 -- it caches its blocks
 
 
 def has_own_blocks(text: str) -> TypeGuard[RichText]:
-    """Tell whether a text has a look that its words do not give in any notation."""
+    """Return whether a text has explicit blocks, rather than formatting read from notation."""
     return isinstance(text, RichText) and text.own_blocks is not None
 
 
@@ -124,7 +124,7 @@ def substitute(pattern: re.Pattern[str], replace: Replacement, text: str) -> str
 
 
 def format_label(block: Mapping[str, Any]) -> str:
-    """Return what stands before a point, as in "• ", "2. " or "b) "."""
+    """Return a list item's label, such as "• ", "2. " or "b) "."""
     if "bokstav" in block:
         rounds, index = divmod(block["nummer"] - 1, len(ascii_lowercase))
         return f"{ascii_lowercase[index] * (rounds + 1)}) "  # Word continues with aa, bb
@@ -145,7 +145,7 @@ def format_words(blocks: Iterable[Block]) -> str:
 
 
 def has_words(blocks: Iterable[Block], words: str) -> bool:
-    """Tell whether the words are those of the blocks, apart from spaces and blank lines."""
+    """Return whether the blocks have exactly this text, ignoring spaces and blank lines."""
     return _fold_lines(format_words(blocks)) == _fold_lines(words)
 
 

@@ -32,7 +32,7 @@ def join_words(words: Iterable[str], last: str = "och") -> str:
 
 
 def pluralize(number: int, one: str, many: str) -> str:
-    """Return ``one`` unchanged ("en person") for 1, otherwise the number followed by ``many``."""
+    """Return ``singular`` unchanged ("en person") for 1, otherwise the number and ``plural``."""
     return one if number == 1 else f"{number} {many}"
 
 

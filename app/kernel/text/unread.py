@@ -29,7 +29,7 @@ def quote_all(texts: Iterable[str]) -> str:
 
 
 def mentions_amount(cells: Iterable[str]) -> bool:
-    """Tell a title or a heading, which may have dates and a page number, from a note on money."""
+    """Return whether a cell contains an amount. Dates and page numbers do not count."""
     return any(_AMOUNT.search(_DATE_OR_YEAR.sub("", cell)) for cell in cells)
 
 
@@ -38,7 +38,7 @@ def describe_row(number: int, cells: Iterable[str]) -> str:
 
 
 def describe_column(heading: str, cells: Sequence[str]) -> str:
-    """Give the sum too, when there are more amounts than are quoted."""
+    """Describe an unread column in Swedish, with its sum if not all amounts are quoted."""
     name = f"Kolumnen {quote(heading)}" if heading else "En kolumn utan rubrik"
     total = ""
     if cells[_MAX_QUOTES:]:

@@ -222,7 +222,7 @@ class _Reader:
 
 
 def _join_standing(pieces: list[tuple[bool, str]]) -> str:
-    """Struck white space still parts the words and columns around it."""
+    """Join the pieces that are not struck through, keeping struck white space as separators."""
     line = ""
     for is_struck, text in pieces:
         if not is_struck:

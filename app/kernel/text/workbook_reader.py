@@ -139,6 +139,7 @@ class _Workbook:
                     del element.getparent()[0]
 
     def _spend(self, cells: int) -> None:
+        """Count cells against the limit, and raise LimitError when it is passed."""
         self._cells_left -= cells
         if self._cells_left < 0:
             raise LimitError(MAX_CELLS, "celler")
@@ -351,6 +352,7 @@ def _write_ranges(numbers: Iterable[int], write: Callable[[int], str] = str) -> 
 
 
 def _join_first(places: list[str]) -> str:
+    """Join the first few places, adding "med flera" if there are more."""
     if places[_MAX_LISTED:]:
         return f"{', '.join(places[:_MAX_LISTED])} med flera"
     return join_words(places)

@@ -1,4 +1,4 @@
-"""The summons as a document: its context from rows, its properties, its name."""
+"""The summons as a document: its template context and its filename."""
 
 from __future__ import annotations
 
@@ -29,11 +29,11 @@ _PUBLIC = "Sammanträdet är offentligt, eftersom budgeten ska fastställas."
 
 
 def summons_context(session: Session, meeting: Meeting, before: Summons | None) -> Context:
-    """Return the data of the summons as the meeting stands now, in the vocabulary of KALLELSE.
+    """Build the context for the summons template (KALLELSE) from the current meeting.
 
-    With a summons ``before`` it is a revised one: what differs is marked.
-    Every item also carries its ``id``, by which the next one is compared, and what those who read
-    the summons in the tool see of it besides.
+    With ``previous_summons`` it is a revised summons, and the differences are marked. Each item
+    also has its ``id``, for comparing with the next revision, and the extra fields that the web
+    page shows.
     """
     association = organisation_queries.get_association(session)
     charter = organisation_queries.charter(session)
@@ -78,7 +78,10 @@ def summons_context(session: Session, meeting: Meeting, before: Summons | None) 
 
 
 def _convener(session: Session, meeting: Meeting, association: Association) -> str:
-    """Return who calls: name and role in the body, not at home; the association without anybody."""
+    """Return the convener's name and role, or the association's name if there is none.
+
+    The role in the body that meets is preferred to the person's job title.
+    """
     person = meeting.convener
     if person is None:
         return association.name
@@ -109,22 +112,21 @@ def _person(person: Convenee) -> dict[str, str]:
 
 
 class SinceSent(NamedTuple):
-    """Where the agenda that is being written is other than the summons that was sent."""
+    """How the current agenda differs from the summons that was sent."""
 
     marks: Mapping[int, str]  # by item id: "Tillagt efter kallelsen", "Ändrat efter kallelsen"
     gone: tuple[str, ...]  # headings of items that have been taken off
 
     def __bool__(self) -> bool:
-        """Say whether anything differs."""
         return bool(self.marks or self.gone)
 
 
 def since_sent(
     session: Session, meeting: Meeting, items: Sequence[ItemRow], data: str | None = None
 ) -> SinceSent:
-    """Return what differs between the agenda and the summons that others read.
+    """Compare the current agenda with the summons that was last sent.
 
-    ``data`` is what the summons was made from, when that is known already.
+    Pass ``summons_json``, the stored context of that summons, if it is already loaded.
     """
     if meeting.state is not MeetingState.SUMMONED:
         return SinceSent({}, ())
@@ -185,6 +187,6 @@ def _points(item: ItemRow, blocks: Sequence[Any]) -> list[str]:
 
 
 def summons_filename(meeting: Meeting, version: int) -> str:
-    """Return "Kallelse 2017-02-24.docx": one of its own for each meeting and revision."""
+    """Return a filename such as "Kallelse 2017-02-24.docx", unique per meeting and revision."""
     revision = f" reviderad {version - 1}" if version > 1 else ""
     return f"Kallelse {meeting.day.slug}{revision}.docx"

@@ -41,7 +41,7 @@ def _secrecy(what: str) -> forms.TextField:
 
 
 class MeetingForm(forms.EditForm):
-    """When and where, and who calls."""
+    """A meeting's time, place and convener."""
 
     body_id = SelectField("Organ", coerce=forms.coerce_id)
     held_on = forms.DateField("Datum", "Fyll i vilken dag sammanträdet hålls.")
@@ -74,9 +74,9 @@ class MeetingForm(forms.EditForm):
     def for_meeting(
         cls, meeting: Meeting | None, people: Iterable[PersonRow], bodies: Sequence[Body] = ()
     ) -> MeetingForm:
-        """Return the form filled from a meeting, or from nothing.
+        """Return the form filled from a meeting, or empty for a new one.
 
-        It asks who meets only when there are several ``bodies`` to choose among.
+        It has the body field only when there are several ``bodies`` to choose from.
         """
         form = cls(data=_planned(meeting) if meeting else None)
         if len(bodies) > 1:
@@ -89,7 +89,7 @@ class MeetingForm(forms.EditForm):
         return form
 
     def suggest(self, person_id: int, latest: Meeting | None) -> None:
-        """Begin with oneself as the one who calls, at the latest meeting's hours and place."""
+        """Prefill the user as convener, and the latest meeting's hours and place."""
         self.convener_id.data = person_id
         if latest is not None:
             self.starts_at.data, self.ends_at.data = latest.starts_at, latest.ends_at
@@ -97,7 +97,7 @@ class MeetingForm(forms.EditForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was typed, as the services want it."""
+        """The submitted values as keyword arguments for the services."""
         return super().service_kwargs | {"convener_id": self.convener_id.data or None}
 
 
@@ -173,7 +173,7 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
         return form
 
     def to_values(self) -> dict[str, Any]:
-        """Return what was typed, as the services want it."""
+        """Return the submitted values as keyword arguments for the item services."""
         details = ((name, self[name].data) for name in ItemDetails.__slots__)
         same, given = (
             ("heading", "kind", "background", "presenter", "subordinate"),
@@ -188,12 +188,12 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
 
     @property
     def has_proposal(self) -> bool:
-        """Say whether any att-sats is written, whatever the item is."""
+        """Whether any att-sats is filled in, whatever the item's kind."""
         return any(text.strip() for text in self.clause_texts)
 
 
 def typed(item: AgendaItem) -> dict[str, Any]:
-    """Return what the form would have held when the item was saved."""
+    """Return the form data that corresponds to a saved agenda item."""
     same = ("heading", "kind", "background", "presenter", "subordinate", *ItemDetails.__slots__)
     return {
         **{name: getattr(item, name) for name in same},
@@ -204,7 +204,7 @@ def typed(item: AgendaItem) -> dict[str, Any]:
 
 
 class HeadingForm(forms.EditForm):
-    """The heading of a closed row."""
+    """The heading of a collapsed agenda row."""
 
     autosaved = True
     heading = forms.TextField("Rubrik", "Fyll i ärendets rubrik.")
@@ -251,7 +251,7 @@ class WishForm(forms.Form):
 
 
 class DropForm(forms.Form):
-    """Why a waiting matter is struck."""
+    """The reason for dropping a waiting matter."""
 
     reason = forms.LongTextField("Skäl", "Skriv varför ärendet stryks.", limit=2000)
 
@@ -327,7 +327,7 @@ class InviteesForm(forms.InlineConflictForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return who is called, as the service wants it; unknown parts are left out."""
+        """The invitees as keyword arguments for the service; unknown parts are left out."""
         chosen = [(name.partition("-")[2], part) for name, part in super().service_kwargs.items()]
         invited = [(int(at), InviteePart(part)) for at, part in chosen if part in PART_WORDS]
         return {"invited": invited}

@@ -1,4 +1,4 @@
-"""Rows about meetings: the agenda with proposals and annexes, and what was sent."""
+"""Models for meetings, agenda items, proposals, annexes and sent summonses."""
 
 from __future__ import annotations
 
@@ -24,13 +24,13 @@ from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, bu
 
 
 def _plain_day(context: DefaultExecutionContext) -> date:
-    """Return the day itself, for a row that nobody has named otherwise."""
+    """Return ``held_on`` as the column default for ``Meeting.day``."""
     values: dict[str, date] = cast("Any", context).get_current_parameters()
     return values["held_on"]
 
 
 class Meeting(Base):
-    """A meeting of a body; everything about it hangs here."""
+    """A meeting of a body; the root of its agenda, summonses and minutes."""
 
     __tablename__ = "meeting"
     __table_args__ = (
@@ -47,7 +47,7 @@ class Meeting(Base):
     body_id: Mapped[int] = mapped_column(ForeignKey("body.id"))
     case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"))  # where its records go
     held_on: Mapped[date]
-    # The same day as addresses and pages name it, apart from the day's other meetings.
+    # The date as used in URLs and on pages; it tells apart meetings on the same day.
     day: Mapped[MeetingDate] = mapped_column(OccasionType, unique=True, default=_plain_day)
     starts_at: Mapped[time]
     ends_at: Mapped[time]
@@ -58,7 +58,8 @@ class Meeting(Base):
     convener_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     state: Mapped[MeetingState] = mapped_column(default=MeetingState.PLANNED)
     cancelled_because: Mapped[str] = mapped_column(default="")
-    remind_unopened: Mapped[bool] = mapped_column(default=False)  # mail those who have not read
+    # e-mail recipients who have not opened it
+    remind_unopened: Mapped[bool] = mapped_column(default=False)
     calendar_uid: Mapped[str] = mapped_column(unique=True)  # the same through updates and cancel
     calendar_sequence: Mapped[int] = mapped_column(default=0)
     version_id: Mapped[int] = mapped_column()
@@ -75,7 +76,7 @@ class Meeting(Base):
 
     @property
     def hours(self) -> Hours:
-        """Return from when to when it is planned to be held."""
+        """The planned start and end."""
         return Hours(self.held_on, self.starts_at, self.ends_at, self.ends_on)
 
 
@@ -101,13 +102,14 @@ class AgendaItem(Base):
     background = RichTextAttribute(Notation.SIMPLE, marked="marked_up")
     background_words: Mapped[str] = mapped_column("background", default="")
     background_blocks: Mapped[dict[str, Any] | None] = blocks_column()
-    marked_up: Mapped[bool] = mapped_column(default=False)  # signs in the background mean something
+    marked_up: Mapped[bool] = mapped_column(default=False)  # the background contains markup
     presenter: Mapped[str] = mapped_column(default="")
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), index=True)
     subordinate: Mapped[bool] = mapped_column(default=False)  # "13 a", under the item before
     added_late: Mapped[bool] = mapped_column(default=False)  # at the meeting, not summoned to
     planned_minutes: Mapped[int | None]  # how long it is thought to take
-    sent_as: Mapped[str] = mapped_column(default="")  # its number in the summons, which stands
+    # its number in the summons, which is kept
+    sent_as: Mapped[str] = mapped_column(default="")
     election_of: Mapped[str] = mapped_column(default="")  # "ersättare i styrelsen"
     election_count: Mapped[int | None]
     election_term: Mapped[str] = mapped_column(default="")  # "för mandatperioden 2019–2022"
@@ -144,7 +146,7 @@ class ItemAuthor(Base):
 
 
 class WaitingMatter(Base):
-    """What waits to come up at a meeting of a body: what was tabled, is to be notified."""
+    """A matter waiting for a meeting of a body, such as one tabled or to be notified."""
 
     __tablename__ = "waiting_matter"
     __table_args__ = (
@@ -163,7 +165,7 @@ class WaitingMatter(Base):
     background = RichTextAttribute(Notation.SIMPLE, marked="marked_up")
     background_words: Mapped[str] = mapped_column("background", default="")
     background_blocks: Mapped[dict[str, Any] | None] = blocks_column()
-    marked_up: Mapped[bool] = mapped_column(default=False)  # signs in the background mean something
+    marked_up: Mapped[bool] = mapped_column(default=False)  # the background contains markup
     clauses: Mapped[list[str]] = mapped_column(JSON, default=list)
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), index=True)
     presenter: Mapped[str] = mapped_column(default="")
@@ -183,7 +185,7 @@ class WaitingMatter(Base):
 
     @property
     def waits(self) -> bool:
-        """Say whether it is neither taken up nor struck."""
+        """Whether the matter is neither on an agenda nor dropped."""
         return self.agenda_item_id is None and self.dropped_at is None
 
 
@@ -233,8 +235,8 @@ class Invitee(Base):
 class Summons(Base):
     """One sending of the summons: frozen, registered, never changed (rule SUM).
 
-    With ``outside_on`` the office sent it itself, and ``sent_at`` and ``sent_by`` tell who recorded
-    that and when. It has no document if it was recorded after the meeting.
+    With ``outside_on`` the office sent it outside Klubba, and ``sent_at`` and ``sent_by`` say when
+    and by whom that was recorded. It has no document if it was recorded after the meeting.
     """
 
     __tablename__ = "summons"
@@ -269,12 +271,12 @@ class Summons(Base):
 
     @property
     def data(self) -> dict[str, Any]:
-        """Return what the document was made from; a cancellation has none."""
+        """The context that the document was rendered from; empty for a cancellation."""
         return (self.file_version.data if self.file_version else None) or {}
 
 
 class SummonsRecipient(Base):
-    """Who got one sending, at which address, by which mail."""
+    """A recipient of one summons, with the e-mail address and outbox message used."""
 
     __tablename__ = "summons_recipient"
     __table_args__ = (UniqueConstraint("summons_id", "person_id"),)
@@ -300,10 +302,10 @@ class SummonsOpening(Base):
 
 
 class Reply(Base):
-    """Whether somebody comes; asked in the summons, or as the substitute next in call order (SUB).
+    """A person's reply to a summons, or to a request to serve as substitute (rule SUB).
 
-    ``answer`` is None until the person has answered. The token stands in the mail's link; only its
-    hash is kept.
+    ``answer`` is None until the person has answered. The token is in the e-mail's link; only its
+    hash is stored.
     """
 
     __tablename__ = "reply"
@@ -319,7 +321,7 @@ class Reply(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
     token_hash: Mapped[str]
     asked_at: Mapped[datetime]
-    asked_for: Mapped[date]  # the day that was summoned to; another day asks anew
+    asked_for: Mapped[date]  # the date summoned to; a new date needs a new reply
     answer: Mapped[ReplyAnswer | None]
     comment: Mapped[str] = mapped_column(default="")
     answered_at: Mapped[datetime | None]

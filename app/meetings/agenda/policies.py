@@ -17,7 +17,7 @@ from app.meetings.agenda.models import Meeting
 
 
 def in_its_body(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for a person with a seat in the body that meets; also asked of rows in lists."""
+    """Return whether the actor has a seat in the meeting's body; also accepts list rows."""
     body = getattr(obj, "body_id", None)
     if actor is None or body is None:
         return actor is not None
@@ -25,23 +25,23 @@ def in_its_body(actor: Actor | None, obj: object | None) -> bool:
 
 
 def chairs_its_body(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for the chair of the body that meets."""
+    """Return whether the actor chairs the meeting's body."""
     if actor is None or not isinstance(obj, Meeting):
         return actor is not None and any(role is Role.CHAIR for role, _ in actor.seats)
     return (Role.CHAIR, obj.body_id) in actor.seats
 
 
 def is_shared(_actor: Actor | None, obj: object | None) -> bool:
-    """Hold for a meeting whose agenda has been sent (rule O5)."""
+    """Return whether the meeting's agenda has been sent out (rule O5)."""
     if not isinstance(obj, Meeting):
         return True
     return agenda_is_shared(obj.state, obj.calendar_sequence)
 
 
 def is_summoned_ahead(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for a member whose term has not begun, once a meeting within it is summoned.
+    """Return whether the actor's future term covers the meeting, and it is summoned.
 
-    Also asked of rows in lists.
+    Also accepts list rows.
     """
     if actor is None or not actor.coming_seats:
         return False
@@ -56,7 +56,7 @@ def is_summoned_ahead(actor: Actor | None, obj: object | None) -> bool:
 
 
 def writes_item(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for somebody whom the office has named as a co-author of the item."""
+    """Return whether the office has named the actor as a co-author of the item."""
     if actor is None or not isinstance(obj, ItemAccess):
         return actor is not None
     return actor.person_id in obj.authors
@@ -66,7 +66,7 @@ def writes_item(actor: Actor | None, obj: object | None) -> bool:
 READ_MEETINGS = permission(
     "meetings.read", is_office, (has_meeting_seat, in_its_body), is_auditor, is_summoned_ahead
 )
-# Follow the link in a summons; without a seat one is told why the papers are not there.
+# Follow the link in a summons; a user without a seat sees why the papers are hidden.
 FOLLOW_SUMMONS = permission("meetings.follow_summons", is_signed_in)
 # What is on the agenda: a draft is the office's and the chair's until the summons is sent.
 READ_AGENDA = permission(
@@ -77,7 +77,7 @@ READ_AGENDA = permission(
     (is_auditor, is_shared),
     is_summoned_ahead,
 )
-# Open an annex: those who may read the agenda, and those who sign minutes that it belongs to.
+# Open an annex: readers of the agenda, and signers of the minutes that it belongs to.
 READ_ANNEX = permission("meetings.read_annex", is_signed_in)
 # Plan, change and cancel meetings, write the agenda, send the summons.
 PLAN_MEETINGS = permission("meetings.plan", is_office)

@@ -1,4 +1,4 @@
-"""The data that the Word document of a year's plan is filled with."""
+"""The template context for the Word document of a year's meeting plan."""
 
 from collections.abc import Iterable
 from datetime import date, datetime
@@ -22,7 +22,7 @@ def plan_context(
     *,
     today: date,
 ) -> Context:
-    """Return the data of a plan in the vocabulary of SAMMANTRADESPLAN."""
+    """Build the context for the meeting plan's template (SAMMANTRADESPLAN)."""
     day = clock.local_date(plan.adopted_at) if plan.adopted_at else today
     adopted = f"fastställd {day.isoformat()}" if plan.adopted_at else "förslag"
     return {
@@ -42,7 +42,7 @@ def plan_context(
 
 
 def plan_properties(plan: MeetingPlan, association: Letterhead, created: datetime) -> Properties:
-    """Return what the document says about itself in its properties."""
+    """Build the Word document properties (title, author, ...) of a meeting plan."""
     return Properties(
         title=f"Sammanträdesplan {plan.year}",
         subject=f"{whose(plan.body.name)} sammanträden {plan.year}",

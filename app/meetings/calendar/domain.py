@@ -20,7 +20,7 @@ _WEEKS = 52
 
 
 class DeadlineKind(StrEnum):
-    """What has its last day before or after a meeting."""
+    """A kind of deadline before or after a meeting."""
 
     APPLY = "apply"
     GROUP = "group"
@@ -42,23 +42,23 @@ DEADLINE_WORDS = {
 
 @dataclass(frozen=True, slots=True)
 class Deadline:
-    """One day in the way of a meeting."""
+    """One deadline of a meeting."""
 
     kind: DeadlineKind
     day: date
 
     @property
     def word(self) -> str:
-        """Return what the day is called."""
+        """The deadline's Swedish label."""
         return DEADLINE_WORDS[self.kind]
 
 
 def deadlines(held_on: date, charter: Charter) -> tuple[Deadline, ...]:
-    """Return the days in the way of a meeting, counted from it, in order.
+    """Compute a meeting's deadlines from its date, in order.
 
-    What is to be done before moves back to a working day when it falls on a day off, never
-    forward; the last day of attestation is counted as the law counts it (rule K7) and moved back
-    in the same way, and the notice goes up at the latest the second day after (rule K19).
+    A deadline before the meeting that falls on a day off moves back to a working day, never
+    forward. The last day of attestation is counted as the law counts it (rule K7) and moved back in
+    the same way. The notice is posted at the latest the second day after that (rule K19).
     """
     attested = _working(held_on + timedelta(days=charter.attestation_days))
     before = (
@@ -84,11 +84,11 @@ def _working(day: date) -> date:
 def proposed_days(
     earlier: Iterable[date], year: int, planned: Iterable[date] = ()
 ) -> dict[date, date]:
-    """Return a new year's days with the earlier year's that each is after: same week and weekday.
+    """Propose a year's meeting days from an earlier year's: the same week and weekday.
 
-    A day off gives way to the nearest working day, and one outside the year, as week 53 may be, to
-    the nearest in it; two never come on the same day. What lies close to a meeting that is
-    ``planned`` already is left out.
+    Maps each new day to the day that it is based on. A day off moves to the nearest working day,
+    and a day outside the year (week 53) to the nearest inside it; no two share a day. A day close
+    to one already ``planned`` is left out.
     """
     kept = set(planned)
     found: dict[date, date] = {}
@@ -106,7 +106,7 @@ def _same_week(day: date, year: int) -> date:
 
 
 def _nearest(day: date, year: int, taken: set[date]) -> date:
-    """Return the working day nearest to a day within the year; the later of two as near."""
+    """Return the nearest unused working day within the year; the later one on a tie."""
     around = (day + sign * n * _DAY for n in range(366) for sign in (1, -1))
     return next(
         found
@@ -116,16 +116,16 @@ def _nearest(day: date, year: int, taken: set[date]) -> date:
 
 
 def _off(day: date) -> str:
-    """Return why nobody is expected at work."""
+    """Return the Swedish name for a day off: a holiday, or its weekday."""
     if is_holiday(day):
         return "helgdag eller helgdagsafton"
     return format_day(day, "EEEE")
 
 
 def shortcomings(days: Iterable[date], year: int, today: date) -> list[str]:
-    """Return what is unwise about a year's meetings, in sentences (rules F18, F20).
+    """Return Swedish warnings about a year's meeting days (rules F18, F20).
 
-    What has been cannot be changed, and is not pointed out.
+    Past days cannot be changed, so they give no warnings.
     """
     held = sorted(set(days))
     coming = [day for day in held if day >= today]
@@ -180,15 +180,15 @@ SENTENCES = {
 
 
 class DutyKind(StrEnum):
-    """What has its day in the year."""
+    """A yearly duty with a fixed deadline."""
 
     ANNUAL_REPORT = "annual_report"
     CONSULTATION = "consultation"
     BUDGET = "budget"
 
 
-# What each is called, month and day from which it is pointed out, its last day, and the year that
-# it is about.
+# Per duty: heading, (month, day) of the first reminder and of the deadline, and the offset of the
+# year that it concerns.
 _ASKED = {
     DutyKind.ANNUAL_REPORT: ("Årsredovisning för {year}", (3, 1), (3, 31), -1),  # rule F20
     DutyKind.CONSULTATION: (
@@ -203,7 +203,7 @@ _ASKED = {
 
 @dataclass(frozen=True, slots=True)
 class Duty:
-    """One thing that a year asks for; ``done_on`` is None until it is done."""
+    """A yearly duty, such as the budget; ``done_on`` is None until it is done."""
 
     kind: DutyKind
     heading: str
@@ -211,7 +211,7 @@ class Duty:
     due_on: date
     done_on: date | None = None
     reference: str = ""
-    earlier: bool = False  # its day had passed when the association began here
+    earlier: bool = False  # its deadline had passed when the association started using Klubba
 
     @property
     def shown_reference(self) -> str:
@@ -225,7 +225,7 @@ NOT_OURS_LABEL = "Inte aktuellt"
 def duties(
     year: int, done: Mapping[DutyKind, tuple[date, str]], began: date = date.min
 ) -> tuple[Duty, ...]:
-    """Return what a calendar year asks for, in order; ``done`` is the day and where (§ 45)."""
+    """Build a calendar year's duties in order; ``done`` has the date and reference (§ 45)."""
     found = (
         Duty(
             kind,
@@ -251,7 +251,7 @@ def duty_lateness(duty: Duty, today: date) -> str:
 
 
 def outstanding(asked: Sequence[Duty], today: date) -> list[Duty]:
-    """Return what is due or late, of each kind the latest whose time has come.
+    """Return the duties that are due or late; of each kind only the latest that has started.
 
     Last year's samråd has no point once its budget is decided.
     """
@@ -285,7 +285,7 @@ class Mark:
 
 @dataclass(frozen=True, slots=True)
 class Month:
-    """A month on the wheel: the line where it begins, and where its name stands."""
+    """A month on the wheel: the line where it begins, and the position of its name."""
 
     name: str
     x1: float
@@ -337,5 +337,5 @@ def _point(day: date, radius: float) -> tuple[float, float]:
 
 SEE_PLAN = permission("planning.see", is_office, is_board, is_auditor)
 MAKE_PLAN = permission("planning.make", is_office)
-# One's own calendar address: whoever has meetings to see.
+# A personal calendar feed: anyone who may see meetings.
 OWN_CALENDAR = permission("planning.own_calendar", is_office, has_meeting_seat, is_auditor)

@@ -1,4 +1,4 @@
-"""Forms of a plan's days and of what the year asked for."""
+"""Forms for a plan's meeting days and for the yearly duties."""
 
 from datetime import date
 
@@ -29,14 +29,14 @@ class DayForm(InlineConflictForm):
     place = TextField("Plats", "Fyll i var sammanträdet hålls.")
 
     def suggest(self, latest: PlannedMeeting | None) -> None:
-        """Begin at the hours and place of the plan's last meeting."""
+        """Prefill the hours and place of the plan's last meeting."""
         if latest is not None:
             self.starts_at.data, self.ends_at.data = latest.starts_at, latest.ends_at
             self.place.data = latest.place
 
 
 class DutyForm(InlineConflictForm):
-    """When something the year asks for was done, and where it is written."""
+    """When a yearly duty was done, and where that is recorded."""
 
     done_on = DateField("Datum", "Fyll i vilken dag det gjordes.")
     reference = TextField(

@@ -1,4 +1,4 @@
-"""Rows about the year: plans with their days, what the year asked for, calendar feeds."""
+"""Models for meeting plans and their days, completed yearly duties and calendar feeds."""
 
 from __future__ import annotations
 
@@ -65,19 +65,19 @@ class PlannedMeeting(Base):
 
     @property
     def hours(self) -> Hours:
-        """Return from when to when; the meeting's own once there is one."""
+        """The start and end; the meeting's own once it exists."""
         if self.meeting is not None:
             return self.meeting.hours
         return Hours(self.held_on, self.starts_at, self.ends_at, self.ends_on)
 
     @property
     def cancelled(self) -> bool:
-        """Say whether it has become a meeting that is cancelled."""
+        """Whether the day has become a meeting that is cancelled."""
         return self.meeting is not None and self.meeting.state is MeetingState.CANCELLED
 
 
 class DutyDone(Base):
-    """That something the year asks for was done: when, and where it is written (F18, F20)."""
+    """A completed yearly duty: when it was done, and where that is recorded (F18, F20)."""
 
     __tablename__ = "duty_done"
     __table_args__ = (
@@ -94,7 +94,7 @@ class DutyDone(Base):
 
 
 class CalendarFeed(Base):
-    """The secret address of one person's calendar; only the hash of the secret is kept."""
+    """A person's secret calendar URL; only the hash of its token is stored."""
 
     __tablename__ = "calendar_feed"
     __table_args__ = (UniqueConstraint("person_id"), UniqueConstraint("token_hash"))

@@ -1,4 +1,4 @@
-"""Every question about the year, with a deterministic order."""
+"""Queries on meeting plans, yearly duties and calendar feeds, in deterministic order."""
 
 from collections.abc import Sequence
 from dataclasses import asdict
@@ -34,14 +34,14 @@ def plan(session: Session, *, body_id: int, year: int) -> MeetingPlan | None:
 
 
 def as_planned(meeting: Meeting) -> PlannedMeeting:
-    """Return a meeting that was planned by itself as one of the year's days; nothing is kept."""
+    """Wrap a meeting outside the plan as a PlannedMeeting; nothing is stored."""
     return PlannedMeeting(meeting=meeting, place=meeting.place, **asdict(meeting.hours))
 
 
 def days(
     session: Session, plan: MeetingPlan | None, *, body_id: int, year: int
 ) -> list[PlannedMeeting]:
-    """Return all days on which a body is to meet in a year: the plan's, and those beside it."""
+    """Return a body's meeting days in a year: the plan's, and meetings outside the plan."""
     found = list(plan.days) if plan else []
     known = {day.meeting_id for day in found}
     beside = meetings_in(session, body_id=body_id, year=year)
@@ -55,13 +55,13 @@ def planned(plan: MeetingPlan, day_id: int) -> PlannedMeeting:
 
 
 def become_meetings(session: Session, day_ids: Sequence[int]) -> Sequence[date]:
-    """Return those of some planned days that have become meetings."""
+    """Return the dates of the given planned days that have become meetings."""
     made = PlannedMeeting.id.in_(day_ids) & PlannedMeeting.meeting_id.is_not(None)
     return session.scalars(select(PlannedMeeting.held_on).where(made).order_by("held_on")).all()
 
 
 def first_waiting(session: Session, today: date) -> date | None:
-    """Return the next day in a plan that nobody has adopted: it is no meeting until then."""
+    """Return the next day in a plan that is not adopted, and so is not yet a meeting."""
     return db.fetch_rows(session, _select_first_waiting(today=today)).scalar()
 
 
@@ -73,7 +73,7 @@ def _select_first_waiting(*, today: date) -> db.Statement:
 
 
 def last_planned(session: Session) -> int | None:
-    """Return the year of the plan that got a day last, or None."""
+    """Return the year of the plan that most recently had a day added, or None."""
     years = select(MeetingPlan.year).join(MeetingPlan.days)
     return session.scalar(years.order_by(PlannedMeeting.id.desc()).limit(1))
 
@@ -96,7 +96,7 @@ def last_before(session: Session, *, body_id: int, year: int) -> int | None:
 
 
 def asked(session: Session, *years: int) -> tuple[Duty, ...]:
-    """Return what some years ask for, with the day and the place of what is done."""
+    """Return the duties of the given years, with the date and reference of those done."""
     done: dict[int, dict[DutyKind, tuple[date, str]]] = {year: {} for year in years}
     for row in db.fetch_rows(session, _select_duties_done(years=years)):
         done[row.year][row.kind] = row.done_on, row.reference
@@ -115,7 +115,7 @@ def _select_first_entry() -> db.Statement:
 
 
 def began(session: Session) -> date:
-    """Return the day when the association began here."""
+    """Return the day that the association started using Klubba: its first audit entry."""
     first = db.memoize(
         session, "began", lambda: db.fetch_rows(session, _select_first_entry()).scalar()
     )
@@ -123,19 +123,17 @@ def began(session: Session) -> date:
 
 
 def duty_row(session: Session, year: int, kind: DutyKind) -> DutyDone | None:
-    """Return the row of one duty of a year, or None."""
     return session.scalar(select(DutyDone).where(DutyDone.year == year, DutyDone.kind == kind))
 
 
 def feed_of(session: Session, person_id: int) -> CalendarFeed | None:
-    """Return a person's calendar feed, or None."""
     return session.scalar(select(CalendarFeed).where(CalendarFeed.person_id == person_id))
 
 
 def feed_owner(session: Session, token: str) -> int:
-    """Return the id of the person whose secret address this is; raises NotFound.
+    """Return the id of the person that a calendar token belongs to; raises NotFound.
 
-    A calendar ends with the login.
+    A feed stops working when the login is closed.
     """
     return db.or_404(
         session.scalar(
@@ -147,7 +145,7 @@ def feed_owner(session: Session, token: str) -> int:
 
 
 def feed_meetings(session: Session, actor: Actor, since: date) -> Sequence[Meeting]:
-    """Return the meetings that a person may know of from a day on: the office's are all."""
+    """Return the meetings from a day on that a user may see; all of them for the office."""
     bodies = [body_id for _, body_id in actor.seats if body_id is not None]
     own = () if is_office(actor, None) else (Meeting.body_id.in_(bodies),)
     return agenda_queries.meetings(session, Meeting.held_on >= since, *own)

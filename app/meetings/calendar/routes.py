@@ -1,4 +1,4 @@
-"""Pages of the year: the plan with its cycle, what the year asks for, one's own calendar."""
+"""Routes for the year's meeting plan, the yearly duties and calendar feeds."""
 
 from __future__ import annotations
 
@@ -64,14 +64,14 @@ def _opened(session: Session, year: int) -> MeetingPlan:
 @pages.get("/sammantraden/plan")
 @requires(domain.SEE_PLAN)
 def this_year() -> ViewResponse:
-    """Go to the year that is."""
+    """Redirect to the current year's meeting plan."""
     return redirect_to("planning.year", year=clock.today().year)
 
 
 @pages.get("/sammantraden/plan/senaste")
 @requires(domain.SEE_PLAN)
 def latest() -> ViewResponse:
-    """Go to the plan that got a day last."""
+    """Redirect to the plan that most recently had a day added."""
     return redirect_to(
         "planning.year", year=queries.last_planned(db.session()) or clock.today().year
     )
@@ -80,7 +80,7 @@ def latest() -> ViewResponse:
 @pages.get(YEAR)
 @requires(domain.SEE_PLAN)
 def year(year: int) -> ViewResponse:
-    """Show a year: its meetings with the days that hang on them, the cycle, what it asks for."""
+    """Show a year's meetings with their deadlines, the annual wheel and the yearly duties."""
     session, today = db.session(), clock.today()
     charter = organisation.charter(session)
     plan = _plan(session, year)
@@ -146,7 +146,7 @@ def _marks(
 @pages.get(f"{YEAR}.docx")
 @requires(domain.SEE_PLAN)
 def word(year: int) -> ViewResponse:
-    """Answer with the plan as a Word document, as it stands now."""
+    """Download the year's meeting plan as a Word document."""
     session = db.session()
     made = services.render_plan(session, plan=_opened(session, year))
     name = f"Sammanträdesplan {year}.docx"
@@ -156,7 +156,7 @@ def word(year: int) -> ViewResponse:
 @pages.post(f"{YEAR}/forslag")
 @requires(domain.MAKE_PLAN)
 def propose(year: int) -> ViewResponse:
-    """Make a proposal after the year before."""
+    """Create a proposed meeting plan for the year, based on the previous year."""
     with db.transaction() as session:
         board = organisation.board(session)
         services.propose(session, actor=require_actor(), body_id=board.id, year=year)
@@ -167,7 +167,7 @@ def propose(year: int) -> ViewResponse:
 @pages.post(f"{YEAR}/faststall")
 @requires(domain.MAKE_PLAN)
 def adopt(year: int) -> ViewResponse:
-    """Make meetings of the plan."""
+    """Adopt the year's plan, which creates a meeting for each of its days."""
     plan = _opened(db.session(), year)
     if VersionForm(version=_version_of(plan)).is_stale():
         return redirect_to("planning.year", year=year)
@@ -237,7 +237,7 @@ def _one_asked(year: int, kind: str) -> Duty:
 @pages.route(_DUTY, methods=GET_POST)
 @requires(domain.MAKE_PLAN)
 def duty(year: int, kind: str) -> ViewResponse:
-    """Note when something the year asks for was done, and where it is written."""
+    """Record when a yearly duty was done, and where that is documented."""
     asked = _one_asked(year, kind)
     form = DutyForm(obj=asked)
     if form.run_on_submit(services.mark_duty, year=year, kind=asked.kind):
@@ -248,7 +248,7 @@ def duty(year: int, kind: str) -> ViewResponse:
 @pages.post(f"{_DUTY}/galler-inte")
 @requires(domain.MAKE_PLAN)
 def not_ours(year: int, kind: str) -> ViewResponse:
-    """Note that it does not concern the association that year."""
+    """Record that a yearly duty does not apply to the association that year."""
     duty: dict[str, Any] = {
         "actor": require_actor(),
         "year": year,
@@ -262,7 +262,7 @@ def not_ours(year: int, kind: str) -> ViewResponse:
 @pages.post(f"{_DUTY}/angra")
 @requires(domain.MAKE_PLAN)
 def undo_duty(year: int, kind: str) -> ViewResponse:
-    """Take back that it is done."""
+    """Undo marking a yearly duty as done."""
     asked = _one_asked(year, kind)
     with db.transaction() as session:
         services.unmark_duty(session, actor=require_actor(), year=year, kind=asked.kind)
@@ -270,7 +270,7 @@ def undo_duty(year: int, kind: str) -> ViewResponse:
 
 
 def duty_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Point out to the office what the year asks for, from its day until it is done (F18, F20)."""
+    """List the office's tasks for yearly duties that are due or late (F18, F20)."""
     if not is_office(actor, None):
         return []
     years = [today.year]
@@ -287,7 +287,7 @@ def duty_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
 
 
 def plan_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Point out to the office a planned day that is near and is no meeting yet."""
+    """List a task for the office to adopt the plan when one of its days is near."""
     day = queries.first_waiting(session, today) if is_office(actor, None) else None
     if day is None or day - today > _WAITS:
         return []
@@ -305,7 +305,7 @@ _NO_USER = 0
 @pages.route("/kalender", methods=GET_POST)
 @requires(domain.OWN_CALENDAR)
 def calendar() -> ViewResponse:
-    """Tell how to subscribe; making an address shows its secret this once."""
+    """Show how to subscribe to the calendar; POST creates a secret URL, shown only once."""
     token = ""
     if request.method == "POST":
         with db.transaction() as session:
@@ -322,7 +322,7 @@ def calendar() -> ViewResponse:
 @pages.post("/kalender/sluta")
 @requires(domain.OWN_CALENDAR)
 def stop_calendar() -> ViewResponse:
-    """Stop one's address."""
+    """Revoke the user's personal calendar URL."""
     with db.transaction() as session:
         services.remove_feed(session, actor=require_actor())
     return flash_and_redirect("Kalenderadressen fungerar inte längre.", "planning.calendar")
@@ -331,7 +331,7 @@ def stop_calendar() -> ViewResponse:
 @pages.get("/kalender/sammantraden.ics")
 @requires(PUBLIC)
 def public_feed() -> Response:
-    """Answer with the board's meetings that have been called (rule O5)."""
+    """Serve the public iCalendar feed of the board's summoned meetings (rule O5)."""
     found = queries.public_meetings(db.session(), clock.today() - _PAST)
     return _calendar(found, None, private=False)
 
@@ -339,7 +339,7 @@ def public_feed() -> Response:
 @pages.get("/kalender/egen/<token>.ics")
 @requires(PUBLIC)
 def own_feed(token: str) -> Response:
-    """Answer with what the owner of the secret may know of today; nothing without a seat."""
+    """Serve a personal iCalendar feed of the meetings that its owner may see today."""
     session = db.session()
     owner = _owner(session, token)
     found = queries.feed_meetings(session, owner, clock.today() - _PAST)
@@ -348,7 +348,7 @@ def own_feed(token: str) -> Response:
 
 
 def _owner(session: Session, token: str) -> Actor:
-    """Return the owner with the seats of today, which decide what the calendar holds."""
+    """Return the feed's owner as an Actor with today's seats, which decide its contents."""
     person = accounts.person_entity(session, queries.feed_owner(session, token))
     return organisation.load_seats(session, Actor(_NO_USER, person.id, person.name), clock.today())
 

@@ -1,4 +1,4 @@
-"""What can be done with the year: plans, what the year asks for, calendar feeds."""
+"""Services for meeting plans, yearly duties and calendar feeds."""
 
 import secrets
 from dataclasses import asdict, dataclass, replace
@@ -38,10 +38,10 @@ class DayFacts:
 
 
 def propose(session: Session, *, actor: Actor | None, body_id: int, year: int) -> MeetingPlan:
-    """Make a plan for a year from the meetings of the latest year before it.
+    """Create a proposed plan for a year from the meetings of the latest earlier year.
 
-    Meetings that are planned already in the year are taken in as they are, and take the place of
-    what would have been proposed near them. Without an earlier year nothing is proposed.
+    Meetings already planned in the year are included as they are, and replace the days that would
+    have been proposed near them. Without an earlier year nothing is proposed.
 
     Raises:
         DomainError: ``plan.exists``.
@@ -96,7 +96,7 @@ def add_day(
 
 
 def bring_day(session: Session, *, actor: Actor | None, body_id: int, facts: DayFacts) -> None:
-    """Put a day from elsewhere into its year's plan, begun if need be; it is no meeting yet.
+    """Add an imported day to its year's plan, creating the plan if needed; no meeting yet.
 
     Raises:
         DomainError: as :func:`add_day`.
@@ -148,7 +148,7 @@ def _changeable(plan: MeetingPlan, day_id: int) -> PlannedMeeting:
 
 
 def _checked(plan: MeetingPlan, facts: DayFacts, own_id: int | None = None) -> DayFacts:
-    """Return the facts as they are kept, with the day that the meeting ends."""
+    """Validate a planned day against its plan, and return it cleaned, with its end date."""
     if facts.held_on.year != plan.year:
         raise DomainError("plan.wrong_year", field="held_on", year=plan.year)
     if not facts.place.strip():
@@ -160,9 +160,9 @@ def _checked(plan: MeetingPlan, facts: DayFacts, own_id: int | None = None) -> D
 
 
 def adopt(session: Session, *, actor: Actor | None, plan: MeetingPlan) -> int:
-    """Make meetings of the plan's days, and answer with how many were made.
+    """Adopt the plan, create a meeting for each day, and return how many were created.
 
-    A day that already has a meeting of the body takes that one. Safe to run again.
+    A day on which the body already has a meeting is linked to that one. Safe to run again.
 
     Raises:
         DomainError: ``plan.empty``.
@@ -179,7 +179,7 @@ def adopt(session: Session, *, actor: Actor | None, plan: MeetingPlan) -> int:
 def _make_meeting(
     session: Session, actor: Actor | None, plan: MeetingPlan, day: PlannedMeeting
 ) -> bool:
-    """Say whether a meeting had to be made for the day."""
+    """Link a planned day to an existing or new meeting; return whether one was created."""
     if day.meeting_id is not None:
         return False
     for other in agenda_queries.meetings_that_day(session, body_id=plan.body_id, day=day.held_on):
@@ -202,7 +202,7 @@ def mark_duty(
     done_on: date,
     reference: str,
 ) -> None:
-    """Note that something the year asks for is done, and where it is written (rules F18, F20).
+    """Mark a yearly duty as done, with its date and reference (rules F18, F20).
 
     Raises:
         DomainError: ``duty.future`` on ``done_on``, ``duty.no_reference`` on ``reference``.
@@ -223,7 +223,7 @@ def mark_duty(
 
 
 def unmark_duty(session: Session, *, actor: Actor | None, year: int, kind: DutyKind) -> None:
-    """Take back that something is done; no error when it is not."""
+    """Undo marking a yearly duty as done; does nothing if it is not marked."""
     row = queries.duty_row(session, year, kind)
     if row is None:
         return
@@ -233,7 +233,7 @@ def unmark_duty(session: Session, *, actor: Actor | None, year: int, kind: DutyK
 
 
 def render_plan(session: Session, *, plan: MeetingPlan) -> Rendered:
-    """Return the plan as a Word document, as it stands now."""
+    """Render the current plan as a Word document."""
     head = organisation.get_association(session)
     context = documents.plan_context(
         plan,
@@ -252,9 +252,9 @@ _BYTES = 24
 
 
 def make_feed(session: Session, *, actor: Actor) -> str:
-    """Return the secret of a new calendar address; an earlier one stops working.
+    """Create and return a new token for the user's calendar feed, revoking the old one.
 
-    Only its hash is kept, so that the secret is shown this once.
+    Only its hash is stored, so the token can be shown only once.
     """
     token = secrets.token_urlsafe(_BYTES)
     feed = queries.feed_of(session, actor.person_id)
@@ -267,7 +267,7 @@ def make_feed(session: Session, *, actor: Actor) -> str:
 
 
 def remove_feed(session: Session, *, actor: Actor) -> None:
-    """Stop one's calendar address; no error when there is none."""
+    """Revoke the user's calendar feed, if there is one."""
     feed = queries.feed_of(session, actor.person_id)
     if feed is None:
         return

@@ -1,4 +1,4 @@
-"""A rättelse as a document: its data, its properties, its name."""
+"""A rättelse as a document: its template context, properties and filename."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def correction_context(
     name: str,
     role: str,
 ) -> dict[str, Any]:
-    """Return the data of the document, in the vocabulary of RATTELSE.
+    """Build the context for the correction's template (RATTELSE).
 
     ``row`` is the § in the frozen data of the attested version.
     """
@@ -61,9 +61,9 @@ def correction_context(
 
 
 def correction_properties(context: Mapping[str, Any], made_on: date) -> Properties:
-    """Return what the document says about itself.
+    """Build the Word document properties (title, author, ...) of a correction.
 
-    It knows the day alone, so that the bytes are the same when they are shown and signed.
+    They have the date but not the time, so the bytes are the same when shown and when signed.
     """
     return Properties(
         title=f"{context['rubrik']}, {context['nummer'].lower()}",

@@ -1,4 +1,4 @@
-"""What may be corrected in attested minutes, and how it is said (rule UNL, FL 36 §). Pure."""
+"""What may be corrected in attested minutes, and its wording (rule UNL, FL 36 §). Pure."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
@@ -49,22 +49,22 @@ SENTENCES = {
 
 @dataclass(frozen=True, slots=True)
 class WantedCorrection:
-    """What somebody asks to be corrected: what is wrong, what it should be, and why."""
+    """A requested correction: what is wrong, what it should be, and why."""
 
     was: str
     should_be: str
     reason: str
-    ruling: MatterRuling | None = None  # in place of the one in effect; it words the correction
+    ruling: MatterRuling | None = None  # replaces the ruling in effect and gives the wording
     leaves_ruling: bool = False  # the answer that corrected text does not change the ruling
 
     @classmethod
     def of(cls, was: str, should_be: str, reason: str) -> Self:
-        """Return it with white space as the comparison takes it."""
+        """Build a request with its white space normalized for comparison."""
         return cls(_plain(was), _plain(should_be), _plain(reason))
 
 
 def check(wanted: WantedCorrection, row: Mapping[str, Any]) -> None:
-    """Refuse what is no correction of an obvious clerical error in this § (rule UNL, FL 36 §).
+    """Refuse a request that does not correct a clerical error in this § (rule UNL, FL 36 §).
 
     ``row`` is the § in the frozen data of the attested version.
 
@@ -91,7 +91,7 @@ def check(wanted: WantedCorrection, row: Mapping[str, Any]) -> None:
 def check_beside_ruling(
     wanted: WantedCorrection, row: Mapping[str, Any], ruling: MatterRuling, matter: RuledMatter
 ) -> None:
-    """Refuse corrected text that would make the § say something else than is in effect.
+    """Refuse a text correction that would make the § contradict the ruling in effect.
 
     Raises:
         DomainError: ``correction.in_ruling``, ``correction.beside_ruling``.
@@ -109,7 +109,7 @@ def check_beside_ruling(
 def word_ruling(
     wanted: WantedCorrection, before: MatterRuling, after: MatterRuling
 ) -> WantedCorrection:
-    """Return the correction of a ruling, worded by its att-satser before and after.
+    """Return the correction of a ruling, with the old and new att-satser as its texts.
 
     Raises:
         DomainError: ``correction.text_and_ruling``, ``correction.same``, ``correction.no_reason``.

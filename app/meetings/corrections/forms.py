@@ -29,7 +29,7 @@ class CorrectionForm(Form):
 
 
 class SignCorrectionForm(ReauthForm):
-    """Sign the very bytes that the page shows, showing again who one is."""
+    """Signs the exact document that the page shows, after re-authentication."""
 
     ruling: RulingFields | None = None
 
@@ -41,7 +41,7 @@ class SignCorrectionForm(ReauthForm):
 
 
 def wanted(form: CorrectionForm | SignCorrectionForm) -> WantedCorrection:
-    """Return what was typed, or read.
+    """Build the correction request from a submitted form.
 
     Raises:
         DomainError: on the field of a corrected ruling that is wrong.

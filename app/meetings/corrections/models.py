@@ -1,4 +1,4 @@
-"""Rows about rättelser: signed notes on §§ of attested minutes, which themselves never change."""
+"""The model for rättelser: signed notes on §§ of attested minutes, which never change."""
 
 from datetime import datetime
 
@@ -16,7 +16,7 @@ from app.meetings.minutes.models import MinutesVersion, Paragraph
 class Correction(Base):
     """A rättelse of one § (rule UNL, FL 36 §): what it said, what it should say, and why.
 
-    ``minutes_version_id`` are the attested bytes that hold the § and that stay as they are.
+    ``minutes_version_id`` is the attested version that contains the §; it stays unchanged.
     """
 
     __tablename__ = "correction"
@@ -41,7 +41,7 @@ class Correction(Base):
     made_at: Mapped[datetime]
     file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
     sha256: Mapped[str]  # of the bytes that were signed
-    assurance: Mapped[str]  # how the person showed who they are
+    assurance: Mapped[str]  # how the signer authenticated
 
     meeting: Mapped[Meeting] = relationship()
     paragraph: Mapped[Paragraph] = relationship()

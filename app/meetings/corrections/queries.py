@@ -1,4 +1,4 @@
-"""Every question about rättelser, in the order of their numbers."""
+"""Queries on rättelser, ordered by number."""
 
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime
@@ -74,7 +74,7 @@ def of_case(session: Session, case_id: int) -> list[CorrectionRow]:
 
 
 def correction(session: Session, *, meeting_id: int, number: int) -> Correction:
-    """Return one rättelse of this very meeting; raises NotFound."""
+    """Return a meeting's rättelse by its number; raises NotFound."""
     found = session.scalar(
         select(Correction)
         .where(Correction.meeting_id == meeting_id, Correction.number == number)

@@ -1,4 +1,4 @@
-"""Pages of rättelser: those of a meeting, a new one, one that has been made."""
+"""Routes to list, write, sign and read rättelser."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ _NEW = "/paragraf/<int(max=999999):number>/ratta"
 
 
 def _meeting(day: date) -> Meeting:
-    """Return the meeting of a day with something attested; 404 before that (rule O5)."""
+    """Return the day's meeting if at least one § is attested; else raise 404 (rule O5)."""
     session = db.session()
     meeting = agenda_queries.meeting_on(session, day)
     authorize(READ_CORRECTIONS, meeting)
@@ -72,7 +72,7 @@ def _meeting(day: date) -> Meeting:
 
 
 def _numbers(session: Session, meeting: Meeting) -> set[int]:
-    """Return the numbers of the §§ that everybody has signed, in the minutes or by themselves."""
+    """Return the numbers of the fully signed §§, whether in the minutes or attested alone."""
     if meeting.state in ATTESTED:
         rows = minutes.paragraphs_of(session, meeting.id)
         return {row.number for row in rows if row.number is not None}
@@ -83,7 +83,7 @@ def _numbers(session: Session, meeting: Meeting) -> set[int]:
 @pages.get("/rattelser")
 @requires(READ_CORRECTIONS)
 def index(day: date) -> ViewResponse:
-    """List the rättelser of a meeting's minutes, and the §§ that one can be made of."""
+    """List a meeting's rättelser, and the §§ that can be corrected."""
     meeting = _meeting(day)
     session = db.session()
     charter = organisation.charter(session)
@@ -116,7 +116,7 @@ def index(day: date) -> ViewResponse:
 @pages.get(_NEW)
 @requires(MAKE_CORRECTIONS)
 def new(day: date, number: int) -> ViewResponse:
-    """Show the § as it was frozen, and ask what is wrong in it."""
+    """Show an attested § with the form for correcting it."""
     meeting = _correctable(day, number)
     return _form_page(meeting, number, _build(CorrectionForm, meeting, number, formdata=None))
 
@@ -124,7 +124,7 @@ def new(day: date, number: int) -> ViewResponse:
 @pages.post(_NEW)
 @requires(MAKE_CORRECTIONS)
 def review(day: date, number: int) -> ViewResponse:
-    """Show the rättelse as it will be signed, or what is wrong with it."""
+    """Preview the rättelse for signing, or show the form's errors."""
     meeting = _correctable(day, number)
     form = _build(CorrectionForm, meeting, number)
     if form.validate_on_submit():
@@ -247,7 +247,7 @@ def correction(day: date, number: int) -> ViewResponse:
 
 
 def _paragraph_address(made: Correction) -> str:
-    """Return where the § is read: in the minutes, or by itself when they are not attested."""
+    """Return the URL of the corrected §: in the minutes, or alone until they are attested."""
     day, number = made.meeting.day, made.paragraph.number or 0
     if made.meeting.state not in ATTESTED:
         return url_for("minutes.immediate", day=day, number=number)
@@ -259,14 +259,14 @@ def _paragraph_address(made: Correction) -> str:
 @pages.get(f"{_ONE}.docx")
 @requires(READ_CORRECTIONS)
 def word(day: date, number: int) -> ViewResponse:
-    """Give the Word document, byte by byte as it was signed."""
+    """Download a rättelse as a Word document, exactly as it was signed."""
     return download_stored(_made(day, number).file_version)
 
 
 @pages.get(f"{_ONE}.pdf")
 @requires(READ_CORRECTIONS)
 def sealed_pdf(day: date, number: int) -> ViewResponse:
-    """Give the sealed PDF, once the worker has made it."""
+    """Download a rättelse as a sealed PDF, once the worker has created it."""
     made = _made(day, number)
     export = sealing.find_export(db.session(), made.file_version_id, sealed=True)
     return download_stored(db.or_404(db.or_404(export).file_version))
@@ -285,7 +285,7 @@ def meeting_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
 
 
 def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
-    """Return the rättelser of the §§ about a case, as far as the person may read them."""
+    """Build the case page's panel with the rättelser of its §§ that the user may read."""
     rows = [
         row
         for row in queries.of_case(session, case.id)

@@ -54,7 +54,7 @@ ruling_corrected: Hook[[Session, Actor, int, MatterRuling, str], None] = Hook()
 
 
 class Prepared(NamedTuple):
-    """A rättelse as it will be signed: its data and its very bytes, and the § that it is of."""
+    """A rättelse ready to be signed: its context, its exact bytes, and its §."""
 
     number: int
     context: Mapping[str, Any]
@@ -68,7 +68,7 @@ class Prepared(NamedTuple):
 def attested_paragraph(
     session: Session, meeting: Meeting, number: int
 ) -> tuple[Paragraph, MinutesVersion, Mapping[str, Any]]:
-    """Return a § that everybody has signed, the version that holds it, and it as it was frozen.
+    """Return a fully signed §, the minutes version that contains it, and its frozen data.
 
     Raises:
         DomainError: ``correction.not_attested``. NotFound: when there is no such §.
@@ -111,7 +111,7 @@ def _checked(
 def prepare(
     session: Session, *, actor: Actor, meeting: Meeting, number: int, wanted: WantedCorrection
 ) -> Prepared:
-    """Return a rättelse as it would be signed now; nothing is kept.
+    """Validate and render a rättelse as it would be signed now; nothing is stored.
 
     Raises:
         DomainError: what :func:`attested_paragraph` and :func:`domain.check` raise;
@@ -124,7 +124,7 @@ def prepare(
         raise DomainError("correction.recused")
     wanted = _checked(session, wanted, paragraph, row)
     today, following = clock.today(), queries.last_number(session, meeting.id) + 1
-    # The chair makes it where the person leads the body, else the director.
+    # The person signs as chair if they chair the body, else as director.
     chairs = (Role.CHAIR, meeting.body_id) in actor.seats
     context = correction_context(
         version,
@@ -151,16 +151,17 @@ def correct(
     sha256: str,
     strong: Mapping[str, str],
 ) -> Correction:
-    """Sign and keep a rättelse of § ``number``; the attested bytes stay as they are (rule UNL).
+    """Sign and store a rättelse of § ``number``; the attested minutes are unchanged (rule UNL).
 
-    ``sha256`` is that of the bytes that the person read, ``strong`` what
-    :func:`confirm_strongly` asks for.
+    ``sha256`` is the hash of the document that the signer read. ``strong`` has the credentials for
+    :func:`confirm_strongly`.
 
     Raises:
         DomainError: what :func:`prepare` and :func:`confirm_strongly` raise;
             ``correction.changed`` when the bytes became others.
     """
-    agenda_queries.lock_meeting(session, meeting.id)  # of two who number at the same time one waits
+    # so that two corrections cannot get the same number
+    agenda_queries.lock_meeting(session, meeting.id)
     made = prepare(session, actor=actor, meeting=meeting, number=number, wanted=wanted)
     if made.sha256 != sha256:
         raise DomainError("correction.changed")
@@ -207,7 +208,7 @@ def correct(
 def _register(
     session: Session, actor: Actor, meeting: Meeting, kept: Correction, made: Prepared
 ) -> None:
-    """Register it on the case of the minutes and on that of the §, and write the log (rule O4)."""
+    """Register a rättelse in the cases of the minutes and of the §, and log it (rule O4)."""
     name = made.context["paragraf"]
     for case_id in sorted(filter(None, {meeting.case_id, made.paragraph.case_id})):
         register.register_record(
@@ -250,13 +251,13 @@ def _sentence(row: queries.CorrectionRow, name: str) -> str:
 
 
 def paragraph_label(charter: Charter, row: queries.CorrectionRow) -> str:
-    """Return what the § of a rättelse is called."""
+    """Return the label of the § that a rättelse corrects."""
     year = row.held_on.year
     return label(charter.pattern_of(row.body_id, year), row.paragraph_number, year)
 
 
 def verify_corrections(session: Session) -> list[Verification]:
-    """Look whether every rättelse still has the bytes that were signed (rules UNL, O4)."""
+    """Verify that every rättelse's file still has the bytes that were signed (rules UNL, O4)."""
     rows = queries.all_corrections(session)
     findings = tuple(
         Finding(f"correction {row.id}", f"{title(row.number)} har inte den fil som undertecknades.")

@@ -23,7 +23,7 @@ def init_app(app: Flask) -> None:
 
 
 def _join_the_file() -> None:
-    """Let the file of a meeting hold its rättelser."""
+    """Add the rättelser to a meeting's export file."""
     MEETING.add_part(
         "corrections",
         FilePart(

@@ -1,4 +1,4 @@
-"""The text of earlier minutes, their confirmed decisions, and what of it may be kept. Pure."""
+"""Imported minutes: their text, confirmed decisions, and what may be stored. Pure."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ MARKED_AS_READ = f"{WITHHELD} enligt protokollet"
 
 
 class EarlierCapacity(StrEnum):
-    """As what somebody took part."""
+    """The role in which somebody attended."""
 
     CHAIR = "chair"
     VICE_CHAIR = "vice_chair"
@@ -52,7 +52,7 @@ CAPACITY_WORDS = {
 
 @dataclass(frozen=True, slots=True)
 class EarlierAttendee:
-    """A name in the minutes; it is never taken for one of the people in Klubba."""
+    """A name in imported minutes; it is never matched to a person in Klubba."""
 
     name: str
     capacity: EarlierCapacity = EarlierCapacity.REGULAR
@@ -65,7 +65,7 @@ class EarlierAttendee:
 
     @property
     def words(self) -> str:
-        """Return what stands beside the name: "ledamot, justerare"."""
+        """The roles shown beside the name: "ledamot, justerare"."""
         recused = ", ".join(map(str, self.recused_from))
         said = (
             self.title or CAPACITY_WORDS[self.capacity],
@@ -92,7 +92,7 @@ class EarlierParagraphFacts:
 
     @property
     def kept(self) -> EarlierParagraphFacts:
-        """Return what may be stored: of a secret § only its numbers (rule O3)."""
+        """The part that may be stored: of a secret § only its numbers (rule O3)."""
         if not self.withheld:
             return self
         return EarlierParagraphFacts(self.number, WITHHELD, self.case_number, withheld=True)
@@ -100,7 +100,7 @@ class EarlierParagraphFacts:
 
 @dataclass(frozen=True, slots=True)
 class EarlierFacts:
-    """One meeting as its minutes tell it; what they leave out is empty.
+    """One meeting as its imported minutes describe it; what they leave out is empty.
 
     ``outside`` is the text ``before`` and ``after`` the §§ and in the ``margins``. It is not stored
     when anything is ``withheld``: a list of contents or an annex may repeat a secret § (rule O3).
@@ -126,7 +126,7 @@ def join_text(blocks: Iterable[TextBlock]) -> str:
 
 
 def skip_heading(blocks: Sequence[TextBlock], heading: str) -> Sequence[TextBlock]:
-    """Leave out the first lines of a § when they say nothing that its ``heading`` does not."""
+    """Drop the first blocks of a § when they only repeat its ``heading``."""
     words = set(re.findall(r"\w+", heading.lower()))
     for n, block in enumerate(blocks):
         if not words.issuperset(re.findall(r"\w+", join_text([block]).lower())):
@@ -135,14 +135,14 @@ def skip_heading(blocks: Sequence[TextBlock], heading: str) -> Sequence[TextBloc
 
 
 def split_decision(lines: Sequence[str]) -> tuple[tuple[str, ...], bool]:
-    """Return att-clauses without their "att", or other lines as they are and then True (plain)."""
+    """Return the decision's lines without "att", and whether they are plain (not att-satser)."""
     if all(line.lower().startswith("att ") for line in lines):
         return tuple(line[len("att ") :] for line in lines), False
     return tuple(lines), True
 
 
 def masked(value: Any) -> Any:
-    """Return texts without personnummer, however deep they stand (rule GDPR)."""
+    """Mask every personnummer in a text, or in nested lists and dicts of texts (rule GDPR)."""
     if isinstance(value, dict):
         return {name: masked(one) for name, one in value.items()}
     if isinstance(value, list | tuple):
@@ -151,12 +151,12 @@ def masked(value: Any) -> Any:
 
 
 def decided(clauses: Iterable[str], *, plain: bool) -> tuple[str, ...]:
-    """Return a decision as it is read."""
+    """Return a decision's clauses for display, each with "att" unless it is plain."""
     return tuple(clause if plain else f"att {clause}" for clause in clauses)
 
 
 def span(numbers: Iterable[int]) -> str:
-    """Return "§§ 1–7" or "§ 4", and nothing of none."""
+    """Return "§§ 1–7" or "§ 4"; empty for no numbers."""
     found = sorted(numbers)
     if len(found) > 1:
         return f"§§ {found[0]}–{found[-1]}"

@@ -8,7 +8,7 @@ from app.kernel.text.cleaning import clean_line
 
 
 class ParagraphForm(EditForm):
-    inseparable = True  # a tick must never land on a wording that its owner has not seen
+    inseparable = True  # never merge a confirmation with a wording that the user has not seen
 
     heading = StringField("Rubrik", [Optional()])
     case_number = StringField("Diarienummer", [Optional()])

@@ -1,6 +1,6 @@
-"""What is read out of earlier minutes. The file in the register is the record; these rows are not.
+"""Text extracted from imported minutes. The registered file is the record; these are not.
 
-So they can be removed again, and nothing here is a meeting that anybody could be reminded of.
+So the rows can be removed again, and they never give rise to reminders as meetings do.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ class EarlierMinutes(Base):
 
 
 class EarlierParagraph(Base):
-    """One of its §§; some offices have begun with § 1 at every meeting."""
+    """A § of imported minutes; some offices have begun with § 1 at every meeting."""
 
     __tablename__ = "earlier_paragraph"
     __table_args__ = (UniqueConstraint("minutes_id", "number"),)
@@ -71,7 +71,7 @@ class EarlierParagraph(Base):
 
     @property
     def decision_lines(self) -> tuple[str, ...]:
-        """The decision as it is read, or else the suggestion."""
+        """The decision's lines for display, or else the suggested ones."""
         return decided(self.clauses, plain=self.plain) or tuple(self.suggestion)
 
     @property

@@ -1,4 +1,4 @@
-"""Every question about earlier minutes, with a deterministic order."""
+"""Queries on minutes imported from before Klubba, in deterministic order."""
 
 import hashlib
 from collections.abc import Collection, Sequence
@@ -50,7 +50,7 @@ class EarlierDecisionRow(NamedTuple):
 
 
 def minutes(session: Session, minutes_id: int) -> EarlierMinutes:
-    """Return one meeting's minutes; raises NotFound."""
+    """Return imported minutes by id; raises NotFound."""
     return db.or_404(session.get(EarlierMinutes, minutes_id))
 
 
@@ -93,18 +93,18 @@ def with_file(session: Session, content: bytes) -> EarlierMinutes | None:
 
 
 def cases_named(session: Session, found: EarlierMinutes) -> set[str]:
-    """Return the case numbers in some minutes that the register has."""
+    """Return the case numbers in the minutes that exist in the register."""
     named = Case.number.in_({one.case_number for one in found.paragraphs})
     return set(session.scalars(select(Case.number).where(named, Case.struck_at.is_(None))))
 
 
 def own_cases() -> Select[int]:
-    """Ask for the cases that hold the files."""
+    """Select the ids of the cases that hold the files of imported minutes."""
     return select(EarlierMinutes.case_id)
 
 
 def marked() -> Select[int]:
-    """Ask for the minutes that the office has marked itself, so that any § may be secret (O3)."""
+    """Select the minutes that the office has marked as secret, where any § may be so (O3)."""
     mark = Record.confidentiality_provision
     files = select(Record.case_id).where(
         Record.moved_in, mark != "", ~mark.startswith(MARKED_AS_READ)
@@ -134,7 +134,7 @@ def find_last_headings(
 
 
 def listed(session: Session) -> list[MinutesRow]:
-    """Return every meeting, the latest first."""
+    """Return all imported minutes, the latest first."""
     return db.fetch_all(session, MinutesRow, _listed())
 
 
@@ -169,13 +169,13 @@ def of_year(session: Session, year: int) -> Sequence[EarlierMinutes]:
 
 
 def numbers(session: Session, body_id: int, year: int) -> set[int]:
-    """Return the § numbers that a body's earlier minutes of a year bear."""
+    """Return the § numbers used in a body's imported minutes of a year."""
     asked = select(EarlierParagraph.number).join(EarlierParagraph.minutes)
     return set(session.scalars(asked.where(EarlierMinutes.body_id == body_id, _in(year))))
 
 
 def decisions(session: Session, year: int, *, whole: bool = True) -> list[EarlierDecisionRow]:
-    """Return the §§ of a year; unless ``whole``, only the numbers of those in marked minutes."""
+    """Return a year's imported §§; unless ``whole``, those of secret minutes lose their text."""
     hidden = () if whole else set(session.scalars(marked()))
     return [
         row._replace(heading=WITHHELD, clauses=()) if row.minutes_id in hidden else row
@@ -189,7 +189,7 @@ def about(session: Session, case_number: str) -> list[EarlierDecisionRow]:
 
 
 def cited(session: Session, days: Collection[date]) -> dict[tuple[date, int], EarlierDecisionRow]:
-    """Return the §§ of some days as they are cited: by day and number."""
+    """Return the imported §§ of the given days, keyed by (day, § number)."""
     found = _decisions(session, EarlierMinutes.held_on.in_(days)) if days else []
     return {(one.held_on, one.number): one for one in reversed(found)}
 

@@ -1,4 +1,4 @@
-"""The page of earlier minutes, and the ways to it."""
+"""Routes for reading and correcting imported minutes, and the links to them."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ pages = Blueprint("earlier", __name__, url_prefix="/tidigare-protokoll")
 @pages.get("/<int:minutes_id>")
 @requires(READ_EARLIER)
 def read(minutes_id: int) -> ViewResponse:
-    """Show the text of the minutes as it is written, and their files."""
+    """Show imported minutes: their text as written, and their files."""
     minutes = _minutes(minutes_id)
     records = register.records(db.session(), minutes.case_id)
     files = _files(minutes, records)
@@ -89,7 +89,7 @@ def correct(minutes_id: int, number: int) -> ViewResponse:
 @pages.get("/<int:minutes_id>/fil/<int:file_version_id>")
 @requires(READ_EARLIER)
 def file(minutes_id: int, file_version_id: int) -> ViewResponse:
-    """Hand out a file as it came."""
+    """Download an original file of imported minutes."""
     session, minutes = db.session(), _minutes(minutes_id)
     for serial, row in _files(minutes, register.records(session, minutes.case_id)):
         if row.id == file_version_id:
@@ -107,7 +107,7 @@ def _minutes(minutes_id: int) -> EarlierMinutes:
 
 
 def _has_text(minutes: EarlierMinutes) -> bool:
-    """Say whether anything was read from the file; of a scan there is only what somebody typed."""
+    """Return whether any text was extracted from the file; a scan has only what was typed."""
     return bool(minutes.outside.get("before")) or any(
         p.blocks or p.background or p.tables or (p.clauses and not p.confirmed)
         for p in minutes.paragraphs
@@ -117,7 +117,7 @@ def _has_text(minutes: EarlierMinutes) -> bool:
 def _files(
     minutes: EarlierMinutes, records: list[register.RecordRow]
 ) -> list[tuple[int, register.FileRow]]:
-    """Return the minutes' own files; marked ones only to those who read the register (rule O3)."""
+    """Return the minutes' files; secret ones only for readers of the register (rule O3)."""
     return [
         (record.serial, file)
         for record in records
@@ -128,7 +128,7 @@ def _files(
 
 
 def list_meeting_links(session: Session, actor: Actor) -> list[tuple[int, PanelLink]]:
-    """Return the meetings from before Klubba that somebody may read of, each with its year."""
+    """Return (year, link) for each imported meeting that the user may read."""
     return [
         (row.held_on.year, _meeting_link(row))
         for row in queries.listed(session)
@@ -146,7 +146,7 @@ def _meeting_link(row: queries.MinutesRow) -> PanelLink:
 
 
 def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
-    """Return the minutes whose files a case holds, or the earlier §§ that name it."""
+    """Build the case page's panel: the imported minutes it holds, or the §§ that name it."""
     own = queries.kept_in(session, case.id) if case.number.startswith(OWN_CASE) else None
     if own is not None and actor.may(READ_EARLIER, own):
         link = PanelLink("Läs protokollet", url_for("earlier.read", minutes_id=own.id))
@@ -166,7 +166,7 @@ def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
 def decision_places(
     session: Session, actor: Actor, cited: Collection[DecisionCited]
 ) -> dict[DecisionCited, str]:
-    """Return where somebody reads §§ from before Klubba, if their minutes came along."""
+    """Return the URL of each cited § from before Klubba that is imported and readable."""
     known = queries.cited(session, {one.earlier_on for one in cited if one.earlier_on})
     rows = {
         one: known.get((one.earlier_on, int(number)))

@@ -1,4 +1,4 @@
-"""Keeping earlier minutes: the file in the register, and what it says beside it."""
+"""Importing earlier minutes: the file goes in the register, its text in rows beside it."""
 
 from collections import Counter
 from collections.abc import Sequence
@@ -33,7 +33,7 @@ from app.meetings.legacy_minutes.models import EarlierMinutes, EarlierParagraph
 
 
 def _same(session: Session, body_id: int, facts: EarlierFacts) -> EarlierMinutes | None:
-    """Return the minutes that are here of the same meeting: that day's, unless no § is shared."""
+    """Find already imported minutes of the same meeting: same day, unless no § is shared."""
     numbers = {one.number for one in facts.paragraphs}
     for found in queries.of_day(session, body_id, facts.held_on):
         there = {one.number for one in found.paragraphs}
@@ -59,10 +59,10 @@ def keep(
     filename: str,
     content: bytes,
 ) -> EarlierMinutes:
-    """Register a file as it came, and keep what it says.
+    """Register a minutes file unchanged, and store the text extracted from it.
 
-    Another file of the same meeting, such as the signed copy, is laid beside the first,
-    and adds only the §§ that the first lacks.
+    Another file of the same meeting, such as the signed copy, is registered beside the first, and
+    adds only the §§ that the first lacks.
 
     Raises:
         DomainError: for a day to come, a § that stands twice, an empty or too large file.

@@ -1,4 +1,4 @@
-"""Commands: a whole meeting out to a file and in from one."""
+"""Commands to export and import a whole meeting."""
 
 from datetime import date
 from typing import BinaryIO

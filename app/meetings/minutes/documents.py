@@ -1,4 +1,4 @@
-"""The data that the Word documents of minutes are filled with, and that their pages show."""
+"""Template contexts for minutes and extracts, used by the Word documents and the pages."""
 
 from collections.abc import Mapping, Sequence
 from datetime import date
@@ -17,7 +17,7 @@ Context = dict[str, Value]
 
 
 def minutes_context(facts: MinutesFacts, association: Letterhead) -> Context:
-    """Return the data of the minutes: what is frozen, and what the page of them shows."""
+    """Build the context of the minutes, which is frozen with them and shown on their page."""
     people = roster.roster(facts)
     wanted = freezing.signers(facts)
     meeting = f"{whose(in_text(facts.body_name))} sammanträde den {facts.hours.dates_in_words}"
@@ -66,7 +66,7 @@ def dates_of(facts: MinutesFacts) -> freezing.AttestationDates:
 
 
 def signed_context(version: MinutesVersion) -> Context:
-    """Return the frozen data with the day of each signature, for the page; the bytes stay."""
+    """Return the frozen context with each signature's date added, for display only."""
     rows = zip(version.data["underskrifter"], version.signatures, strict=True)
     signed = [{**row, "justerat": one.attested_on.isoformat() if one else ""} for row, one in rows]
     return {**version.data, "underskrifter": signed}
@@ -83,11 +83,11 @@ def extract_context(
     certified_by: tuple[str, str],
     town_and_day: str,
 ) -> Context:
-    """Return the data of an extract: some §§ of the frozen minutes and who took part in them.
+    """Build the context of an extract: some §§ of the frozen minutes and their participants.
 
-    ``frozen`` is the data that the minutes were made from, ``attested`` the day of each signature
-    in the order of the signers, ``posted`` a sentence about the notice, ``certified_by`` a name
-    and what the person is.
+    ``frozen`` is the context that the minutes were rendered from, ``attested`` the date of each
+    signature in the order of the signers, ``posted`` a sentence about the notice, and
+    ``certified_by`` a name and a role.
     """
     chosen = [i for i, one in enumerate(frozen["paragrafer"]) if one["tal"] in set(numbers)]
     rows = [frozen["paragrafer"][i] for i in chosen]
@@ -126,7 +126,7 @@ def _attestation_words(facts: MinutesFacts) -> str:
 
 
 def add_details(context: Mapping[str, Any]) -> Context:
-    """Return the cover's lists of people, each person with all but the name on one line."""
+    """Return the cover's lists of people, adding a line with each person's role and so on."""
     return {
         group: [{**person, "uppgifter": _join_details(person)} for person in context[group]]
         for group in (*LISTS, "franvarande")
@@ -150,7 +150,7 @@ def _rosters(lists: roster.Roster) -> Context:
 
 
 def _absent(entries: Sequence[roster.RosterLine]) -> list[Value]:
-    """Return those with a seat who never came."""
+    """Build the cover's list of seat holders who never attended."""
     return [
         {name: value for name, value in _person("franvarande", one).items() if name != "paragrafer"}
         for one in entries
@@ -173,7 +173,7 @@ def _person(group: str, entry: roster.RosterLine) -> Context:
 
 
 def _participation(facts: MinutesFacts) -> Context:
-    """Return who took part in each § and its quorum, for extracts from the frozen data alone."""
+    """Record each §'s participants and quorum, so that extracts need only the frozen data."""
     people: list[Context] = []
     places = []
     for one in facts.paragraphs:
@@ -190,7 +190,7 @@ def _participation(facts: MinutesFacts) -> Context:
 def _took_part(
     frozen: Mapping[str, Any], chosen: Sequence[int], pattern: str, year: int
 ) -> Context:
-    """Return the three lists for the chosen §§; whoever was not at all of them gets the §§."""
+    """Build the three participant lists for an extract, with §§ for those not at all of them."""
     people, places = frozen["deltagande"]["personer"], frozen["deltagande"]["paragrafer"]
     lists: dict[str, list[dict[str, Any]]] = {}
     for name in LISTS:
@@ -214,14 +214,14 @@ def _took_part(
             else row
             for row, whole, parts in seen
         ]
-    # Whoever has served stands among those who decided alone, as on the minutes' front page.
+    # Anyone who served is listed only as deciding, as on the minutes' front page.
     served = {(row["namn"], row["organisation"]) for row in lists[LISTS[0]]}
     idle = [row for row in lists[LISTS[1]] if (row["namn"], row["organisation"]) not in served]
     return {**lists, LISTS[1]: idle}
 
 
 def _alike(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
-    """Say whether two rows are one person, who at most did something more in a part of a §."""
+    """Return whether two rows are the same person, differing at most by a role in part of a §."""
     names = ("namn", "organisation", "titel", "ersatter")
     if any(one.get(name) != other.get(name) for name in names):
         return False
@@ -273,7 +273,7 @@ def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
 
 
 def opening_sentences(facts: MinutesFacts, place: int) -> list[str]:
-    """Return what is told first at a §: its order, doors, who comes and goes, adjournments."""
+    """Return a §'s introductory sentences: order, closed doors, attendance, adjournments."""
     return [
         *outcomes.course_sentences(facts, place),
         *sentences.presence_sentences(facts, place),
@@ -282,7 +282,7 @@ def opening_sentences(facts: MinutesFacts, place: int) -> list[str]:
 
 
 def composed_sentences(facts: MinutesFacts, place: int) -> list[str]:
-    """Return all that the minutes say by themselves at a §, for those who write it."""
+    """Return the sentences that Klubba generates for a §, to show to the secretary."""
     return [
         *opening_sentences(facts, place),
         *sentences.leaving_sentences(facts, place),

@@ -1,4 +1,4 @@
-"""A whole meeting as one JSON file, out of one association's register and into another's.
+"""Export and import of a whole meeting as one JSON file, between associations' registers.
 
 ``docs/reference/meeting.schema.json`` describes the file and is generated from the table here. Rows
 are moved as they are: a frozen, attested meeting stays frozen and attested, with the same bytes and
@@ -251,7 +251,7 @@ MEETING = Format(
 )
 
 
-_OUTSIDE = {"remote", "uploaded"}  # ways to sign that leave a file behind
+_OUTSIDE = {"remote", "uploaded"}  # signing methods that produce an evidence file
 
 
 def _times(document: Json) -> Iterator[JsonProblem]:
@@ -310,7 +310,7 @@ def _attendance(document: Json) -> Iterator[JsonProblem]:
 
 
 def _recused(path: str, one: Json, change: Json) -> Iterator[JsonProblem]:
-    """Report a ruling without a matter of recusal, and the other way round (rules K12, K13)."""
+    """Report a ruling without a recusal, or a recusal without a ruling (rules K12, K13)."""
     recusal = change["kind"] == ChangeKind.RECUSED
     if recusal != (change["ruling"] is not None):
         yield JsonProblem(f"{path}.ruling", "väntade ett utfall för en fråga om jäv, och bara då.")
@@ -351,7 +351,7 @@ def _decisions(document: Json) -> Iterator[JsonProblem]:
 
 
 def _running_texts(document: Json) -> Iterator[JsonProblem]:
-    """Report blocks that cannot be printed, or that say something else than the words."""
+    """Report rich text blocks that cannot be printed, or that differ from the plain text."""
     for part, name in product(("agenda", "paragraphs"), ("background", "notes")):
         for at, row in enumerate(document[part]):
             stored = row.get(f"{name}_blocks")
@@ -361,7 +361,7 @@ def _running_texts(document: Json) -> Iterator[JsonProblem]:
 
 
 def _ballots(document: Json) -> Iterator[JsonProblem]:
-    """Report what the database would refuse (rules F14, F15)."""
+    """Report ballots that the database's constraints would refuse (rules F14, F15)."""
     for place, paragraph in enumerate(document["paragraphs"]):
         for number, ballot in enumerate(paragraph["deliberation"]["ballots"]):
             path = f"$.paragraphs[{place}].deliberation.ballots[{number}]"
@@ -404,7 +404,7 @@ def _versions(document: Json) -> Iterator[JsonProblem]:
 
 
 def _state(document: Json) -> Iterator[JsonProblem]:
-    """Report a state that the minutes do not bear out."""
+    """Report a meeting state that does not match the file's minutes and versions."""
     state = MeetingState(document["meeting"]["state"])
     held = [name for name in ("attendance", "paragraphs", "versions") if document[name]]
     if state in AGENDA_OPEN or state is MeetingState.CANCELLED:
@@ -463,7 +463,7 @@ def export_meeting(session: Session, day: date, *, body_id: int | None = None) -
 
 
 def import_meeting(session: Session, *, actor: Actor | None, content: bytes | BinaryIO) -> Meeting:
-    """Make the meeting that a file holds, with the people and cases that are missing here.
+    """Create the meeting in a file, along with any people and cases that are missing here.
 
     Never commits: the caller's transaction keeps all of it or nothing.
 
@@ -486,7 +486,7 @@ def import_meeting(session: Session, *, actor: Actor | None, content: bytes | Bi
 
 
 def _taken(session: Session, document: Json) -> Iterator[JsonProblem]:
-    """Report what is something else here: cases, the day, and § numbers (rule NUM)."""
+    """Report conflicts with this register: case numbers, the day and § numbers (rule NUM)."""
     for place, case in enumerate(document["cases"]):
         found = register_queries.find_case(session, case["number"])
         if found is not None and found.heading != case["heading"]:
@@ -520,7 +520,7 @@ def _taken(session: Session, document: Json) -> Iterator[JsonProblem]:
 
 
 def _note(file: transfer.Importer, meeting: Meeting) -> None:
-    """Register what came in, and write in the log that it did (rules O1, O4)."""
+    """Register the imported files, and write the import to the audit log (rules O1, O4)."""
     day, versions = meeting.day.text, list(file.cache[FILES].values())
     register.register_record(
         file.session,

@@ -1,4 +1,4 @@
-"""Rows about minutes: attendance, paragraphs, deliberations, frozen versions, signatures."""
+"""Models for minutes: attendance, paragraphs, deliberations, frozen versions, signatures."""
 
 from __future__ import annotations
 
@@ -126,11 +126,12 @@ class AttendanceChange(Base):
     ground_kind: Mapped[terms.RecusalGround | None]
     raised_by_id: Mapped[int | None] = mapped_column(ForeignKey("attendance.id"))  # None: oneself
     ruling: Mapped[terms.Ruling | None]
-    question: Mapped[str] = mapped_column(default="")  # of its §, when it holds only there
+    # set when it applies to only one question of the §
+    question: Mapped[str] = mapped_column(default="")
 
 
 class Adjournment(Base):
-    """A break in the meeting, told at the § that it came in or after.
+    """A break in the meeting, recorded at the § that it came in or after.
 
     One that ends earlier on the clock than it began goes on to the next day.
     """
@@ -183,11 +184,11 @@ class Paragraph(Base):
     background = RichTextAttribute(Notation.SIMPLE, marked="marked_up")
     background_words: Mapped[str] = mapped_column("background", default="")
     background_blocks: Mapped[dict[str, Any] | None] = blocks_column()
-    marked_up: Mapped[bool] = mapped_column(default=False)  # signs in the background mean something
+    marked_up: Mapped[bool] = mapped_column(default=False)  # the background contains markup
     notes = RichTextAttribute(Notation.NONE, marked="notes_marked_up")  # printed after the decision
     notes_words: Mapped[str] = mapped_column("notes", default="")
     notes_blocks: Mapped[dict[str, Any] | None] = blocks_column()
-    notes_marked_up: Mapped[bool] = mapped_column(default=False)  # signs in them mean something
+    notes_marked_up: Mapped[bool] = mapped_column(default=False)  # the notes contain markup
     dispatch_to: Mapped[str] = mapped_column(default="")  # lines
     outcome: Mapped[terms.Outcome] = mapped_column(default=terms.Outcome.NONE)
     outcome_reason: Mapped[str] = mapped_column(default="")  # what a referral back is for
@@ -281,7 +282,7 @@ class Motion(Base):
 
 
 class MotionMover(Base):
-    """Who moved it, as rows of their own."""
+    """A link between a motion and one of its movers, mapped as a row of its own."""
 
     __table__ = motion_mover
 
@@ -429,7 +430,7 @@ class Statement(Base):
 
 
 def _one(name: str, *columns: str, where: str) -> Index:
-    """Return an index that lets only one such row be."""
+    """Build a unique index over the rows that match a condition."""
     condition = text(where)
     return Index(
         f"uq_minutes_version_{name}",
@@ -444,7 +445,7 @@ class MinutesVersion(Base):
     """Frozen minutes, or one § attested at once: a file, its SHA-256, whether it is void.
 
     ``paragraph_id`` is the § of an immediate attestation (rule IMM), None for the whole minutes.
-    Of each, one version holds at a time (rule UNL).
+    For each, only one version is valid at a time (rule UNL).
     """
 
     __tablename__ = "minutes_version"
@@ -475,7 +476,7 @@ class MinutesVersion(Base):
 
     @property
     def data(self) -> dict[str, Any]:
-        """Return what the document was filled with."""
+        """The context that the document was rendered from."""
         return self.file_version.data or {}
 
     @property
@@ -485,29 +486,29 @@ class MinutesVersion(Base):
 
     @property
     def signatures(self) -> list[Attestation | None]:
-        """Return what each signer has signed, in their order."""
+        """Each signer's attestation, or None, in the order of the signers."""
         return [self.signature_of(signer.person_id) for signer in self.signers]
 
     @property
     def waiting(self) -> list[Signer]:
-        """Return those who have not signed yet."""
+        """The signers who have not signed yet."""
         return [one for one in self.signers if self.signature_of(one.person_id) is None]
 
     def signature_of(self, person_id: int) -> Attestation | None:
-        """Return somebody's signature, None before there is one."""
+        """Return a person's attestation of this version, or None."""
         return next((one for one in self.attestations if one.person_id == person_id), None)
 
     def is_signer(self, person_id: int) -> bool:
-        """Say whether somebody is to sign, or has (rule ATT)."""
+        """Return whether a person is one of this version's signers (rule ATT)."""
         return any(one.person_id == person_id for one in self.signers)
 
     def waits_for(self, person_id: int) -> bool:
-        """Say whether somebody is to sign and has not."""
+        """Return whether a person is a signer who has not signed yet."""
         return any(one.person_id == person_id for one in self.waiting)
 
 
 class Signer(Base):
-    """Somebody who must sign this frozen version; nobody stands twice (rule ATT)."""
+    """A person who must sign this frozen version; nobody is listed twice (rule ATT)."""
 
     __tablename__ = "signer"
     __table_args__ = (
@@ -525,7 +526,7 @@ class Signer(Base):
 
 
 class Attestation(Base):
-    """One signature on the same frozen bytes; the database itself holds rule ATT."""
+    """One signature on a frozen version's exact bytes; the database enforces rule ATT."""
 
     __tablename__ = "attestation"
     __table_args__ = (
@@ -558,7 +559,7 @@ class Attestation(Base):
     registered_at: Mapped[datetime]
     registered_by: Mapped[str]
     scan_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
-    assurance: Mapped[str] = mapped_column(default="")  # how the person showed who they are
+    assurance: Mapped[str] = mapped_column(default="")  # how the signer authenticated
     evidence_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # a signature
 
 
@@ -578,7 +579,7 @@ class Extract(Base):
 
 
 append_only(MinutesVersion, mutable=("voided_at", "void_reason"))
-# What everybody has signed is never voided, and what was voided never holds again (rule UNL).
+# A fully signed version is never voided, and a voided one is never restored (rule UNL).
 reject_unless(
     MinutesVersion,
     "signed_by_all_holds",
@@ -590,7 +591,7 @@ reject_unless(
     operation="UPDATE OF voided_at, void_reason",
 )
 append_only(Signer)
-# Who signs is settled when a version is frozen: nobody joins those who have begun (rule ATT).
+# The signers are fixed at freezing: none is added after the first signature (rule ATT).
 reject_unless(
     Signer,
     "before_signatures",
@@ -614,7 +615,7 @@ reject_unless(
 )""",
 )
 append_only(Attestation)
-# What has been unlocked is not signed (rule UNL).
+# A voided version cannot be signed (rule UNL).
 reject_unless(
     Attestation,
     "of_holding_version",

@@ -20,18 +20,18 @@ from app.meetings.minutes.models import Attendance, MinutesVersion
 
 
 def is_frozen(_actor: Actor | None, obj: object | None) -> bool:
-    """Hold for a meeting whose minutes have been frozen."""
+    """Return whether the meeting's minutes have been frozen."""
     state = getattr(obj, "state", None)
     return obj is None or state is MeetingState.FROZEN or state in ATTESTED
 
 
 def is_attested(_actor: Actor | None, obj: object | None) -> bool:
-    """Hold for a meeting whose minutes have been attested, and so are a public record (O5)."""
+    """Return whether the meeting's minutes are attested, and so a public record (O5)."""
     return obj is None or getattr(obj, "state", None) in ATTESTED
 
 
 def takes_its_minutes(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for whom the roster names as secretary of the meeting, or of some of its §§."""
+    """Return whether the actor is the meeting's secretary, for all or some of its §§."""
     session = object_session(obj) if obj is not None else None
     if actor is None or session is None:
         return actor is not None and obj is None
@@ -40,7 +40,7 @@ def takes_its_minutes(actor: Actor | None, obj: object | None) -> bool:
 
 
 def leads_instead(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for the vice chair whom the roster lets lead a meeting, until the freezing."""
+    """Return whether the actor is a vice chair who chairs the meeting, until it is frozen."""
     session = object_session(obj) if obj is not None else None
     if actor is None or session is None:
         return False
@@ -53,25 +53,25 @@ def leads_instead(actor: Actor | None, obj: object | None) -> bool:
 
 
 def taken_by(person_id: int) -> Select[int]:
-    """Ask for the meetings whose minutes somebody takes, or some §§ of them."""
+    """Select the ids of the meetings where a person takes the minutes, for any §."""
     writes = or_(Attendance.takes_minutes, Attendance.changes.any(kind=ChangeKind.WRITING))
     return select(Attendance.meeting_id).where(Attendance.person_id == person_id, writes)
 
 
 def signs(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for somebody who is to sign the frozen version (rule ATT)."""
+    """Return whether the actor is a signer of the frozen version (rule ATT)."""
     if actor is None or obj is None:
         return actor is not None
     return isinstance(obj, MinutesVersion) and obj.is_signer(actor.person_id)
 
 
 def of_its_body(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for a person with a seat in the body whose frozen version, or meeting, it is."""
+    """Return whether the actor has a seat in the body of a meeting or frozen version."""
     return in_its_body(actor, getattr(obj, "meeting", obj))
 
 
 def signed_by_all(_actor: Actor | None, obj: object | None) -> bool:
-    """Hold for a version that everybody has signed, and so is a public record (rule O5)."""
+    """Return whether everybody has signed the version, making it a public record (rule O5)."""
     return not obj.waiting if isinstance(obj, MinutesVersion) else obj is None
 
 
@@ -101,7 +101,7 @@ READ_IMMEDIATE = permission(
     (is_signed_in, signs),
     (is_auditor, signed_by_all),
 )
-# Read a version that was voided when it was unlocked; it does not hold (rule UNL).
+# Read a version that was voided when the minutes were unlocked (rule UNL).
 READ_VOIDED = permission("minutes.read_voided", is_office, (is_signed_in, signs))
 # Take certified extracts.
 TAKE_EXTRACTS = permission("minutes.extract", is_office)

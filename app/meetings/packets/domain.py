@@ -17,7 +17,7 @@ FRONT = "Handlingar"
 
 
 class Way(StrEnum):
-    """How a file becomes pages."""
+    """How a file is converted to PDF pages."""
 
     AS_IT_IS = "as_it_is"
     OFFICE = "office"
@@ -38,7 +38,7 @@ OFFICE = frozenset(media_type for media_type, way in _WAYS.items() if way is Way
 
 
 def way_of(media_type: str) -> Way:
-    """Return how a file of this kind becomes pages; NONE is a page that says where it is."""
+    """Return how a media type is converted to PDF; NONE gives a placeholder page."""
     return _WAYS.get(media_type, Way.NONE)
 
 
@@ -54,12 +54,12 @@ class Paper:
 
     @property
     def stamp(self) -> str:
-        """Return what stands on each of its pages: "Bilaga 3"."""
+        """The stamp on each of its pages: "Bilaga 3"."""
         return f"Bilaga {self.number}"
 
     @property
     def name(self) -> str:
-        """Return what it is called in the contents and the bookmarks."""
+        """Its name in the table of contents and the bookmarks."""
         return f"Bilaga {self.number}, {self.title}"
 
 
@@ -102,14 +102,14 @@ class Contents:
         return f"{FRONT} {date_slug(self.held_on)}.pdf"
 
     def fingerprint(self) -> str:
-        """Return a SHA-256 of all that the packet shows; another one means that it is old."""
+        """Return a SHA-256 of everything in the packet, to detect that one is out of date."""
         told = json.dumps(astuple(self), ensure_ascii=False, default=str)
         return hashlib.sha256(told.encode()).hexdigest()
 
 
 @dataclass(frozen=True, slots=True)
 class Mark:
-    """A bookmark: where it leads, counted from page 1, and those under it."""
+    """A bookmark: its title, its page counted from 1, and its children."""
 
     title: str
     page: int

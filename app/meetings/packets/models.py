@@ -1,4 +1,4 @@
-"""Rows about packets: each making of one, and office files that have become PDF already."""
+"""Models for packet jobs, and for cached PDF conversions of office files."""
 
 from datetime import datetime
 
@@ -13,7 +13,7 @@ from app.meetings.agenda.models import Meeting
 
 
 class Packet(Base):
-    """One making of all papers of a meeting as a PDF, asked for by the office."""
+    """A job that builds all papers of a meeting into one PDF, requested by the office."""
 
     __tablename__ = "packet"
     __table_args__ = (
@@ -38,7 +38,7 @@ class Packet(Base):
     claimed_until: Mapped[datetime]  # a worker that dies leaves it to the next one after this
     finished_at: Mapped[datetime | None]
     pages: Mapped[int] = mapped_column(default=0)
-    left_out: Mapped[int] = mapped_column(default=0)  # papers that only say where they are
+    left_out: Mapped[int] = mapped_column(default=0)  # papers replaced by a placeholder page
     failed_because: Mapped[str] = mapped_column(default="")
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     trouble: Mapped[str | None]  # what it waits for on the server, a sentence
@@ -48,7 +48,7 @@ class Packet(Base):
 
 
 class PdfCopy(Base):
-    """An office file that has become PDF: the next packet, or a second try, need not do it."""
+    """A cached PDF conversion of an office file, reused by later packets and retries."""
 
     __tablename__ = "pdf_copy"
 

@@ -1,4 +1,4 @@
-"""Every question about packets, with a deterministic order."""
+"""Queries on packets, in deterministic order."""
 
 from collections.abc import Collection
 from datetime import date
@@ -20,7 +20,7 @@ def newest(
     drafts: bool = True,
     states: Collection[JobState] = tuple(JobState),
 ) -> Packet | None:
-    """Return the packet that was asked for last, of those in some states, with its file."""
+    """Return the most recently requested packet in any of the states, with its file."""
     wanted = select(Packet).where(Packet.meeting_id == meeting_id, Packet.state.in_(states))
     if not drafts:
         wanted = wanted.where(Packet.of_draft.is_(False))
@@ -31,7 +31,7 @@ def newest(
 def not_copied(
     session: Session, media_types: Collection[str], but: Collection[str], today: date
 ) -> FileVersion | None:
-    """Return an office file of a summons that is still read, and that has not become PDF."""
+    """Return an office annex of a current summons that has no PDF copy yet, or None."""
     copied = select(PdfCopy.source_sha256)
     return session.scalar(
         select(FileVersion)
@@ -50,5 +50,5 @@ def not_copied(
 
 
 def copy_of(session: Session, sha256: str) -> str | None:
-    """Return the SHA-256 of the PDF that an office file has become, if it has."""
+    """Return the SHA-256 of an office file's PDF copy, or None."""
     return session.scalar(select(PdfCopy.pdf_sha256).where(PdfCopy.source_sha256 == sha256))

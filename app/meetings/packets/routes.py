@@ -1,4 +1,4 @@
-"""Pages of the packet: asked for by the office, followed while it is made, fetched by readers."""
+"""Routes to request the packet, follow its progress and download it."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _PACKET = "/<day:day>/handlingspaket"
 
 
 def _meeting(day: date) -> Meeting:
-    """Return the meeting of a day to those who may read its papers; a draft is not there (O5)."""
+    """Return the day's meeting if the user may read its papers; a draft gives 404 (O5)."""
     meeting = agenda_queries.meeting_on(db.session(), day)
     authorize(READ_MEETINGS, meeting)
     if not require_actor().may(READ_PACKETS, meeting):
@@ -46,7 +46,7 @@ def _meeting(day: date) -> Meeting:
 @pages.get(_PACKET)
 @requires(READ_PACKETS)
 def packet(day: date) -> ViewResponse:
-    """Show how far the packet has come, and where it is when it is done."""
+    """Show the packet's progress, and its download link when it is done."""
     return _page(_meeting(day))
 
 
@@ -75,7 +75,7 @@ def _page(meeting: Meeting, refusal: str = "") -> ViewResponse:
 @pages.post(_PACKET)
 @requires(MAKE_PACKETS)
 def make(day: date) -> ViewResponse:
-    """Ask for the packet; one that is under way is followed instead."""
+    """Request the packet; if one is already being built, show that one instead."""
     meeting = _meeting(day)
     authorize(MAKE_PACKETS, meeting)
     try:
@@ -90,7 +90,7 @@ def make(day: date) -> ViewResponse:
 @pages.get(f"{_PACKET}.pdf")
 @requires(READ_PACKETS)
 def packet_file(day: date) -> ViewResponse:
-    """Give the newest packet, a little at a time: it may be large."""
+    """Download the newest finished packet, streamed since it may be large."""
     meeting = _meeting(day)
     drafts = require_actor().may(MAKE_PACKETS, meeting)
     found = queries.newest(db.session(), meeting.id, drafts=drafts, states={JobState.DONE})
@@ -98,7 +98,7 @@ def packet_file(day: date) -> ViewResponse:
 
 
 def packet_panel(session: Session, meeting: Meeting, actor: Actor) -> PaperPanel | None:
-    """Return what the page of the summons says about the packet, to those who may read it."""
+    """Build the summons page's panel on the packet; None if there is nothing to show."""
     office = actor.may(MAKE_PACKETS, meeting)
     last = queries.newest(session, meeting.id, drafts=office)
     if last is None and not office:
@@ -111,7 +111,7 @@ def packet_panel(session: Session, meeting: Meeting, actor: Actor) -> PaperPanel
 
 
 def _link(last: Packet, href: str, *, old: bool) -> PanelLink:
-    """Return where the packet is and how far it has come."""
+    """Build the link to the packet's page, with its progress or status."""
     text = "Hela handlingspaketet som PDF"
     if last.state in ACTIVE_JOB_STATES:
         note = domain.progress_words(last.done_papers, last.total_papers)

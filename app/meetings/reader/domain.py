@@ -48,7 +48,7 @@ def _digest(value: object) -> str:
 
 
 def changes(before: Digests | None, now: Digests) -> dict[str, str]:
-    """Return what to say of each item that is new or other than what was read; nothing at first.
+    """Describe by item id what is new or changed since last read; empty the first time.
 
     "Nytt sedan du läste", "Ändrat sedan du läste: bakgrunden och bilagorna".
     """
@@ -68,10 +68,10 @@ def _change_words(before: Mapping[str, str] | None, now: Mapping[str, str]) -> s
 
 
 def kept_offline(last_day: date, today: date) -> bool:
-    """Say whether the papers may be kept on the device: until the meeting's last day has ended."""
+    """Return whether the papers may be stored on the device: until the meeting's last day."""
     return today <= last_day
 
 
 def may_be_cleared(held_on: date, today: date) -> bool:
-    """Say whether a browser may have dropped the papers by then: Safari does after seven days."""
+    """Return whether a browser may evict the papers before the meeting; Safari does in 7 days."""
     return held_on - today >= _UNUSED

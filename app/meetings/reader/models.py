@@ -1,4 +1,4 @@
-"""Rows about one person's reading; nobody else sees them, not even the office."""
+"""Models for one person's reading; nobody else sees them, not even the office."""
 
 from datetime import datetime
 from typing import Any

@@ -1,4 +1,4 @@
-"""Questions about one's own reading; every one of them names the person."""
+"""Queries on a person's own reading and notes; each is limited to that person."""
 
 from collections.abc import Mapping
 from datetime import datetime
@@ -61,7 +61,7 @@ def _notes(*, meeting_id: int, person_id: int) -> Statement:
 
 
 def shown(items: tuple[agenda_queries.ItemRow, ...]) -> Digests:
-    """Return what tells each item from how it was read before."""
+    """Return the digests of each item's parts by item id, for detecting later changes."""
     return {str(item.id): _digests(item) for item in items}
 
 
@@ -76,7 +76,7 @@ def _digests(item: agenda_queries.ItemRow) -> Mapping[str, str]:
 
 
 class ReadSoFar(NamedTuple):
-    """How far a person has come with the papers: when they were read, what is other since."""
+    """When a person last read the papers, what has changed since, and their note count."""
 
     read_at: datetime | None
     changed: tuple[str, ...]
@@ -98,7 +98,7 @@ def standing(session: Session, meeting: Meeting, person_id: int) -> ReadSoFar:
 
 
 class MarkRow(NamedTuple):
-    """When a person last said to have read, and what was shown then."""
+    """When a person last marked the papers as read, and the digests of what was shown."""
 
     read_at: datetime
     digests: dict[str, dict[str, str]]
@@ -133,13 +133,13 @@ def _copies(*, meeting_id: int) -> Statement:
 
 
 def readable_as_pdf(session: Session, meeting_id: int) -> dict[str, str]:
-    """Return the PDFs that the meeting's office files have become, by the SHA-256 of each."""
+    """Map the SHA-256 of each of the meeting's office files to that of its PDF copy."""
     rows = db.fetch_rows(session, _copies(meeting_id=meeting_id))
     return {row.source_sha256: row.pdf_sha256 for row in rows}
 
 
 def note(session: Session, **own: object) -> PrivateNote | None:
-    """Return the first note with these values as a row that can be changed, or None."""
+    """Return the first PrivateNote that matches the filters, or None."""
     return session.scalar(select(PrivateNote).filter_by(**own).order_by(PrivateNote.id).limit(1))
 
 
@@ -153,5 +153,5 @@ def heading_of(session: Session, *, meeting_id: int, item_id: int) -> str | None
 
 
 def lock_person(session: Session, person_id: int) -> None:
-    """Hold a person for this transaction, so that two devices do not begin the same note."""
+    """Lock the person's row, so that two devices cannot create the same note."""
     session.execute(select(Person.id).where(Person.id == person_id).with_for_update())

@@ -52,9 +52,9 @@ class NoteForm(Form):
 @pages.get("/<day:day>/las-handlingar/arbetare.js")
 @requires(PUBLIC)
 def worker(day: date) -> ViewResponse:
-    """Give the script that keeps the papers of this one meeting on the device (ADR 19).
+    """Serve the service worker that stores this meeting's papers on the device (ADR 19).
 
-    It is the same for everybody and holds nothing about anybody; it may only see this page.
+    It is the same for everybody and holds no personal data; its scope is only this page.
     """
     agenda_queries.meeting_on(db.session(), day)
     return _script("papers-worker.js", scope=url_for("reading.papers", day=day))
@@ -63,7 +63,7 @@ def worker(day: date) -> ViewResponse:
 @pages.get("/utan-nat.js")
 @requires(PUBLIC)
 def way_in() -> ViewResponse:
-    """Give the script that leads from any page to kept papers when there is no network."""
+    """Serve the service worker that leads from any page to stored papers when offline."""
     return _script("way-in-worker.js", scope=f"{request.script_root}/")
 
 
@@ -81,7 +81,8 @@ _YEAR = 365 * 24 * 3600
 _MEASURED = 2048  # files whose pages are known
 _DRAWN = 256  # pages, some 50 to 100 kB each
 _IMAGES = frozenset({PNG, JPEG})
-_SHOWN = frozenset({PDF, TXT, CSV}) | _IMAGES  # by the browser itself, without running anything
+# the browser shows these itself, without running anything
+_SHOWN = frozenset({PDF, TXT, CSV}) | _IMAGES
 
 
 def _meeting(day: date) -> Meeting:
@@ -94,7 +95,7 @@ def _meeting(day: date) -> Meeting:
 
 
 def _read(session: Session, meeting: Meeting) -> agenda_queries.Papers:
-    """Return what the person reads: the office what is being written, others what was sent."""
+    """Load the papers for the current user: the draft for the office, else as sent."""
     return agenda_queries.papers(
         session, meeting, written=require_actor().may(PLAN_MEETINGS, meeting)
     )
@@ -154,7 +155,7 @@ def papers(day: date) -> ViewResponse:
 def _news(
     read: agenda_queries.Papers, meeting: Meeting, changed: Mapping[str, str]
 ) -> Mapping[str, str]:
-    """Return by item what is new; to the office also where others read something else."""
+    """Return a change label by item id; the office also sees changes since the summons."""
     if read.sent is not None:
         return changed
     marks = agenda_services.since_sent(db.session(), meeting, read.items).marks
@@ -176,7 +177,7 @@ class ListedPaper(NamedTuple):
 def _papers(
     annexes: Iterable[agenda_queries.AnnexRow], here: str, copies: Mapping[str, str]
 ) -> list[ListedPaper]:
-    """Return annexes, each with its pages as far as they can be drawn."""
+    """Build a display row for each annex, with its page sizes if it can be rendered."""
     return [
         ListedPaper(
             one,
@@ -212,7 +213,7 @@ def _picture(pdf: str, number: int) -> bytes | None:
 def _at_their_items(
     notes: Iterable[NoteRow], items: Iterable[agenda_queries.ItemRow]
 ) -> list[NoteRow]:
-    """Return the notes, those on items that only the summons still has at their place there."""
+    """Match notes on removed items, by heading, to the items that the summons still has."""
     kept = list(notes)
     taken = {note.item_id for note in kept}
     free = {item.heading: item.id for item in items if item.id not in taken}
@@ -225,7 +226,7 @@ def _at_their_items(
 
 
 def _first_time(meeting: Meeting, shown: domain.Digests) -> None:
-    """Note what is read the first time, so that the next time shows what has changed."""
+    """Mark the papers as read on the first visit, so that later visits show changes."""
     try:
         with db.new_transaction() as own:
             services.mark_read(own, actor=require_actor(), meeting=meeting, shown=shown)
@@ -235,7 +236,7 @@ def _first_time(meeting: Meeting, shown: domain.Digests) -> None:
 
 
 def _opened(meeting: Meeting) -> None:
-    """Note that the newest summons has been opened: nobody needs to be reminded of it."""
+    """Record that the user has opened the newest summons, so that no reminder is sent."""
     session = db.session()
     sent = agenda_queries.last_document(session, meeting.id)
     if sent is not None:
@@ -251,7 +252,7 @@ def _size() -> domain.TextSize:
 @pages.post(_PAPERS)
 @requires(READ_AGENDA)
 def mark_read(day: date) -> ViewResponse:
-    """Take the marks of what has changed away: the person has read it."""
+    """Mark the papers as read, which clears the labels on changed items."""
     meeting = _meeting(day)
     with db.transaction() as session:
         items = _read(session, meeting).items
@@ -264,7 +265,7 @@ def mark_read(day: date) -> ViewResponse:
 @pages.post(f"{_PAPERS}/textstorlek")
 @requires(READ_AGENDA)
 def text_size(day: date) -> ViewResponse:
-    """Remember on this device how large the text is to be."""
+    """Store the chosen text size in a cookie on this device."""
     wanted = request.form.get("size", "")
     answer = make_response(web.redirect_to("reading.papers", day=day))
     if wanted in set(domain.TextSize):
@@ -277,7 +278,7 @@ def text_size(day: date) -> ViewResponse:
 @pages.post(f"{_PAPERS}/anteckning/<int:item_id>")
 @requires(READ_AGENDA)
 def note(day: date, item_id: int) -> ViewResponse:
-    """Keep one's own note; answers autosave with the version that the next save builds on."""
+    """Save the user's private note on an item; an autosave gets the new version number."""
     meeting, form = _meeting(day), NoteForm()
     if not form.validate_on_submit():
         if web.wants_json():
@@ -303,7 +304,7 @@ def note(day: date, item_id: int) -> ViewResponse:
 @pages.get(f"{_PAPERS}/bilaga/<int:number>")
 @requires(READ_AGENDA)
 def paper(day: date, number: int) -> ViewResponse:
-    """Give one annex to read in the browser when it can show it, else to save."""
+    """Serve an annex inline if the browser can show it, else as a download."""
     found = _annex(_meeting(day), number)
     content = files.read_content(found)
     kind = found.media_type
@@ -316,7 +317,7 @@ def paper(day: date, number: int) -> ViewResponse:
 @pages.get(f"{_PAPERS}/bilaga/<int:number>/pdf")
 @requires(READ_AGENDA)
 def paper_as_pdf(day: date, number: int) -> ViewResponse:
-    """Give an office file to read in the browser, as the PDF that it became for a packet."""
+    """Serve the PDF copy of an office annex inline."""
     found = _annex(_meeting(day), number)
     copy = db.or_404(packets.copy_of(db.session(), found.sha256))
     name = f"{found.filename.rpartition('.')[0]}.pdf"
@@ -326,7 +327,7 @@ def paper_as_pdf(day: date, number: int) -> ViewResponse:
 @pages.get(f"{_PAPERS}/bilaga/<int:number>/sida/<int:page>.webp")
 @requires(READ_AGENDA)
 def paper_page(day: date, number: int, page: int) -> ViewResponse:
-    """Give one page of an annex as a picture."""
+    """Serve one page of an annex as a WebP image."""
     found = _annex(_meeting(day), number)
     pdf = found.sha256 if found.media_type == PDF else packets.copy_of(db.session(), found.sha256)
     drawn = db.or_404(_picture(pdf, page) if pdf and _sizes(pdf) else None)

@@ -23,9 +23,9 @@ _OTHER_DEVICE = "En annan av dina enheter"
 
 
 def mark_read(session: Session, *, actor: Actor, meeting: Meeting, shown: Digests) -> None:
-    """Keep what was shown as read by the person; what changes after that is marked on the page.
+    """Store the digests of what a person has read, so that later changes can be marked.
 
-    Called by oneself, and the first time that the papers are opened.
+    Called when the person asks, and the first time that the papers are opened.
     """
     key = {"meeting_id": meeting.id, "person_id": actor.person_id}
     row = session.get(ReadMark, key)
@@ -47,12 +47,12 @@ def save_note(
     version: int,
     sent: Mapping[int, str] = MappingProxyType({}),
 ) -> int:
-    """Keep the person's own note on an item; return the version that the next save builds on.
+    """Save a person's private note on an item, and return its new version.
 
-    A text that the database already has is saved, whatever version it builds on, so that a save
-    whose answer was lost can be sent again. A note on an item that has been taken off the agenda
-    meanwhile is kept under the meeting, by the heading that it has in the summons: ``sent`` has
-    those headings by item id. Never logged: nobody else is to know that there is a note.
+    A text that is already stored counts as saved whatever its version, so a save whose response was
+    lost can be repeated. A note on an item that has been removed meanwhile is stored under the
+    meeting, by the item's heading in the summons: ``sent`` has those headings by item id. Never
+    logged: nobody else may know that there is a note.
 
     Raises:
         EditConflict: another of the person's devices has saved another text since.

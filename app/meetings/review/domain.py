@@ -54,7 +54,7 @@ _BESIDE_TEXT = ("ersatter", "paragrafer")  # what a person's own line leaves out
 
 @dataclass(frozen=True, slots=True)
 class Difference:
-    """One part of a § in two wordings: what was taken away and what was put in are marked."""
+    """One part of a § in two versions, with deletions and insertions marked."""
 
     label: str
     before: tuple[TextPiece, ...]
@@ -63,7 +63,7 @@ class Difference:
 
 @dataclass(frozen=True, slots=True)
 class ReadingRow:
-    """The version that a signer has read last, with a mark of each § as it was shown."""
+    """A version that a signer has read, with a fingerprint of each § as it was shown."""
 
     person_id: int
     version_id: int
@@ -88,12 +88,12 @@ class WaitingSigner:
 
 
 def parts_of(data: Data) -> dict[int, Data]:
-    """Return what can be commented and compared: the front page, and each § by its number."""
+    """Return the parts that can be commented on: the front page, and each § by its number."""
     return {FRONT: data, **{one["tal"]: one for one in data.get("paragrafer", ())}}
 
 
 def labels_of(data: Data) -> dict[int, str]:
-    """Return what each of these parts is called: "Första sidan", "§ 58"."""
+    """Return the label of the front page and of each §: "Första sidan", "§ 58"."""
     return {FRONT: FRONT_WORDS, **{one["tal"]: one["nummer"] for one in data.get("paragrafer", ())}}
 
 
@@ -105,7 +105,7 @@ def texts(place: int, part: Data) -> dict[str, str]:
 
 
 def _text(value: Any) -> str:
-    """Return what a person reads in a value of the frozen data, a line for each item."""
+    """Flatten a value of the frozen context to readable text, a line for each list item."""
     if isinstance(value, str):
         return value
     if isinstance(value, Mapping):
@@ -125,9 +125,9 @@ def _of_mapping(value: Mapping[str, Any]) -> str:
 
 
 def fingerprints(data: Data) -> dict[str, str]:
-    """Return a short mark of each part as it reads now, by its place as text (JSON has no other).
+    """Return a short hash of each part's text, keyed by its place as a string (for JSON).
 
-    Two parts with the same mark read the same.
+    Two parts with the same hash read the same.
     """
     return {str(place): _mark(texts(place, part)) for place, part in parts_of(data).items()}
 
@@ -137,7 +137,7 @@ def _mark(read: Mapping[str, str]) -> str:
 
 
 def changed_places(before: Fingerprints, data: Data) -> list[int]:
-    """Return the places of ``data`` that read in another way than when they were read."""
+    """Return the places whose text differs from the fingerprints taken when it was read."""
     now = fingerprints(data)
     return [int(place) for place, mark in now.items() if before.get(place) != mark]
 
@@ -152,7 +152,7 @@ def changed_words(before: Fingerprints, data: Data) -> str:
 
 
 def differences(place: int, before: Data | None, after: Data) -> list[Difference]:
-    """Return what reads differently in a part, label by label; all of it when it is new."""
+    """Return the differences in a part, label by label; all of its text when it is new."""
     old, new = texts(place, before or {}), texts(place, after)
     return [
         Difference(label, *diff_words(old.get(label, ""), new.get(label, "")))
@@ -162,10 +162,10 @@ def differences(place: int, before: Data | None, after: Data) -> list[Difference
 
 
 def reminder_day(dates: AttestationDates, today: date) -> date | None:
-    """Return the last day up to today on which those who have not signed are reminded (rule K7).
+    """Return the latest scheduled reminder day up to today, or None (rule K7).
 
-    From the first day of reminding, again the day before the last and on the last, and once a week
-    after that; None before all of them.
+    Reminders go on the first reminder day, the day before the deadline, the deadline, and then once
+    a week.
     """
     if today < dates.remind_on:
         return None
@@ -177,12 +177,12 @@ def reminder_day(dates: AttestationDates, today: date) -> date | None:
 
 
 def to_remind(signer: WaitingSigner, dates: AttestationDates, today: date) -> bool:
-    """Say whether a signer is to get a letter today; never two the same day (rule K7)."""
+    """Return whether a signer is due a reminder e-mail today; at most one a day (rule K7)."""
     planned = reminder_day(dates, today)
     if planned is None or not signer.email:
         return False
     frozen_on = signer.frozen_at and signer.frozen_at.astimezone(STOCKHOLM).date()
-    written_on = signer.reminded_on or frozen_on  # freezing it was a letter too
+    written_on = signer.reminded_on or frozen_on  # freezing also sent an e-mail
     return written_on is None or written_on < planned
 
 

@@ -1,4 +1,4 @@
-"""Forms of the round: a comment at a §, and a reason to send the minutes back."""
+"""Forms of the review: a comment on a §, and a reason to send the minutes back."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ class CommentForm(Form):
     text = LongTextField("Din kommentar", "Skriv en kommentar.", limit=5000)
 
     def stand_at(self, place: int, label: str) -> CommentForm:
-        """Return the form with ids and a label of its own, since a page has one for each §."""
+        """Give the form ids and a label for one §, since a page has a form for each."""
         self.place.data = str(place)
         self.place.id, self.text.id = f"plats-{place}", f"kommentar-{place}"
         self.text.label.field_id = self.text.id

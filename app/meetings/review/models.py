@@ -1,4 +1,4 @@
-"""Rows about the round before the signatures: comments, ready marks, refusals, what was read."""
+"""Models for the review before signing: comments, ready marks, refusals and readings."""
 
 from datetime import date, datetime
 from typing import Any
@@ -20,7 +20,7 @@ from app.meetings.minutes.models import MinutesVersion, Paragraph
 
 
 def _signs(name: str, person: str = "person_id") -> ForeignKeyConstraint:
-    """Return what lets only the signers of that very version do it (rule ATT)."""
+    """Build a foreign key that admits only signers of that exact version (rule ATT)."""
     return ForeignKeyConstraint(
         ["minutes_version_id", person],
         ["signer.minutes_version_id", "signer.person_id"],
@@ -68,7 +68,7 @@ class ReviewComment(Base):
 
     @property
     def open(self) -> bool:
-        """Say whether nobody has seen to it yet."""
+        """Whether the comment is still unresolved."""
         return self.resolved_at is None
 
 
@@ -83,14 +83,14 @@ class DraftRequest(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey(Person.id))
     sent_by_id: Mapped[int] = mapped_column(ForeignKey(Person.id))
     sent_at: Mapped[datetime]
-    commented_at: Mapped[datetime | None]  # when the sender was told that there are comments
+    commented_at: Mapped[datetime | None]  # when the sender was notified of comments
     finished_at: Mapped[datetime | None]
 
     person: Mapped[Person] = relationship(foreign_keys=[person_id], lazy="joined")
 
 
 class ReviewMark(Base):
-    """A signer has read the version and has nothing more to say; once each, can be taken back."""
+    """A signer has read the version and has no more comments; one each, can be removed."""
 
     __tablename__ = "review_mark"
     __table_args__ = (
@@ -123,7 +123,7 @@ class ReviewRefusal(Base):
 
 
 class ReviewReading(Base):
-    """A signer opened the version: a mark of each § as it was shown, the first time."""
+    """A signer's first opening of a version, with a fingerprint of each § as shown."""
 
     __tablename__ = "review_reading"
     __table_args__ = (
@@ -139,7 +139,7 @@ class ReviewReading(Base):
 
 
 class ReviewReminder(Base):
-    """A letter to a signer that time is short (rule K7): at most one to each a day."""
+    """A reminder e-mail to a signer (rule K7): at most one per signer and day."""
 
     __tablename__ = "review_reminder"
     __table_args__ = (

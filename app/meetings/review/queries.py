@@ -1,4 +1,4 @@
-"""Every question about the round before the signatures, with a deterministic order."""
+"""Queries on the review before signing, in deterministic order."""
 
 from collections.abc import Sequence
 from datetime import date
@@ -27,7 +27,7 @@ class SentBack(NamedTuple):
 
 
 class Commented(NamedTuple):
-    """A meeting whose minutes have comments left to see to, and the newest version with any."""
+    """A meeting whose minutes have unresolved comments, and the newest version with any."""
 
     held_on: date
     version_id: int | None  # None while all are on the draft
@@ -36,7 +36,7 @@ class Commented(NamedTuple):
 
 
 class Round(NamedTuple):
-    """The version that was frozen last: whether it holds, and whether the asking person signs."""
+    """The latest frozen version: whether it is valid, and whether the user is a signer."""
 
     version_id: int
     open: bool
@@ -124,7 +124,7 @@ def mark(session: Session, *, version_id: int, person_id: int) -> models.ReviewM
 
 
 def marked(session: Session, version_id: int) -> set[int]:
-    """Return who (person id) has nothing more to say about a version."""
+    """Return the ids of the signers who have marked a version as ready."""
     wanted = models.ReviewMark.minutes_version_id == version_id
     return set(session.scalars(select(models.ReviewMark.person_id).where(wanted)))
 
@@ -157,7 +157,7 @@ def readings(session: Session, version: MinutesVersion) -> list[ReadingRow]:
 
 
 def has_read(session: Session, *, version_id: int, person_id: int) -> bool:
-    """Say whether somebody has opened a version."""
+    """Return whether a person has opened a version."""
     wanted = select(models.ReviewReading.id).filter_by(
         minutes_version_id=version_id, person_id=person_id
     )
@@ -196,7 +196,7 @@ def _select_waiting() -> db.Statement:
 
 
 def unresolved(session: Session) -> list[Commented]:
-    """Return the meetings whose minutes have comments left to see to, oldest first."""
+    """Return the meetings whose minutes have unresolved comments from signers, oldest first."""
     return db.fetch_all(session, Commented, _select_unresolved())
 
 
@@ -246,7 +246,7 @@ def _select_sent_back() -> db.Statement:
 
 
 def round_of(session: Session, meeting_id: int, person_id: int = 0) -> Round | None:
-    """Return how it stands with the whole minutes as frozen last, None before the first time."""
+    """Return the review status of the latest frozen minutes; None before the first freezing."""
     left = (
         select(func.count(models.ReviewComment.id))
         .where(

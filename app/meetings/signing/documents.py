@@ -1,4 +1,4 @@
-"""The data of frozen minutes with the signatures filled in."""
+"""The template context of frozen minutes with the signatures filled in."""
 
 from __future__ import annotations
 
@@ -39,12 +39,12 @@ def _checksum(sha256: str) -> str:
 
 
 def _initials(name: str, one: Attestation) -> str:
-    """On paper, the initials stand on the original and nobody writes them for the signer."""
+    """Return the signer's initials; none for paper, where they are on the original."""
     return "" if one.method is AttestationMethod.ON_PAPER else initials(name)
 
 
 def attested_properties(context: Mapping[str, Any], *, title: str, created: datetime) -> Properties:
-    """Return what the document says about itself in its properties."""
+    """Build the Word document properties (title, author, ...) of the attested minutes."""
     return Properties(
         title=f"{title}, justerat",
         subject=f"{context['rubrik']}, {context['paragrafspann']}",

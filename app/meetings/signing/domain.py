@@ -1,4 +1,4 @@
-"""Signing: its words and states, the port of every way, what a signature shows. Pure."""
+"""Signing: its states, settings, types shared by all methods, and signature checks. Pure."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _PAUSES = (1, 1, 2, 5, 15, 30, 60)  # minutes between the times that a service i
 
 
 class SigningState(StrEnum):
-    """How far a signing that somebody else takes part in has come."""
+    """The state of a request to an external signing service."""
 
     STARTED = "started"  # asked for; the service does not have it yet
     WAITING = "waiting"  # the service has it and the person is to sign there
@@ -38,13 +38,13 @@ OPEN = (SigningState.STARTED, SigningState.WAITING)
 
 
 def again_after(tries: int) -> timedelta:
-    """Return how long to wait before a service is asked again: a minute, at last an hour."""
+    """Return how long to wait before polling a service again: from a minute up to an hour."""
     return timedelta(minutes=_PAUSES[min(tries, len(_PAUSES) - 1)])
 
 
-_GROUP = 8  # letters of a SHA-256 that are read together
+_GROUP = 8  # hex digits that are read together
 
-# What each way is, for the one who chooses; nothing is called more than it is.
+# Explains each method to the user who chooses, without overstating what it proves.
 METHOD_EXPLAINED = {
     AttestationMethod.IN_TOOL: "Justeringen visar att du har loggat in och bekräftat din "
     "identitet på nytt. Klubba sparar kontrollsumman, tiden och sättet. Det är inte en avancerad "
@@ -83,7 +83,7 @@ def sha256_groups(sha256: str) -> list[str]:
 
 @dataclass(frozen=True, slots=True)
 class ToSign:
-    """Somebody whose signature is asked for; the e-mail is only for those who send invitations."""
+    """A person whose signature is requested; the e-mail is for services that invite."""
 
     person_id: int
     name: str
@@ -95,7 +95,7 @@ class Order:
     """What is to be signed and by whom.
 
     ``sha256`` is that of ``content``: the frozen Word file, or for a service that is sent the
-    document the PDF that was made of it. ``return_to`` is the address that the service answers at.
+    document the PDF that was made of it. ``return_to`` is the URL that the service responds to.
     """
 
     reference: str
@@ -110,7 +110,7 @@ class Order:
 
 @dataclass(frozen=True, slots=True)
 class Begun:
-    """The form that the person's browser takes to a service."""
+    """The form that the signer's browser posts to a signing service."""
 
     send_to: str
     form: Mapping[str, str]
@@ -127,14 +127,14 @@ class Evidence:
 
 @dataclass(frozen=True, slots=True)
 class Proven:
-    """Whose signatures have been verified, the day of each, and what shows them."""
+    """The verified signatures: each signer's date, and the evidence."""
 
     days: Mapping[int, date]
     assurance: str = ""
     evidence: Evidence | None = None
 
 
-# What needs no service that Klubba speaks with.
+# The methods that need no connection to an external service.
 _HERE = (AttestationMethod.IN_TOOL, AttestationMethod.ON_PAPER, AttestationMethod.UPLOADED)
 _WAYS = ", ".join(_HERE)
 S = TypeVar("S")
@@ -171,7 +171,7 @@ class UploadSettings:
 
 @dataclass(frozen=True, slots=True)
 class Offered:
-    """The ways that are offered, in the order that they are shown."""
+    """The signing methods on offer, in display order, with the services' settings."""
 
     methods: tuple[AttestationMethod, ...] = _HERE
     remote: RemoteSettings | None = None
@@ -180,7 +180,7 @@ class Offered:
 
     @property
     def asks_outside(self) -> bool:
-        """Say whether something may still be under way at an outside service."""
+        """Whether an external signing service is configured and offered."""
         described = (self.remote, self.upload)
         return any(one and way in self.methods for way, one in zip(OUTSIDE, described, strict=True))
 
@@ -189,15 +189,15 @@ class Offered:
 
 
 def offered_from(table: Mapping[str, Any]) -> Offered:
-    """Return what a file of settings offers; ``faults`` says what is wrong with it.
+    """Parse the signing settings; ``faults`` in the result lists what is wrong with them.
 
-    Without ``methods`` the tool and paper are offered, and every service that is described.
+    Without ``methods``, the local methods and every configured service are offered.
     """
     remote = _described(RemoteSettings, table.get("remote"))
     upload = _described(UploadSettings, table.get("uploaded"))
     described = {AttestationMethod.REMOTE: remote, AttestationMethod.UPLOADED: upload}
     usual = [*_HERE, *(method for method, found in described.items() if found)]
-    # A signed PDF is taken in by hand, so that way needs no description.
+    # A signed PDF can be uploaded by hand, so that method needs no settings.
     needed = {AttestationMethod.REMOTE, *(method for method in described if method in table)}
     words = table.get("methods", usual)
     known = [method for method in AttestationMethod if method in words]
@@ -227,7 +227,7 @@ def _described(kind: Callable[..., S], table: object) -> S | None:
 
 
 def _addresses(*services: RemoteSettings | UploadSettings | None) -> Iterator[str]:
-    """Nothing is sent in the clear but to the machine itself."""
+    """Yield an error for each service URL that is not https, except on loopback."""
     for one in (service for service in services if service):
         parts = urlsplit(one.address)
         if parts.scheme != "https" and (parts.scheme != "http" or parts.hostname not in _LOOPBACK):
@@ -240,7 +240,7 @@ class Unreadable(Exception):  # noqa: N818 -- an answer: the bytes are no signat
 
 @dataclass(frozen=True, slots=True)
 class Checked:
-    """What is known of one signature.
+    """The result of checking one signature.
 
     ``whole`` when the signed bytes are those that were given, ``valid`` when the signature fits
     them, ``trusted`` when the certificate leads to a trusted issuer, ``in_force`` when it was
@@ -273,7 +273,7 @@ def refuse_faulty(checked: Checked, *, wanted: str, service: str) -> None:
         raise DomainError("signing.other_person", found=checked.name, wanted=wanted)
 
 
-_SHOWN = 600  # letters of an added page: enough to know it by
+_SHOWN = 600  # enough of an added page to recognize it
 
 
 class Page(Protocol):
@@ -285,16 +285,16 @@ class Page(Protocol):
 
     @property
     def come(self) -> tuple[str, ...]:
-        """Return the words that it has besides."""
+        """The words that have been added to the page."""
 
     @property
     def more(self) -> bool:
-        """Say whether anything is drawn on it besides."""
+        """Whether anything has been drawn on the page."""
 
 
 @dataclass(frozen=True, slots=True)
 class Returned:
-    """What has been confirmed, what a person must look at, and who is named in what was added."""
+    """What a returned PDF confirms, what a person must check, and who is named in it."""
 
     confirmed: tuple[str, ...]
     look: tuple[str, ...]
@@ -304,7 +304,7 @@ class Returned:
 def as_returned(
     pages: Sequence[Page], added: Sequence[str], seals: Sequence[Checked], people: dict[int, str]
 ) -> Returned:
-    """Tell what a returned file shows, when every page that was sent is still whole in it."""
+    """Assess a PDF from a signing service, given that every sent page is intact in it."""
     evidence = " ".join([*added, *(" ".join(page.come) for page in pages)]).casefold()
     named = tuple(one for one, name in people.items() if _stands(name, evidence))
     whole = [seal for seal in seals if seal.whole and seal.valid]
@@ -337,13 +337,13 @@ def as_returned(
 
 
 def _stands(name: str, text: str) -> bool:
-    """Say whether a name stands in a text, perhaps with other given names between."""
+    """Return whether a name occurs in a text, perhaps with other given names between."""
     words = [re.escape(word) for word in name.casefold().split()]
     return re.search(r"\b" + r"\b(?:\W+[\w-]+){0,3}\W+".join(words) + r"\b", text) is not None
 
 
 def _besides(pages: Iterable[Page]) -> Iterator[str]:
-    """Yield what is written or drawn besides on the pages that were sent, the same text once."""
+    """Yield a sentence on what was written or drawn on the sent pages, each text once."""
     changed = sorted((page for page in pages if page.more or page.come), key=lambda page: page.come)
     for words, same in groupby(changed, key=lambda page: page.come):
         where = in_words([page.number for page in same])

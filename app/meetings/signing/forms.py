@@ -33,7 +33,7 @@ class UnlockForm(Form):
 
 
 class ApproveForm(ReauthForm):
-    """Sign in the tool, showing again who one is, about the bytes that the page shows."""
+    """Signs in Klubba the exact document that the page shows, after re-authentication."""
 
     sha256 = HiddenField()
 
@@ -61,7 +61,7 @@ class _FileForm(Form):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was sent, as the services want it."""
+        """The submitted values, with the file's name and bytes, as keyword arguments."""
         given = self.service_kwargs_except("checked")
         file = given.pop("file", None)
         return given | ({"filename": file.filename, "content": file.read()} if file else {})
@@ -91,12 +91,12 @@ class PaperForm(_FileForm):
     )
 
     def choose_from(self, version: MinutesVersion) -> Self:
-        """Offer those who have not signed yet."""
+        """Set the choices to the signers who have not signed yet."""
         self.person_ids.choices = {str(one.person_id): one.name for one in version.waiting}
         return self
 
     def choose_everybody(self, version: MinutesVersion) -> None:
-        """Fill in what the button for everybody stands for; its page says that it is final."""
+        """Select all remaining signers and tick the check; the page says that it is final."""
         self.person_ids.data = [signer.person_id for signer in version.waiting]
         self.person_ids.raw_data = [str(signer.person_id) for signer in version.waiting]
         self.checked.data = True

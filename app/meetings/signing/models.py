@@ -1,4 +1,4 @@
-"""Rows about signing: what outside services have been asked, and minutes with signatures in."""
+"""Models for requests to external signing services, and for minutes with signatures."""
 
 from datetime import datetime
 from typing import Any
@@ -28,9 +28,9 @@ def _one_open(name: str, *columns: str, where: str) -> Index:
 
 
 class SigningRequest(Base):
-    """What an outside service has been asked to have signed: by one person, or by all who waited.
+    """A request to an external service to sign: for one person, or for all who remain.
 
-    Of those that are not finished there is one for a person, and one for all, of a version.
+    A version has at most one unfinished request per person, and one for all.
     """
 
     __tablename__ = "signing_request"
@@ -65,7 +65,7 @@ class SigningRequest(Base):
     sent_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # the PDF sent
     links: Mapped[dict[str, Any]] = mapped_column(default=dict)  # where each person signs
     next_at: Mapped[datetime]  # when the worker looks at it again
-    tries: Mapped[int] = mapped_column(default=0)  # in vain, in a row
+    tries: Mapped[int] = mapped_column(default=0)  # consecutive failures
     claims: Mapped[int] = mapped_column(default=0)  # tells a worker that another took over
     trouble: Mapped[str] = mapped_column(default="")  # why nothing has come yet, in words
     finished_at: Mapped[datetime | None]
@@ -91,7 +91,7 @@ class AttestedDocument(Base):
 
 
 append_only(AttestedDocument)
-# A document with signatures is of a version that holds and that every signer has signed.
+# A document with signatures needs an unvoided version that every signer has signed.
 reject_unless(
     AttestedDocument,
     "of_signed_version",

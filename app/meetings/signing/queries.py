@@ -1,4 +1,4 @@
-"""Questions about signing: documents with signatures, and what services have been asked."""
+"""Queries on signed documents and on requests to external signing services."""
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
@@ -80,7 +80,7 @@ def list_provisions(session: Session, meeting: Meeting, *file_ids: int) -> list[
 
 
 def list_marked_minutes(session: Session, checksums: Collection[str]) -> set[str]:
-    """Return those of the files that are attested minutes with a provision on secrecy today."""
+    """Return the SHA-256s among these that are attested minutes now marked as secret."""
     rows = session.execute(
         select(
             FileVersion.sha256,
@@ -99,7 +99,7 @@ def list_marked_minutes(session: Session, checksums: Collection[str]) -> set[str
 
 
 def version_behind(session: Session, file_version_id: int) -> MinutesVersion | None:
-    """Return the frozen version that a Word file is: as it was frozen, or with signatures in."""
+    """Return the frozen version that a Word file belongs to, with or without signatures."""
     filled_in = select(AttestedDocument.minutes_version_id).where(
         AttestedDocument.file_version_id == file_version_id
     )
@@ -116,7 +116,7 @@ def version_behind(session: Session, file_version_id: int) -> MinutesVersion | N
 
 
 def requests_of(session: Session, version_id: int) -> Sequence[SigningRequest]:
-    """Return everything that services have been asked about a version, the newest first."""
+    """Return all signing requests for a version, the newest first."""
     return session.scalars(
         select(SigningRequest)
         .where(SigningRequest.minutes_version_id == version_id)
@@ -125,7 +125,7 @@ def requests_of(session: Session, version_id: int) -> Sequence[SigningRequest]:
 
 
 def open_requests(session: Session, version_id: int) -> Sequence[SigningRequest]:
-    """Return what is not finished, locked until the commit, the oldest first."""
+    """Lock and return a version's unfinished signing requests, the oldest first."""
     return session.scalars(
         select(SigningRequest)
         .where(SigningRequest.minutes_version_id == version_id, SigningRequest.state.in_(OPEN))
@@ -135,7 +135,7 @@ def open_requests(session: Session, version_id: int) -> Sequence[SigningRequest]
 
 
 def open_for_all(session: Session, version_id: int) -> SigningRequest | None:
-    """Return what a service has for all to sign, while it is not finished."""
+    """Return a version's unfinished request for all signers, or None."""
     return session.scalar(
         select(SigningRequest).where(
             SigningRequest.minutes_version_id == version_id,
@@ -154,14 +154,14 @@ def request_for_update(session: Session, version_id: int, request_id: int) -> Si
 
 
 def request(session: Session, request_id: int) -> SigningRequest:
-    """Return what a service was asked; raises NotFound."""
+    """Return a signing request by id; raises NotFound."""
     return db.or_404(session.get(SigningRequest, request_id))
 
 
 def own_request(
     session: Session, version_id: int, request_id: int, person_id: int
 ) -> SigningRequest:
-    """Return what a service was asked about one's own signature; raises NotFound."""
+    """Return a signing request if it is for this version and person; raises NotFound."""
     found = request(session, request_id)
     if (found.minutes_version_id, found.person_id) != (version_id, person_id):
         raise NotFound
@@ -188,7 +188,7 @@ def signed_versions(session: Session) -> Sequence[MinutesVersion]:
 
 
 def signed_copies(session: Session, files: Sequence[int]) -> dict[int, FileVersion]:
-    """Return which frozen files (their ids) have a document with the signatures in, and it."""
+    """Map the id of each frozen file to its document with signatures, where one exists."""
     frozen = select(MinutesVersion.file_version_id, AttestedDocument).join(
         AttestedDocument, AttestedDocument.minutes_version_id == MinutesVersion.id
     )

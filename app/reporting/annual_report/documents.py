@@ -1,4 +1,4 @@
-"""A document of the year as a paper: the draft, the frozen proposal, the final one."""
+"""Build the printable form of a year document: draft, frozen proposal or final version."""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -30,7 +30,7 @@ def paper(
     *,
     members: tuple[str, ...],
 ) -> WholeDocument:
-    """Return the document with lines to sign on; the frozen one says nothing of its state."""
+    """Build the printable document with blank signature lines; a frozen one has no state."""
     signers = board if found.kind is PaperKind.ANNUAL else ()
     return WholeDocument(
         KIND_WORDS[found.kind],
@@ -55,7 +55,7 @@ def _stating(state: str, found: YearDocument) -> str:
 
 
 def _period(found: YearDocument, draft: Draft) -> str:
-    """Return the line under the title: what time the document is about."""
+    """Return the subtitle that states which period the document covers."""
     if found.kind is PaperKind.PLAN:
         return f"Med plan för {found.year + 1} och {found.year + 2}"
     if found.kind is PaperKind.INTERIM:
@@ -66,7 +66,7 @@ def _period(found: YearDocument, draft: Draft) -> str:
 def final(
     found: YearDocument, frozen: WholeDocument, adopted_on: date, sha256: str
 ) -> WholeDocument:
-    """Return the frozen paper with the decision, and with how each one signed."""
+    """Add the adoption decision and each signature's details to the frozen document."""
     where = domain.decided_in(found.paragraph_label, adopted_on)
     state = _stating(f"Fastställd av styrelsen, {where}", found)
     signing = (
@@ -85,12 +85,12 @@ def final(
 
 
 def _function(signer: Signatory | YearSignature) -> str:
-    """Return the function in the board; a ledamot does not sign for her member (rule F22)."""
+    """Return the signer's board role; a ledamot does not sign for her member (rule F22)."""
     return capfirst(signer.function)
 
 
 def how(one: YearSignature) -> str:
-    """Return how somebody signed, or why she did not.
+    """Describe in Swedish how and when a person signed, or why she did not.
 
     `klubba verify` compares these words with those in finished files, so they must not change.
     """

@@ -37,7 +37,7 @@ class _FileForm(Form):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what is filled in, with the file as the services want it."""
+        """The form's values, with the file converted to an ``Upload``."""
         sent = self["file"].data
         return super().service_kwargs | {
             "file": Upload(sent.filename, sent.read()) if sent else None
@@ -54,7 +54,7 @@ class SectionForm(forms.EditForm):
 
 
 class NewSectionForm(Form):
-    """A section of the association's own, and where it stands."""
+    """A new custom section and its position."""
 
     prevent_double_submit = True
 
@@ -85,7 +85,7 @@ class _PictureWords(Form):
 
 
 class PictureForm(_PictureWords, forms.InlineConflictForm):
-    """The words of a picture that is there."""
+    """The alternative text and caption of an existing picture."""
 
 
 class NewPictureForm(_PictureWords, _FileForm):
@@ -174,7 +174,7 @@ class ExcuseForm(Form):
 
 
 class CorrectionForm(Form):
-    """Why an adopted document is made anew."""
+    """The reason for correcting an adopted document."""
 
     reason = TextField(
         "Skäl",
@@ -184,14 +184,14 @@ class CorrectionForm(Form):
 
 
 class SendForm(forms.ConfirmForm):
-    """Who gets the document; :func:`send_form` gives it a row for each."""
+    """The recipients of the document; :func:`build_send_form` adds a row for each."""
 
     message = LongTextField("Eget meddelande", limit=4000, description="Står sist i meddelandet.")
     release_reason = forms.ApprovalReasonField()
     offered: Mapping[str, Recipient]
 
     def recipients(self) -> list[Recipient]:
-        """Return those who are ticked, at the addresses that were typed."""
+        """Return the ticked recipients, with the entered e-mail addresses."""
         return [
             Recipient(one.name, self[f"address_{key}"].data, one.member_id)
             for key, one in self.offered.items()
@@ -207,7 +207,7 @@ def _needed_when_ticked(form: SendForm, field: BooleanField) -> None:
 
 
 def send_form(offered: Mapping[str, Recipient], ticked: Iterable[str], version: int) -> SendForm:
-    """Return the form with a tick and an address for each of those ``offered``, by a key."""
+    """Build the form with a checkbox and an e-mail field for each offered recipient."""
     rows: dict[str, Any] = {"offered": offered}
     for key, one in offered.items():
         rows[f"to_{key}"] = BooleanField(one.name, [_needed_when_ticked], default=key in ticked)
@@ -267,7 +267,7 @@ class DischargeForm(_FileForm, forms.InlineConflictForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was typed as one answer."""
+        """The form's values, combined into one ``Answer``."""
         one = super().service_kwargs
         answer = Answer(one["day"], one["granted"] == "yes", one["remark"], one["file"])
         return {"answer": answer, "version": self.expected_version}

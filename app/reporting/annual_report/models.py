@@ -1,4 +1,4 @@
-"""Rows about the documents of the year: sections, signatures, sendings, the members' answers."""
+"""Models for year documents: sections, signatures, sendings and the members' answers."""
 
 from __future__ import annotations
 
@@ -49,7 +49,8 @@ class YearDocument(Base):
     kind: Mapped[PaperKind]
     year: Mapped[int]  # that it is about
     state: Mapped[DocumentState] = mapped_column(default=DocumentState.DRAFTING)
-    until: Mapped[date | None]  # the last day of a delårsrapport's books, which newer ones leave
+    # the last day of a delårsrapport's books; newer books do not change it
+    until: Mapped[date | None]
     in_thousands: Mapped[bool] = mapped_column(default=False)  # its tables are in tkr
     annexes: Mapped[list[str]] = mapped_column(JSON)  # the keys of those chosen, in order
     explanations: Mapped[dict[str, str]] = mapped_column(JSON)  # by what a failed check said
@@ -68,7 +69,7 @@ class YearDocument(Base):
     adopted_on: Mapped[date | None]
     final_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # what is sealed
     signed_on: Mapped[date | None]
-    # The newest file among ``audits``: whoever was sent that one was sent them all.
+    # The newest file among ``audits``. A recipient of that one was sent them all.
     audit_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     audited_on: Mapped[date | None]
     published_on: Mapped[date | None]
@@ -106,12 +107,12 @@ class YearDocument(Base):
 
     @property
     def path(self) -> str:
-        """Return the address of its page."""
+        """The URL path of the document's page."""
         return domain.path(self.kind, self.year)
 
 
 class YearSection(Base):
-    """A heading with its prose; the key of a usual one says which tables stand under it."""
+    """A heading with its prose. A standard section's key determines its tables."""
 
     __tablename__ = "year_section"
     __table_args__ = (CheckConstraint("heading <> ''", name="has_heading"),)

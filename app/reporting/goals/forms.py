@@ -25,7 +25,7 @@ _PROSE = 20_000  # characters
 
 
 def _grouped(yardsticks: Mapping[str, goals.Yardstick]) -> dict[str, Any]:
-    """Return choices under their origins, after one that chooses nothing."""
+    """Return select choices grouped by origin, after an empty choice."""
     found: dict[str, Any] = {"": "Välj"}
     for one in yardsticks.values():
         found.setdefault(one.origin, {})[one.key] = one.name
@@ -33,13 +33,13 @@ def _grouped(yardsticks: Mapping[str, goals.Yardstick]) -> dict[str, Any]:
 
 
 class Placed(EditForm):
-    """Something with a place in a list; what is new comes last."""
+    """A form for a row with a position in a list; a new row is added last."""
 
     place = SelectField("Plats i ordningen", coerce=coerce_id, validate_choice=False)
 
     @classmethod
     def among(cls, rows: Sequence[object], row: object, **stored: Any) -> Self:
-        """Return the form of a row with the places that it may have; a new one comes last."""
+        """Build the form for a row, offering its possible positions among ``rows``."""
         form = cls(obj=row, place=rows.index(row) + 1 if row in rows else None, **stored)
         if row not in rows or len(rows) == 1:
             del form.place
@@ -94,13 +94,13 @@ class GoalForm(Placed):
     )
 
     def offer(self, yardsticks: Mapping[str, goals.Yardstick]) -> None:
-        """Give the measures to choose among."""
+        """Set the measures that can be chosen."""
         self._yardsticks, self.measure.choices = yardsticks, _grouped(yardsticks)
         if self.bound.data == goals.Bound.YES:
             self.bound.data = goals.Bound.AT_LEAST.value
 
     def aim(self) -> goals.Aim:
-        """Return the goal as it was typed; raises DomainError on a target that does not suit."""
+        """Build the entered goal; raises DomainError if the target does not suit the measure."""
         by = self._yardsticks[self.measure.data]
         return goals.aim(self.text.data or "", by, goals.Bound(self.bound.data), self.target.data)
 
@@ -141,11 +141,11 @@ class MeasureForm(EditForm):
     men_whole = WholeNumberField("Av antal män som svarade")
 
     def offer(self, sources: Mapping[str, goals.Yardstick]) -> None:
-        """Give the sources to choose among."""
+        """Set the sources that can be chosen."""
         self.source.choices = _grouped(sources)
 
     def validate(self, extra_validators: Any = None) -> bool:
-        """Refuse per cent too, which a field for whole numbers takes (rule SHARE)."""
+        """Also reject percentages, which a whole-number field would accept (rule SHARE)."""
         right = bool(super().validate(extra_validators))
         for field in (self[name] for name in gender.NUMBERS):
             if any(sign in "".join(field.raw_data or ()).lower() for sign in ("%", "procent")):
@@ -154,7 +154,7 @@ class MeasureForm(EditForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what is filled in, with the numbers together."""
+        """The form's values, with the counts collected under ``numbers``."""
         found = super().service_kwargs
         numbers = {name: found.pop(name) for name in gender.NUMBERS}
         return found | {"numbers": numbers}

@@ -1,4 +1,4 @@
-"""Rows of the association's goals, gender measures, good examples and SCB's files."""
+"""Models for the association's goals, gender measures, good examples and SCB's files."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ class GoalYear(Base):
 
     @property
     def is_empty(self) -> bool:
-        """Say whether it has nothing but the names of areas."""
+        """Whether the year has nothing but area names."""
         return not (self.goals or self.measures or any(one.text for one in self.areas))
 
     @property
@@ -103,7 +103,7 @@ class YearGoal(Base):
 
     @property
     def aim(self) -> Aim:
-        """Return the goal as the rules want it."""
+        """The goal as a domain object."""
         return db.from_row(Aim, self)
 
 
@@ -168,12 +168,12 @@ class GoodExample(Base):
 
     @property
     def access(self) -> Access:
-        """Return what decides who may read and pass it."""
+        """The facts that decide who may read and approve it."""
         return Access(self.state, {self.written_by_id, self.changed_by_id}, self.asks_chair)
 
 
 class EquivalentsFile(Base):
-    """What a file from SCB said; it counts once it is saved, and a later one goes before it."""
+    """The figures of an SCB file. They count once saved, and a later file takes precedence."""
 
     __tablename__ = "equivalents_file"
 

@@ -1,4 +1,4 @@
-"""A year's goals as they came out by the figures, and its two documents, frozen when final."""
+"""Compute a year's goal results and its two documents, or load them frozen once final."""
 
 import json
 from collections.abc import Collection, Sequence
@@ -41,20 +41,21 @@ from app.reporting.surveys.domain import catalogue
 
 
 def places(session: Session) -> list[str]:
-    """Return what the association's kommuner are called."""
+    """Return the place names of the association's kommuner."""
     members = organisation.members(session)
     own = (one for one in members if one.party_type is PartyType.MUNICIPALITY)
     return [equivalents.place_of(one.name) for one in own]
 
 
 def figures_of(files: Collection[EquivalentsFile]) -> equivalents.Figures:
-    """Return what some files say together; of two that have the same month, the later holds."""
+    """Merge the figures of some SCB files; for the same month the later file wins."""
     latest = {(row[0], *row[2:4]): file for file in files for row in file.rows}
     return {
         (region, Gender(whom), year, month): (count, inhabitants)
         for file in files
         for region, whom, year, month, count, inhabitants in file.rows
-        if latest[region, year, month] is file  # whole: not its total beside the other's genders
+        # take a month from one file only; never mix totals and genders
+        if latest[region, year, month] is file
     }
 
 
@@ -69,13 +70,13 @@ def select_figures(files: Sequence[EquivalentsFile], year: int) -> tuple[equival
 
 
 def saved_files(session: Session) -> list[EquivalentsFile]:
-    """Return SCB's files that count, the oldest first."""
+    """Return the saved SCB files, oldest first."""
     asked = select(EquivalentsFile).where(EquivalentsFile.saved_at.is_not(None))
     return list(session.scalars(asked.order_by(EquivalentsFile.saved_at, EquivalentsFile.id)))
 
 
 def questions(session: Session, year: int, *, by_gender: bool = False) -> dict[str, Yardstick]:
-    """Return the national questions, and those that the association has asked lately."""
+    """Map measure keys to the national questions and the association's recent ones."""
     lately = [one for one in reversed(surveys.every(session)) if year - 2 <= one.year <= year]
     offered = [({one.key: one for one in catalogue.GROUPS}, catalogue.QUESTIONS)]
     names = {
@@ -88,7 +89,7 @@ def questions(session: Session, year: int, *, by_gender: bool = False) -> dict[s
 
 
 class Sources:
-    """What Klubba knows about a year, or with ``as_of`` about its first part."""
+    """The data behind a year's goal results, lazily loaded; ``as_of`` limits it to a day."""
 
     def __init__(self, session: Session, plan: GoalYear, as_of: date | None = None) -> None:
         self.session, self.plan, self.year, self.as_of = session, plan, plan.year, as_of
@@ -97,18 +98,18 @@ class Sources:
 
     @cached_property
     def schedules(self) -> list[Schedule]:
-        """Return the reports of all initiatives."""
+        """The report schedules of all initiatives."""
         every = reports.every_schedule(self.session)
         return [schedule.until(self.as_of) for schedule in every]
 
     @cached_property
     def awaited(self) -> list[str]:
-        """Return the initiatives whose participants are not all reported."""
+        """The names of the initiatives whose participants are not all reported."""
         return awaited(self.schedules, self.year)
 
     @cached_property
     def participants(self) -> Participants | None:
-        """Return the year's participants; None when no report tells of any."""
+        """The year's participants, or None if no report has any."""
         counts = reported(self.session, self.schedules, self.year)
         if not counts:
             return None
@@ -134,7 +135,7 @@ class Sources:
 
     @cached_property
     def measures(self) -> list[gender.Compared]:
-        """Return the gender measures as they come out."""
+        """The computed gender measures."""
         return [
             gender.compared(one.name, one.source, self._pair(one), self.least)
             for one in self.plan.measures
@@ -154,7 +155,7 @@ class Sources:
         return None
 
     def readings(self) -> dict[str, Reading]:
-        """Return the results that the year's goals ask for."""
+        """Compute the results that the year's goals need, by measure key."""
         origins = {one.aim.yardstick.origin for one in self.plan.goals}
         asked = {
             goals.REPORTS: self._of_reports,
@@ -172,7 +173,7 @@ class Sources:
         return {key: replace(one, early=self.runs) for key, one in found.items()}
 
     def _of_surveys(self) -> dict[str, Reading]:
-        """Return each figure as the indicator report prints it, which has hidden what is small."""
+        """Return the survey results as the indicator report prints them, small groups hidden."""
 
         def read(figure: KeyFigure) -> Reading:
             found, asked = figure.share, f"{figure.ask.group_word}: {figure.ask.text}"
@@ -232,7 +233,7 @@ class Sources:
 
 
 def plan(session: Session, year: int) -> GoalYear | None:
-    """Return a year's goals, once they are begun."""
+    """Return a year's goals, or None if they have not been started."""
     return session.scalar(select(GoalYear).filter_by(year=year))
 
 
@@ -257,7 +258,7 @@ def final_year(session: Session, year: int) -> GoalYear | None:
 
 
 def live_areas(sources: Sources) -> list[Area]:
-    """Return the areas with their goals as today's figures make them."""
+    """Compute the areas and their goal results from today's figures."""
     readings = sources.readings()
     return [
         Area(
@@ -270,9 +271,9 @@ def live_areas(sources: Sources) -> list[Area]:
 
 
 def areas(session: Session, year: int, as_of: date | None = None) -> list[Area]:
-    """Return a year's areas and goals without small groups; as they were frozen, if they are.
+    """Return a year's areas and goal results: frozen if final, otherwise computed.
 
-    A day before the end of the year gives them as they stood then.
+    Small groups are hidden. An ``as_of`` before the year's end computes them for that day.
     """
     found = plan(session, year)
     if found is None:
@@ -292,7 +293,7 @@ def _outcome(kept: dict[str, Any]) -> JudgedGoal:
 
 
 def measures(session: Session, found: GoalYear) -> list[gender.Compared]:
-    """Return the measures of the gender index; as they were frozen, if they are."""
+    """Return the gender index measures: frozen if final, otherwise computed."""
     if found.final_at is None:
         return Sources(session, found).measures
     return [gender.Compared(**one) for one in json.loads(found.frozen)["measures"]]
@@ -320,13 +321,13 @@ def _participants(sources: Sources) -> list[str | Table]:
 
 
 def fields_of(sources: Sources, found: Sequence[Area]) -> dict[str, prose.ProseField]:
-    """Return what the prose may hold, as today's figures make it."""
+    """Build the fields that the prose may use, from today's figures."""
     by_id = dict(zip((one.id for one in sources.plan.goals), goals.goals_in(found), strict=True))
     return telling.fields(sources.year, by_id, sources.participants, sources.measures)
 
 
 def remarks(sources: Sources, found: Sequence[Area]) -> list[tuple[GoalArea | None, prose.Remark]]:
-    """Return what there is to say of the prose, each with its area; None is the introduction."""
+    """List the remarks on the prose, each with its area; None means the introduction."""
     known, plan = fields_of(sources, found), sources.plan
     texts = [(None, plan.text), *((one, one.text) for one in plan.areas)]
     names = list_secret_names(sources.session)
@@ -338,7 +339,7 @@ def remarks(sources: Sources, found: Sequence[Area]) -> list[tuple[GoalArea | No
 
 
 def live_paper(sources: Sources, document: GoalDocument, found: Sequence[Area]) -> WholeDocument:
-    """Return a document as today's figures make it, without secret names (rule O3)."""
+    """Build a goal document from today's figures, with secret names masked (rule O3)."""
     session, year, kind = sources.session, sources.year, DOCUMENT_WORDS[document]
     if document is GoalDocument.SCORECARD:
         told = telling.scorecard(found, year)
@@ -363,7 +364,7 @@ def live_paper(sources: Sources, document: GoalDocument, found: Sequence[Area]) 
 
 
 def to_freeze(sources: Sources, found: Sequence[Area]) -> str:
-    """Return the goals and both documents as they are kept."""
+    """Serialize the goals, the gender measures and both documents to JSON for freezing."""
     papers = {one: replace(live_paper(sources, one, found), state="") for one in GoalDocument}
     kept = {
         "areas": [asdict(one) for one in found],
@@ -374,7 +375,7 @@ def to_freeze(sources: Sources, found: Sequence[Area]) -> str:
 
 
 def paper(session: Session, year: int, document: GoalDocument) -> WholeDocument | None:
-    """Return a document; None for a year without goals."""
+    """Return a goal document, frozen or computed; None for a year without goals."""
     found = plan(session, year)
     if found is None or not found.goals:
         return None
@@ -391,13 +392,13 @@ def find_public_paper(session: Session, year: int, document: GoalDocument) -> Wh
 
 
 def chapters(session: Session, year: int, document: GoalDocument) -> list[Chapter]:
-    """Return a document as an annex wants it; nothing for a year without goals."""
+    """Return a goal document's chapters for an annex; empty for a year without goals."""
     public_paper = find_public_paper(session, year, document)
     return list(public_paper.chapters) if public_paper else []
 
 
 def is_outdated(session: Session, found: GoalYear) -> bool:
-    """Say whether a final year would come out otherwise today."""
+    """Return whether a final year's socialt bokslut would differ if computed today."""
     sources = Sources(session, found)
     now = live_paper(sources, GoalDocument.ACCOUNTS, live_areas(sources))
     return list(now.chapters) != chapters(session, found.year, GoalDocument.ACCOUNTS)
@@ -414,7 +415,7 @@ def example(session: Session, year: int, example_id: int) -> GoodExample:
 
 
 def waiting_examples(session: Session) -> Sequence[GoodExample]:
-    """Return the examples that somebody has to read or to write again."""
+    """Return the examples that wait to be read or rewritten."""
     return db.execute(session, _select_waiting_examples()).scalars().all()
 
 
@@ -425,7 +426,7 @@ def _select_waiting_examples() -> db.Statement:
 
 
 def readers(session: Session, found: GoodExample, *, chair: bool) -> list[organisation.SeatRow]:
-    """Return the chairs, or else those of the office, who have not written in an example."""
+    """List the chairs, or else the office staff, who did not write the example."""
     if chair:
         board = organisation.board(session)
         seats = organisation.seats_at(session, body_id=board.id, day=clock.today())
@@ -436,11 +437,11 @@ def readers(session: Session, found: GoodExample, *, chair: bool) -> list[organi
 
 
 def equivalents_file(session: Session, file_id: int) -> EquivalentsFile:
-    """Return what one of SCB's files said; raises NotFound."""
+    """Return an imported SCB file; raises NotFound."""
     return db.or_404(session.get(EquivalentsFile, file_id))
 
 
 def unsaved_files(session: Session) -> Sequence[EquivalentsFile]:
-    """Return the files that have been read and neither saved nor thrown away."""
+    """Return the SCB files that are uploaded but not yet saved."""
     asked = select(EquivalentsFile).filter_by(saved_at=None).order_by(EquivalentsFile.id)
     return session.scalars(asked).all()

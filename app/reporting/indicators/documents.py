@@ -41,7 +41,7 @@ def report_chapters(session: Session, year: int) -> list[Chapter]:
 
 
 def sheet_to_fill(source: Source) -> list[tuple[str, ...]]:
-    """Return headings, and a row for all that can be pasted."""
+    """Build the spreadsheet template: headings, and a row for each figure that can be pasted."""
     rows = [
         (str(ask.indicator), ask.group_word, ask.text)
         if (ask := ASKS.get(key))
@@ -52,7 +52,7 @@ def sheet_to_fill(source: Source) -> list[tuple[str, ...]]:
 
 
 def result_offers(session: Session, year: int) -> list[Offer]:
-    """Return the indicator report in parts; a comment is public only when comments are chosen."""
+    """List the publishable parts of the indicator report; comments are a separate part."""
     if year not in queries.years(session) or queries.compute_results(session, year).is_empty:
         return []
 
@@ -96,7 +96,7 @@ def result_offers(session: Session, year: int) -> list[Offer]:
 
 
 def initiative_offers(session: Session, year: int) -> list[Offer]:
-    """Return each initiative of the year, but none whose case may be secret (rule O2)."""
+    """List the year's publishable initiatives, except those that may be secret (rule O2)."""
     every = {
         initiative.id: initiative for initiative in initiatives.open_initiatives(session).values()
     }
@@ -138,7 +138,7 @@ def _initiative(
         said += (
             f" Förbundet har beviljat {format_kronor(of_year)} för {year} och {whole} sammanlagt."
         )
-    # The very figures of the initiative's own public page: two periods could be subtracted.
+    # Use exactly the figures of the initiative's public page: two periods could be subtracted.
     least = organisation.charter(session).smallest_group
     results = reports.openly(session, own, least=least)
     reported = (
@@ -163,7 +163,7 @@ def _reported(initiative_id: int, found: reports.SoFar) -> Iterator[str | Table]
     if counted:
         columns, hidden = ("Vilka", "Antal"), found.results.hidden_note
         yield Table(f"deltagare-{initiative_id}", "Deltagare", columns, counted, hidden)
-    # What an owner wrote of a result can tell of a few people: only the verdict is shown.
+    # An owner's text about a result may identify people, so only the verdict is shown.
     goals = tuple(
         Row(
             str(at),

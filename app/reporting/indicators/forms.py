@@ -43,14 +43,14 @@ class PasteForm(Form):
 
 
 class TypedForm(InlineConflictForm):
-    """One group's figures, a row for each key; :func:`typed_form` gives it its fields."""
+    """One group's figures, a row per key; :func:`build_typed_form` adds its fields."""
 
     inseparable = True  # the figures are typed as text
     fingerprint: str  # of the figures that it is filled with
     cells: Mapping[str, Mapping[Gender, str]]  # the names of the fields
 
     def entries(self, source: Source) -> dict[str, FigureEntry | None]:
-        """Return what was typed; what cannot be read is told beside its row."""
+        """Parse the entered figures by key, setting errors on rows that cannot be read."""
         found = {}
         fractions = values.are_fractions(
             one.data or "" for one in self if isinstance(one, TextField)
@@ -70,7 +70,7 @@ class TypedForm(InlineConflictForm):
 
 
 def typed_form(keys: Sequence[str], source: Source, stored: Mapping[str, FigureEntry]) -> TypedForm:
-    """Return the form of some keys, filled with what is stored."""
+    """Build the form for some figure keys, prefilled with the stored figures."""
     fields, cells = {}, {}
     for at, key in enumerate(keys):
         group = ASKS[key].group if key in ASKS else key.removeprefix(entries.RESPONSES)
@@ -86,7 +86,7 @@ def typed_form(keys: Sequence[str], source: Source, stored: Mapping[str, FigureE
 
 
 class CommentForm(VersionForm):
-    """What the office says of a chapter."""
+    """The office's comment on a chapter."""
 
     text = RichTextField(
         "Kommentar",
@@ -115,7 +115,7 @@ class PublicForm(InlineConflictForm):
         return True
 
     def knows_of(self, surveys: Mapping[int, str]) -> bool:
-        """Say whether the page knew of these surveys, and let the next one know."""
+        """Return whether the page had listed these surveys, and record them for the next."""
         known, self.closed.data = self.closed.data or "", " ".join(map(str, surveys))
         sent = self.closed.raw_data and self.keys.data
         new = [title for key, title in surveys.items() if sent and str(key) not in known.split()]

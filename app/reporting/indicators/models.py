@@ -1,4 +1,4 @@
-"""Rows about a year's results: figures from outside, comments, and what is public."""
+"""Models for a year's results: figures from outside, comments, and what is public."""
 
 from typing import Any
 
@@ -12,7 +12,7 @@ from app.reporting.indicators.domain.entries import Source
 
 
 class IndicatorYear(Base):
-    """A year that the office has done something about; the log of its results is its."""
+    """A year with results activity. The audit log of its results is attached to it."""
 
     __tablename__ = "indicator_year"
 
@@ -44,7 +44,7 @@ class IndicatorFigure(Base):
 
 
 class IndicatorComment(Base):
-    """What the office says of one chapter of the year's report."""
+    """The office's comment on one chapter of the year's report."""
 
     __tablename__ = "indicator_comment"
     __table_args__ = (UniqueConstraint("year", "key"),)

@@ -1,4 +1,4 @@
-"""Questions about a year's results."""
+"""Queries for a year's survey results."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import fields
@@ -20,7 +20,7 @@ from app.reporting.surveys.domain.counting import Counted
 
 
 def year_row(session: Session, year: int) -> IndicatorYear | None:
-    """Return a year's row; there is none until the office has done something about it."""
+    """Return a year's row, or None until the office has changed something for it."""
     return session.scalar(select(IndicatorYear).where(IndicatorYear.year == year))
 
 
@@ -31,13 +31,13 @@ def years(session: Session) -> list[int]:
 
 
 def figure_rows(session: Session, year: int, source: Source) -> dict[str, IndicatorFigure]:
-    """Return the rows of what is typed or pasted, by key."""
+    """Return the stored rows of entered or pasted figures, by key."""
     rows = select(IndicatorFigure).filter_by(year=year, source=source).order_by(IndicatorFigure.id)
     return {one.key: one for one in session.scalars(rows)}
 
 
 def entries(session: Session, year: int, source: Source) -> dict[str, FigureEntry]:
-    """Return what is typed or pasted, by key."""
+    """Return the entered or pasted figures of a year and source, by key."""
     columns = (getattr(IndicatorFigure, one.name) for one in fields(FigureEntry))
     rows = select(*columns).filter_by(year=year, source=source)
     return {one.key: one for one in db.fetch_all(session, FigureEntry, rows)}
@@ -51,7 +51,7 @@ def comment_rows(session: Session, year: int) -> dict[str, IndicatorComment]:
 def compute_results(
     session: Session, year: int, *, exact: bool = False, public: bool = False
 ) -> Results:
-    """Return one year by itself; see :func:`report`. A page works each one out once."""
+    """Compute one year's results, memoized; see :func:`build_report` for the options."""
     counted = db.memoize(session, f"counted {year}", lambda: surveys.counted(session, year))
     included = [survey for survey in counted if not public or survey.state is SurveyState.PUBLISHED]
     key = f"results {year} {exact} {[survey.id for survey in included]}"
@@ -74,7 +74,7 @@ def _add_up(session: Session, year: int, counted: Sequence[Counted], *, exact: b
 
 
 def report(session: Session, year: int, *, exact: bool = False, public: bool = False) -> Report:
-    """Return a year beside the one before, without small groups (rule SMALL).
+    """Build a year's report beside the year before, hiding small groups (rule SMALL).
 
     ``exact`` is for the office's screen only. ``public`` leaves out the surveys of both years that
     are not published: they can still change, and the difference would show.
@@ -104,7 +104,7 @@ def count_choices(session: Session, year: int) -> int:
 
 
 def chosen(session: Session) -> Mapping[int, list[str]]:
-    """Return the keys of what is public, for each year that has any; the latest first."""
+    """Map each year with public offers to their keys, latest year first."""
     rows = session.scalars(select(IndicatorYear).order_by(IndicatorYear.year.desc()))
     return {one.year: one.public for one in rows if one.public}
 

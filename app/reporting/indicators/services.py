@@ -1,4 +1,4 @@
-"""What the office does with results: enters figures, comments, and chooses what is public."""
+"""Enter result figures, comment on them, and choose what is public."""
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import asdict, replace
@@ -48,7 +48,7 @@ def offers(session: Session, year: int) -> dict[str, Offer]:
 
 
 def _locked(session: Session, year: int) -> IndicatorYear:
-    """Return the year's row; others who write about the year wait until the commit."""
+    """Lock and return the year's row, creating it if needed."""
     counters.lock(session, f"indicators.{year}")
     row = queries.year_row(session, year) or IndicatorYear(year=year, public=[])
     session.add(row)
@@ -65,9 +65,9 @@ def enter(
     given: Mapping[str, FigureEntry | None],
     seen: str,
 ) -> int:
-    """Put figures in the place of those with the same keys; None takes away. Return how many.
+    """Replace figures by key, removing those given as None; return how many changed.
 
-    ``seen`` is the ``fingerprint`` of what stood there when the page was made.
+    ``seen_fingerprint`` is the ``fingerprint`` of the figures that the page showed.
 
     Raises:
         DomainError: ``indicators.impossible`` (rule SHARE), ``indicators.changed``.
@@ -103,7 +103,7 @@ def enter(
 def comment(
     session: Session, *, actor: Actor, year: int, key: str, text: str, version: int
 ) -> None:
-    """Write, change or take away the comment on a chapter; one that is new has version 0.
+    """Create, edit or clear the comment on a chapter; a new one has version 0.
 
     Raises:
         DomainError: ``indicators.personal_number``.
@@ -126,7 +126,7 @@ def comment(
 
 
 def choose_public(session: Session, *, actor: Actor, year: int, keys: Collection[str]) -> None:
-    """Show just these offers on the public page; the year's closed surveys follow their results.
+    """Set which offers are public, publishing or withdrawing the surveys behind them.
 
     Raises:
         DomainError: ``indicators.not_offered``.
@@ -138,7 +138,7 @@ def choose_public(session: Session, *, actor: Actor, year: int, keys: Collection
         shown = bool({OVERVIEW, DETAILS} & set(keys))
         state, event = _STEPS[shown]
         for survey in survey_queries.every(session):
-            # Last year's stand beside the year's own, and so are locked with them.
+            # Last year's surveys are shown beside this year's, so they are locked too.
             if survey.state is state and survey.year in {year, year - shown}:
                 surveys.advance(session, actor=actor, survey=survey, event=event)
     if set(keys) != set(row.public):

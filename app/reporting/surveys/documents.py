@@ -14,7 +14,7 @@ _LINE = 85  # characters; a line that breaks would put the best answer under the
 
 
 def _boxes(answers: Iterable[str], say: Voice) -> list[str]:
-    """Return boxes to tick; the Swedish word stays beside another, for whoever counts them."""
+    """Format answers as checkboxes, keeping the Swedish word beside a translation for counting."""
     boxes = ["☐ " + " – ".join(dict.fromkeys([say(text), say.mask(text)])) for text in answers]
     # From right to left, boxes on one line would change places with the Swedish words.
     line = "     ".join(one.replace(" ", "\u00a0") for one in boxes)
@@ -25,7 +25,7 @@ def _boxes(answers: Iterable[str], say: Voice) -> list[str]:
 
 
 def _worded(text: str, say: Voice) -> str:
-    """Return a text; a Swedish one among those from right to left keeps its full stop last."""
+    """Translate a text; a Swedish fallback in a right-to-left form keeps its full stop last."""
     foreign = text and say.lacks(text) and say.language.direction == "rtl"
     text = say(text)
     return "\n".join(f"{line}\u200e" for line in text.splitlines() if line) if foreign else text
@@ -41,7 +41,7 @@ def form_context(
     association: Letterhead,
     today: date,
 ) -> dict[str, Any]:
-    """Return the data in the vocabulary of ENKAT."""
+    """Build the ENKAT template context for a paper survey form."""
     asked = [
         (f"{number}. {_worded(one.text, say)}", _worded(one.help, say), one.answers)
         for number, one in enumerate(questions, 1)
@@ -67,7 +67,7 @@ def form_context(
 
 
 def counting_rows(questions: Sequence[AskedQuestion]) -> list[Row]:
-    """Return a sheet to count paper forms on, as the page of a bundle reads it back."""
+    """Build a tally sheet for paper forms, in the format that a bundle's page can parse."""
     rows: list[Row] = [[pasting.SHEETS_WORD]]
     for answers, run in groupby(enumerate(questions, 1), key=lambda one: one[1].answers):
         rows += [["Fråga", *answers], *([f"{number}. {one.text}"] for number, one in run)]

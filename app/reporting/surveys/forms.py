@@ -53,7 +53,7 @@ class NewForm(_Named):
 
 
 class DetailsForm(_Named, EditForm):
-    """What is said about a survey."""
+    """A survey's title, year, introduction and last day."""
 
     intro = LongTextField(
         "Inledning", limit=1000, description="Står ovanför frågorna. Skriv enkelt."
@@ -62,7 +62,7 @@ class DetailsForm(_Named, EditForm):
 
 
 class GroupForm(InlineConflictForm):
-    """Those who get the same questions."""
+    """A group of respondents who get the same questions."""
 
     name = TextField("Gruppens namn", "Skriv vad gruppen ska heta.", limit=80)
     asks_gender = BooleanField("Fråga om kön, så att kvinnor och män kan redovisas för sig")
@@ -92,7 +92,7 @@ class KeyFigureForm(EditForm):
 
     @classmethod
     def of(cls, question: AskedQuestion, version: int) -> Self:
-        """Return the form, filled from a question when nothing has been sent."""
+        """Build the form, prefilled from a question unless it has been submitted."""
         scales = {one.answers: key for key, one in catalogue.SCALES.items()}
         usual = question.positive == _usually_positive(question.answers)
         return cls(
@@ -107,7 +107,7 @@ class KeyFigureForm(EditForm):
         )
 
     def question(self, before: AskedQuestion) -> AskedQuestion:
-        """Return the question as it was typed."""
+        """Return the question with the entered values applied."""
         typed = self.positive.data
         positive = _usually_positive(before.answers) if typed is None else typed
         return replace(before, positive=positive, indicator=self.indicator.data or None)
@@ -136,7 +136,7 @@ class QuestionForm(KeyFigureForm):
     in_order = BooleanField("Ordningen är rätt: det sista svaret är det bästa")
 
     def validate_answers(self, field: Field) -> None:
-        """Do not let answers that somebody has written be passed over in silence."""
+        """Reject custom answers that would be ignored, or that seem to be in reverse order."""
         if field.data and self.scale.data != _OWN:
             raise ValidationError("Välj Egna här ovanför, eller töm rutan.")
         counted = self.positive.data != 0 and not self.in_order.data
@@ -150,7 +150,7 @@ class QuestionForm(KeyFigureForm):
         return tuple(filter(None, map(_plain, (self.answers.data or "").splitlines())))
 
     def question(self, before: AskedQuestion) -> AskedQuestion:
-        """Return the question as it was typed."""
+        """Return the question with the entered values applied."""
         scale = catalogue.SCALES.get(self.scale.data)
         answers = scale.answers if scale else self._typed()
         text, explained = _plain(self.text.data or ""), _plain(self.help.data or "")
@@ -158,7 +158,7 @@ class QuestionForm(KeyFigureForm):
 
 
 def _plain(line: str) -> str:
-    """Return a line without Word's bullet and hard spaces: the same words are the same question."""
+    """Strip Word's bullet and hard spaces, so that equal wordings compare equal."""
     bullet = BULLET.match(line := line.strip())
     return " ".join(line[bullet.end() if bullet else 0 :].split()).replace(" ?", "?")
 
@@ -189,7 +189,7 @@ class LinkForm(AskedForm):
     )
 
     def validate_name(self, field: Field) -> None:
-        """Refuse a name that the initiative's would take the place of."""
+        """Reject a name when an initiative is chosen too, since its name would replace it."""
         if field.data and self.initiative_id.data:
             raise ValidationError("Välj antingen en insats eller en annan indelning.")
 
@@ -217,7 +217,7 @@ class BundleForm(InlineConflictForm):
     def of(
         cls, group: Group, questions: Sequence[AskedQuestion], before: Counts, version: int
     ) -> Self:
-        """Return the form of a group's questions, filled from a bundle's counts."""
+        """Build the form for a group's questions, prefilled from a bundle's counts."""
         empty = counting.nothing(group, questions)
         labels = {SHEETS: (pasting.SHEETS_WORD,)} | {one.key: one.answers for one in questions}
         counts = counting.together(empty, before)
@@ -242,7 +242,7 @@ class BundleForm(InlineConflictForm):
 
     @property
     def counts(self) -> Counts:
-        """Return what stands in the fields; an empty one is nought."""
+        """The entered counts; an empty field counts as 0."""
         keys = [SHEETS, *(one.key for one in self.questions)]
         return {
             gender.value: {key: [one.data or 0 for one in self.cells(gender, key)] for key in keys}
@@ -250,7 +250,7 @@ class BundleForm(InlineConflictForm):
         }
 
     def take_pasted(self) -> bool:
-        """Move what has been pasted into the fields, to be looked at; False when nothing was."""
+        """Move pasted counts into the fields for review; return whether anything was pasted."""
         pasted = {one: self[f"pasted-{one}"] for one in self.genders}
         pasted = {one: field for one, field in pasted.items() if (field.data or "").strip()}
         for gender, field in pasted.items():
@@ -267,7 +267,7 @@ class BundleForm(InlineConflictForm):
         return bool(pasted)
 
     def adds_up(self) -> bool:
-        """Say whether the counts can be right, and point at each row that cannot."""
+        """Return whether the counts are consistent, setting an error on each row that is not."""
         counts = self.counts
         numbers = {one.key: number for number, one in enumerate(self.questions, 1)}
         for gender, key in counting.faults(counts, self.questions):

@@ -1,4 +1,4 @@
-"""Rows about surveys. None is an answer: there are only counts (rule ANON)."""
+"""Models for surveys. No single answer is stored, only counts (rule ANON)."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ class Survey(Base):
 
 
 class SurveyQuestion(Base):
-    """One question to one group; it stands from when the survey opens."""
+    """One question to one group. It is fixed once the survey opens."""
 
     __tablename__ = "survey_question"
     __table_args__ = (UniqueConstraint("survey_id", "key"),)
@@ -71,7 +71,7 @@ class SurveyQuestion(Base):
 
     @property
     def question(self) -> AskedQuestion:
-        """Return it as the rules know it."""
+        """The question as a domain object."""
         answers = tuple(self.answers)
         return AskedQuestion(
             self.key, self.group, self.text, answers, self.positive, self.indicator, self.help
@@ -98,7 +98,7 @@ class SurveyInvitation(Base):
         ForeignKey("initiative.id", ondelete="SET NULL"), index=True
     )
     name: Mapped[str]  # of the initiative; empty for the whole group
-    code: Mapped[str] = mapped_column(unique=True)  # the end of its address
+    code: Mapped[str] = mapped_column(unique=True)  # the last segment of its URL
     asked: Mapped[int | None]
     # The office's own last number, which sets the ceiling. The initiative's owner cannot change it.
     asked_by_office: Mapped[int | None]

@@ -1,4 +1,4 @@
-"""Questions about surveys. Only :func:`counted` returns what has been answered (rule ANON)."""
+"""Queries for surveys. Only :func:`load_counted_surveys` returns answers (rule ANON)."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -34,7 +34,7 @@ def survey(session: Session, survey_id: int) -> Survey:
 
 
 def lock(session: Session, found: Survey) -> None:
-    """Let others who change a survey wait, and read it anew; raises NotFound when it is gone."""
+    """Lock a survey's row and expire loaded data; raises NotFound if it was deleted."""
     db.or_404(session.scalar(select(Survey.id).where(Survey.id == found.id).with_for_update()))
     session.flush()
     session.expire_all()
@@ -63,7 +63,7 @@ def _select_overdue(*, today: date) -> db.Statement:
 
 @dataclass(frozen=True, slots=True)
 class Link:
-    """A link as those who answer meet it, with what its survey says and is just now."""
+    """A survey link as respondents see it, with its survey's current texts and state."""
 
     id: int
     code: str
@@ -78,7 +78,6 @@ class Link:
 
 
 def link(session: Session, code: str) -> Link | None:
-    """Return the link that has a code."""
     return db.fetch_first(session, Link, _link(code=code))
 
 

@@ -1,4 +1,4 @@
-"""Rows about what is carried to national tools: the office's order, own values and ticks."""
+"""Models for the export to national tools: the office's order, own values and ticks."""
 
 from typing import Any
 
@@ -9,7 +9,7 @@ from app.kernel.database.db import Base
 
 
 class ExportTool(Base):
-    """How the office wants one tool's page; the log of that tool is its."""
+    """The office's settings for one tool's page. The tool's audit log is attached to it."""
 
     __tablename__ = "export_tool"
 
@@ -20,7 +20,7 @@ class ExportTool(Base):
 
 
 class ExportValue(Base):
-    """What the office has done about one value of one year."""
+    """The office's own value and tick for one exported value of one year."""
 
     __tablename__ = "export_value"
     __table_args__ = (UniqueConstraint("tool", "year", "key"),)

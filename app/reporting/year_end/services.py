@@ -15,7 +15,7 @@ _note = audit_log.Recorder("export")
 
 
 def _locked(session: Session, name: str) -> ExportTool:
-    """Return the tool's row; others who write about the tool wait until the commit."""
+    """Lock and return the tool's row, creating it if needed."""
     counters.lock(session, f"export.{name}")
     row = queries.tool_row(session, name)
     row = row or ExportTool(name=name, thousands=TOOLS[name].thousands, key_order=[])
@@ -34,7 +34,7 @@ def _row(session: Session, name: str, year: int, key: str) -> ExportValue:
 def tick(
     session: Session, *, actor: Actor, name: str, year: int, key: str, carried: str | None
 ) -> None:
-    """Note that a value, as it read on the page, is in the tool; None takes the tick away.
+    """Record that a value, as shown on the page, is in the tool; None removes the tick.
 
     Raises:
         DomainError: ``export.changed`` when it no longer reads so.
@@ -51,7 +51,7 @@ def tick(
 def set_own(
     session: Session, *, actor: Actor, name: str, year: int, key: str, own: str | None
 ) -> None:
-    """Put the office's own value in the place of Klubba's; None goes back to Klubba's."""
+    """Override Klubba's value with the office's own; None restores Klubba's."""
     tool, value = _locked(session, name), queries.value(session, name, year, key)
     if own != value.kept.own:
         _row(session, name, year, key).own = own
@@ -76,7 +76,7 @@ def arrange(session: Session, *, actor: Actor, name: str, keys: Sequence[str]) -
 
 
 def set_unit(session: Session, *, actor: Actor, name: str, thousands: bool) -> None:
-    """Let amounts be given in kronor, or in thousands of them."""
+    """Set whether a tool's amounts are shown in kronor or in tkr."""
     tool = _locked(session, name)
     if tool.thousands != thousands:
         tool.thousands, unit = thousands, "tusental kronor" if thousands else "kronor"

@@ -1,7 +1,7 @@
-"""The texts of a package: ERMS and METS as XML, the index as HTML, the checksums.
+"""Render an archive package's metadata: ERMS and METS as XML, the index as HTML.
 
-FGS Paketstruktur 2.0 is the Swedish adoption of the same. Every file but the METS files themselves
-stands in a ``file`` or ``mdRef`` with its size and SHA-256.
+FGS Paketstruktur 2.0 is the Swedish adoption of these standards. Every file except the METS files
+is listed in a ``file`` or ``mdRef`` with its size and SHA-256.
 """
 
 from collections.abc import Iterable
@@ -26,7 +26,7 @@ _E = ElementMaker(namespace=NAMESPACE, nsmap={None: NAMESPACE})
 
 
 def erms(package: domain.PackageFacts) -> bytes:
-    """Return the metadata of every meeting and document of the year."""
+    """Render the ERMS metadata of every meeting and document of the year."""
     aggregations = _E.aggregations(*map(_aggregation, package.aggregations))
     return _written(_E.erms(_control(package), aggregations))
 
@@ -36,12 +36,12 @@ def _written(root: Any) -> bytes:
 
 
 def _given(name: str, text: str, /, **attributes: str) -> list[Any]:
-    """Return the element of a text that may be left out."""
+    """Build an element for the text, as a list that is empty if there is no text."""
     return [_E(name, text, attributes)] if text else []
 
 
 def _listed(name: str, children: Iterable[Any]) -> list[Any]:
-    """Return the element of a list, which the schema does not let be empty."""
+    """Build a list element, or nothing, since the schema forbids empty lists."""
     found = list(children)
     return [_E(name, *found)] if found else []
 
@@ -142,7 +142,7 @@ _M = ElementMaker(namespace=METS, nsmap={None: METS, "xlink": XLINK, "csip": CSI
 
 @dataclass(frozen=True, slots=True)
 class MetsFile:
-    """One file as METS tells of it; ``href`` is from where the METS file lies."""
+    """A file's entry in METS; ``href`` is relative to the METS file."""
 
     href: str
     sha256: str
@@ -265,18 +265,18 @@ def _environment() -> Environment:
 
 
 def index(package: domain.PackageFacts) -> bytes:
-    """Return the front page; its links are relative to the package's root."""
+    """Render the package's front page, with links relative to its root."""
     template = _environment().get_template(PAGE)
     page = template.render(package=package, months=package.months, representation=REPRESENTATION)
     return page.encode()
 
 
 def style() -> bytes:
-    """Return its style sheet, a file of its own beside it."""
+    """Read the style sheet of the package's front page."""
     return (ROOT / "templates" / STYLE).read_bytes()
 
 
 def about(package: domain.PackageFacts) -> bytes:
-    """Return the text that tells an archivist what the package is and how it was made."""
+    """Render the text that explains to an archivist what the package is."""
     template = _environment().get_template("site/archive/package/about.txt")
     return template.render(package=package).encode()

@@ -21,12 +21,12 @@ class RecordKind(StrEnum):
     DELEGATED = "Beslut utanför sammanträde"
     PER_CAPSULAM = "Beslut per capsulam"
     YEAR_DOCUMENT = "Årets dokument"
-    EARLIER = "Importerat protokoll"  # goes as it came: no PDF is made of it
+    EARLIER = "Importerat protokoll"  # Archived unchanged: no PDF is made of it
 
 
 @dataclass(frozen=True, slots=True)
 class FileFacts:
-    """One file: where in the representation it lies, and what it is."""
+    """A file's path in the representation, its description and its checksum."""
 
     path: str  # "data/2016-11/2016-11-18-styrelsen/01-protokoll/arkivexemplar.pdf"
     words: str  # "Arkivexemplar med förbundets sigill (PDF/A)"
@@ -38,7 +38,7 @@ class FileFacts:
 
 @dataclass(frozen=True, slots=True)
 class AgentFacts:
-    """Somebody who had a part in it; ``kind`` is a word of ERMS, "main_signatory"."""
+    """A person or body involved; ``kind`` is an ERMS term such as "main_signatory"."""
 
     kind: str
     name: str
@@ -47,7 +47,7 @@ class AgentFacts:
 
 @dataclass(frozen=True, slots=True)
 class ActFacts:
-    """Something that was done with a document: a signature, a notice with its appeal period."""
+    """An action on a document: a signature, or a posting with its appeal period."""
 
     text: str
     kind: str
@@ -98,7 +98,7 @@ class AggregationFacts:
 
 @dataclass(frozen=True, slots=True)
 class PackageFacts:
-    """Everything in a package; ``missing`` tells in Swedish what was not ready."""
+    """The contents of a package; ``missing`` lists in Swedish what was not ready."""
 
     name: str
     year: int
@@ -110,14 +110,14 @@ class PackageFacts:
 
     @property
     def files(self) -> Iterator[FileFacts]:
-        """Give every file of the representation, in order."""
+        """Yield every file of the representation, in order."""
         for aggregation in self.aggregations:
             for record in aggregation.records:
                 yield from record.files
 
     @property
     def moment(self) -> str:
-        """Return when the package was made, as XML writes it; the only thing that differs."""
+        """The creation time in XML format; the only thing that differs between exports."""
         return written(self.made_at)
 
     @property
@@ -130,7 +130,7 @@ class PackageFacts:
 
 
 def written(moment: datetime) -> str:
-    """Write a UTC moment as XML does, to the second."""
+    """Format a UTC time for XML, to the second."""
     return f"{moment:%Y-%m-%dT%H:%M:%SZ}"
 
 
@@ -149,12 +149,12 @@ def package_name(organisation_number: str, year: int, *, complete: bool = True) 
 
 
 def identifier_of(organisation_number: str, what: str) -> str:
-    """Return the UUID of something of this association: the same whenever it is exported."""
+    """Compute a UUID for the association's key that is the same in every export."""
     return str(uuid.uuid5(uuid.NAMESPACE_URL, f"klubba:{organisation_number}:{what}"))
 
 
 def folder_of(held_on: date, name: str) -> str:
-    """Return where the documents of a meeting lie: "data/2016-11/2016-11-18-styrelsen"."""
+    """Return the folder of a meeting's documents: "data/2016-11/2016-11-18-styrelsen"."""
     return f"data/{held_on:%Y-%m}/{held_on.isoformat()}-{slug(name)}"
 
 
@@ -171,5 +171,5 @@ SENTENCES = {
 
 # See the last verification, the newest seal and the packages that have been made.
 READ_TRUST = permission("archive.read", is_office, is_auditor)
-# Be told in "Att göra" when a verification has found something.
+# Get a task in "Att göra" when a verification has found a fault.
 MEND = permission("archive.mend", is_office)

@@ -1,4 +1,4 @@
-"""Every question about a year's attested documents, with a deterministic order."""
+"""Queries for a year's attested documents, in a deterministic order."""
 
 from collections.abc import Sequence
 from datetime import date
@@ -16,7 +16,7 @@ from app.meetings.minutes.models import MinutesVersion, Paragraph
 
 
 def attested_versions(session: Session, year: int) -> list[MinutesVersion]:
-    """Return what everybody has signed of a year's meetings: whole minutes, then §§ alone."""
+    """List a year's fully signed minutes: per meeting, whole minutes before single §§."""
     found = session.scalars(
         select(MinutesVersion)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
@@ -65,7 +65,7 @@ def years(session: Session) -> list[int]:
 
 
 def exports(session: Session) -> Sequence[AuditEntry]:
-    """Return the log's rows about packages that have been made, the newest first."""
+    """List the audit log entries of exported packages, newest first."""
     return session.scalars(
         select(AuditEntry)
         .where(AuditEntry.action == "archive.exported")

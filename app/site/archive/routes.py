@@ -1,4 +1,4 @@
-"""The page of archive and verification, and the office's task when something was found."""
+"""The archive and verification page, and the office's task when verification fails."""
 
 from datetime import date, timedelta
 from textwrap import wrap
@@ -39,14 +39,14 @@ def index() -> ViewResponse:
 
 
 def trust_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
-    """Return one task, late from the start, when the last verification found something."""
+    """List one overdue task if the last verification of the audit chain found faults."""
     if not actor.may(domain.MEND):
         return []
     last = audit_chain.get_last_check(session)
     if last is None or not last.findings:
         return []
     fault = pluralize(len(last.findings), "ett fel", "fel")
-    # It should never have become so: the task is late already the day it is found.
+    # This should never happen, so the task is overdue from the day the fault is found.
     due = clock.local_date(last.checked_at) - timedelta(days=1)
     return [
         Task(

@@ -1,4 +1,4 @@
-"""What the overview says of tasks and of what has happened. Pure."""
+"""Pure rules for grouping the dashboard's tasks and recent events."""
 
 import re
 from collections.abc import Iterable, Sequence
@@ -19,7 +19,7 @@ _MEETING = re.compile(r"/sammantraden/(\d{4}-\d\d-\d\d[^/?#]*)")
 
 @dataclass(frozen=True, slots=True)
 class Happening:
-    """One thing that somebody else did; ``meeting_on`` when it was about a meeting."""
+    """An action by another user; ``meeting_on`` is set if it concerned a meeting."""
 
     at: datetime
     who: str
@@ -29,7 +29,7 @@ class Happening:
 
 
 def once(rows: Iterable[Happening], *, limit: int) -> list[Happening]:
-    """Return the newest of what was done over and over again, at most ``limit`` rows."""
+    """Keep the newest of each repeated activity, at most ``limit`` rows."""
     unique: dict[tuple[str, str, str], Happening] = {}
     for row in rows:
         meeting = date_slug(row.meeting_on) if row.meeting_on else row.about
@@ -43,16 +43,16 @@ def once(rows: Iterable[Happening], *, limit: int) -> list[Happening]:
 
 @dataclass(frozen=True, slots=True)
 class More:
-    """Tasks of one kind that are left out: how all of the kind begin, and how many they are."""
+    """Hidden tasks of one kind: their common prefix and their count."""
 
     beginning: str
     number: int
 
 
 def taken_in(tasks: Sequence[Task]) -> tuple[list[Task], list[More]]:
-    """Return what one can take in, in the same order, and what is left out of long kinds.
+    """Split tasks into those to show, in order, and summaries of the long runs omitted.
 
-    Of one kind are those that begin with the same word and lead to pages of the same sort.
+    Tasks are of one kind if they start with the same word and link to the same sort of page.
     """
     kinds: dict[tuple[str, str], list[Task]] = {}
     for task in tasks:
@@ -74,19 +74,19 @@ def _beginning(tasks: Sequence[Task]) -> str:
 
 
 def meeting_of(task: Task) -> str:
-    """Return what the address of a task has for its meeting, or nothing."""
+    """Return the meeting slug in a task's URL, or an empty string."""
     found = _MEETING.search(task.href)
     return found[1] if found else ""
 
 
 def of_several_bodies(tasks: Iterable[Task]) -> set[str]:
-    """Return the meetings of the tasks when some are another body's than the board's."""
+    """Return the tasks' meeting slugs if any is of a body other than the board."""
     meetings = {meeting_of(task) for task in tasks} - {""}
     return meetings if any(re.search("[a-z]", one) for one in meetings) else set()
 
 
 class When(StrEnum):
-    """The groups of what there is to do, in their order."""
+    """The groups of the to-do list, in display order."""
 
     LATE = "Försenat"
     SOON = "Den här veckan och nästa"
@@ -96,7 +96,7 @@ class When(StrEnum):
 
 
 def when(task: Task, today: date, meeting: date | None) -> When:
-    """Return where a task stands; ``meeting`` is the next one after today."""
+    """Return the task's to-do group; ``next_meeting_on`` is the next meeting after today."""
     if task.is_overdue(today):
         return When.LATE
     if meeting and (task.due == meeting or meeting_of(task) == date_slug(meeting)):
@@ -108,17 +108,17 @@ def when(task: Task, today: date, meeting: date | None) -> When:
 
 
 def later_day(task: Task, today: date, meeting: date | None) -> date:
-    """Return what orders "Längre fram": its day. In the other groups one's own come first."""
+    """Return the due date for sorting "Längre fram"; other groups keep own tasks first."""
     return task.due if task.due and when(task, today, meeting) is When.LATER else date.min
 
 
 def waits_for_others(task: Task, today: date) -> bool:
-    """Say whether it is somebody else's alone; once its day has passed, somebody has to remind."""
+    """Say whether the task is someone else's and not yet overdue (then it needs a reminder)."""
     return task.others and not task.is_overdue(today)
 
 
 def spaced(number: int) -> str:
-    """Write a number as in Swedish, "4 000", never broken between lines."""
+    """Format a number the Swedish way, "4 000", with non-breaking spaces."""
     return f"{number:,}".replace(",", NBSP)
 
 

@@ -1,4 +1,4 @@
-"""What the overview asks the other packages' rows."""
+"""The dashboard's queries on other packages' tables."""
 
 from collections.abc import Sequence
 from datetime import date, datetime
@@ -68,7 +68,6 @@ _UNTOLD = (
 
 
 def sees_everything(actor: Actor) -> bool:
-    """Say whether the person works at the office or audits it."""
     return is_office(actor, None) or is_auditor(actor, None)
 
 
@@ -169,7 +168,7 @@ def read_progress(session: Session, today: date) -> Progress:
 
 
 def bodies(session: Session, addresses: set[str]) -> dict[str, str]:
-    """Return the names of the bodies that meet, by what the meetings' addresses have."""
+    """Map each meeting slug to the name of the body that meets."""
     if not addresses:
         return {}
     days = [MeetingDate.from_slug(one) for one in sorted(addresses)]
@@ -186,7 +185,7 @@ def _about(model: Any) -> ColumnElement[bool]:
 
 
 def _of_the_year() -> list[Any]:
-    """Return what each thing of a year is called, for the log rows about it."""
+    """Build subqueries that name the budget, report or similar that a log entry is about."""
     later = aliased(AuditEntry)
     # SQLite gives a removed row's id to the next one.
     gone = (
@@ -238,7 +237,7 @@ def _logged(*more: Any) -> Select[*tuple[Any, ...]]:
 
 
 def happenings(session: Session, actor: Actor, since: datetime) -> list[Happening]:
-    """Return what others have done since a moment that this person may know of, newest first."""
+    """List other users' actions since a time that the actor may see, newest first."""
     statement = _select_happenings(
         sees_everything(actor), since=since, user_id=actor.user_id, body_ids=own_bodies(actor)
     )
@@ -273,7 +272,7 @@ def _select_happenings(
 
 
 def log(session: Session, year: int) -> list[Happening]:
-    """Return all that was done during a year, oldest first (rule O4)."""
+    """List all logged actions of a year, oldest first (rule O4)."""
     told = AuditEntry.action.not_in(_UNTOLD)
     statement = _logged(*_of_the_year()).where(*audit_log.in_year(year), told)
     return db.fetch_all(session, Happening, statement.order_by(AuditEntry.at, AuditEntry.id))

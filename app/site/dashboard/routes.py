@@ -98,7 +98,7 @@ def index() -> ViewResponse:
 
 
 def _first_steps(session: Session) -> list[dict[str, Any]]:
-    """Return what a new association does first, until all of it is done or it is dismissed."""
+    """List a new association's setup steps, until all are done or dismissed."""
     head = organisation.page_head(session)
     if head is None or not head.shows_first_steps:
         return []
@@ -160,7 +160,7 @@ def hide_first_steps() -> ViewResponse:
 
 
 class Card(NamedTuple):
-    """A coming meeting on a member's first page, with what is one's own about it."""
+    """An upcoming meeting on a member's dashboard, with the member's own status."""
 
     meeting: Meeting
     today: bool
@@ -192,7 +192,7 @@ def _cards(session: Session, actor: Actor, meetings: Sequence[Meeting], day: dat
 @pages.get("/oversikt/att-gora")
 @requires(domain.SEE_OVERVIEW)
 def todo() -> ViewResponse:
-    """Show everything there is to do, or what begins with the words "som", page by page."""
+    """Show all tasks, paginated, or those starting with the query parameter "som"."""
     beginning = request.args.get("som", "")
     return _page_of_tasks([task for task in _tasks() if task.text.startswith(beginning)], beginning)
 
@@ -200,14 +200,14 @@ def todo() -> ViewResponse:
 @pages.get("/oversikt/vantar-pa-andra")
 @requires(domain.REMIND_OTHERS)
 def waiting() -> ViewResponse:
-    """Show what somebody else is to do."""
+    """Show the tasks that are waiting for other people."""
     return _page_of_tasks([task for task in _tasks() if task.others], waiting=True)
 
 
 @pages.get("/oversikt/nytt")
 @requires(domain.FOLLOW_OTHERS)
 def news() -> ViewResponse:
-    """Show what others have done since the person was here last."""
+    """Show other users' actions since the user's previous login."""
     since, happenings = _happenings(limit=_PAGE)
     year = clock.today().year
     years = (year, year - 1) if require_actor().may(domain.READ_LOG) else ()
@@ -219,7 +219,7 @@ def news() -> ViewResponse:
 @pages.get("/oversikt/logg-<int(min=1900, max=2999):year>.xlsx")
 @requires(domain.READ_LOG)
 def log(year: int) -> ViewResponse:
-    """Hand out who did what during a year, for Excel."""
+    """Download a year's audit log as an Excel file."""
     rows = (
         (
             f"{one.at.astimezone(clock.STOCKHOLM):%Y-%m-%d %H:%M:%S}",
@@ -250,7 +250,7 @@ def _page_of_tasks(
 
 
 def _happenings(limit: int) -> tuple[datetime | None, list[domain.Happening]]:
-    """Return when the person was here last, and what others have done since."""
+    """Return the user's previous login time and other users' actions since then."""
     session, actor = db.session(), require_actor()
     since = accounts.previous_login(session, actor.user_id)
     rows = queries.happenings(session, actor, since or clock.now() - _WEEK)
@@ -264,7 +264,7 @@ def _heading(when: domain.When, coming: date | None) -> str:
 @pages.get("/oversikt/kontroll")
 @requires(domain.CHECK_INSTALLATION)
 def installation() -> ViewResponse:
-    """Show what the last look at the installation saw."""
+    """Show the result of the last installation health check."""
     return render_template(
         "site/dashboard/installation.html", report=heartbeat.load_report(db.session())
     )
@@ -273,7 +273,7 @@ def installation() -> ViewResponse:
 @pages.post("/oversikt/kontroll")
 @requires(domain.CHECK_INSTALLATION)
 def look_now() -> ViewResponse:
-    """Look at the installation now."""
+    """Run the installation health checks now."""
     heartbeat.run_checks_and_save()
     return redirect_to("overview.installation")
 
@@ -298,7 +298,7 @@ def _more(more: domain.More) -> dict[str, str]:
 
 
 def _shown(session: Session, found: list[Task]) -> list[dict[str, Any]]:
-    """Return tasks as the page lists them, with the body when they are about several bodies."""
+    """Build display rows for tasks, naming the body if they concern several bodies."""
     bodies = queries.bodies(session, domain.of_several_bodies(found))
     return [_task(task, bodies.get(domain.meeting_of(task), "")) for task in found]
 
@@ -314,6 +314,6 @@ def _task(task: Task, body: str) -> dict[str, Any]:
 
 
 def _near(day: date, today: date) -> str:
-    """Write a day as one speaks of it: "i dag", "tis 19 jan", with the year when it is far off."""
+    """Format a day as "i dag" or "tis 19 jan", with the year if it is not this year."""
     words = {0: "i dag", 1: "i morgon"}.get((day - today).days, ui.short_date(day))
     return words.removesuffix(f" {today.year}")

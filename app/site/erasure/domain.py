@@ -49,7 +49,7 @@ class Ground:
 
 
 def check_ground(ground: Ground) -> None:
-    """The reference is sealed for good, so it must not itself need erasing."""
+    """Require a reference without a personal number, since it is sealed permanently."""
     if ground.kind not in GROUND_LABELS or not ground.reference.strip():
         raise DomainError("erasure.reference_missing", field="reference")
     if personal_number_spans(ground.reference):

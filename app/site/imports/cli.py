@@ -29,7 +29,7 @@ from app.site.imports.services.reading import Reading, explain_no_rows, read_fil
 
 class _Kinds(AppGroup):
     def resolve_command(self, ctx: click.Context, args: list[str]) -> Any:
-        """Tell whoever begins with the file what goes before it."""
+        """Explain the usage if the first argument is a file instead of an import kind."""
         if args[0] not in self.commands and Path(args[0]).exists():
             ctx.fail(
                 f"Say first what it holds: {', '.join(KINDS)}. Klubba's own JSON is read by "
@@ -99,7 +99,7 @@ def _add_command(kind: Kind) -> None:
 
 
 def _context() -> Context:
-    """Return what the association has; a file can be checked before there is one."""
+    """Load the association's existing data; empty if there is no association yet."""
     with suppress(DBAPIError), db.new_session(read_only=True) as session:
         return queries.context(session)
     return Context()

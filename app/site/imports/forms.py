@@ -1,4 +1,4 @@
-"""Forms of moving in: what is brought, and the fields of one row that was understood."""
+"""Import forms: the upload, and the fields of one parsed row."""
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
@@ -76,7 +76,7 @@ def field_id(place: str, name: str = "") -> str:
 
 
 def row_form(group: Group, row: ImportRow, place: str, question: Question | None) -> BaseForm:
-    """Return a row's fields as the draft has them, with doubts as help and faults as errors."""
+    """Build a draft row's form, with doubts as help text and faults as errors."""
     shown = texts(group, row)
     fields = {
         one.name: _control(one, shown[one.name], row.doubts.get(one.name, ""))
@@ -99,7 +99,7 @@ def row_form(group: Group, row: ImportRow, place: str, question: Question | None
 
 
 def mapping_form(part_id: int, choices: Sequence[Choice]) -> BaseForm:
-    """Return a list to choose from for each column and status of a file."""
+    """Build a form with a select for each column and status of a file."""
     fields: dict[str, Any] = {
         choice.id: SelectField(
             choice.text,
@@ -125,7 +125,7 @@ def changed_answers(sent: Mapping[str, str]) -> dict[int, dict[str, str]]:
 
 
 def corrections(sent: Mapping[str, str]) -> dict[str, RowCorrection]:
-    """Return what was sent for each row, by its place; a box that is not ticked sends nothing."""
+    """Parse the submitted fields of each row, by place; an unticked box sends nothing."""
     rows: dict[str, dict[str, str]] = {}
     for name, text in sent.items():
         place, dot, field = name.removeprefix(_PREFIX).partition(".")
@@ -135,7 +135,7 @@ def corrections(sent: Mapping[str, str]) -> dict[str, RowCorrection]:
 
 
 def marks(group: Group, row: ImportRow) -> str:
-    """Return what tells later which of a row's fields were left as the page showed them."""
+    """Hash a row's displayed fields, to detect later which ones the user left unchanged."""
     shown = texts(group, row) | {LEFT_OUT: "y" * row.left_out}
     return " ".join(_mark(name, text) for name, text in shown.items())
 

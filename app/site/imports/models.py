@@ -1,4 +1,4 @@
-"""Rows about imports: each one with what it made, and its files until it is saved."""
+"""Database models for imports: what each created, and its files until it is saved."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The imports that there are, what the association has already, and what builds on an import."""
+"""Queries for imports, the association's existing data, and rows that depend on imports."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from datetime import datetime
@@ -23,7 +23,7 @@ _AT_ONCE = 500  # keys in one statement
 
 
 def context(session: Session) -> Context:
-    """Return the names that a file's words are held against."""
+    """Load the association's bodies, members and term, to match a file's text against."""
     found = organisation.find_association(session)
     if found is None:
         return Context()
@@ -41,26 +41,26 @@ def context(session: Session) -> Context:
 
 
 def move(session: Session, move_id: int, *, locked: bool = False) -> Move:
-    """Return an import, or raise NotFound; ``locked`` waits until no other import is changed."""
+    """Get an import or raise NotFound; ``locked`` waits for other imports' changes."""
     if locked:
         session.execute(select(Association.id).with_for_update(key_share=True))
     return db.or_404(session.get(Move, move_id, populate_existing=locked))
 
 
 def moves(session: Session, state: MoveState | None = None) -> Sequence[Move]:
-    """Return the imports, the newest first."""
+    """List the imports, newest first."""
     asked = select(Move).options(selectinload(Move.parts)).order_by(Move.id.desc())
     return session.scalars(asked.where(Move.state == state) if state else asked).all()
 
 
 def drafts_before(session: Session, moment: datetime) -> Sequence[Move]:
-    """Return the drafts that nobody has touched since."""
+    """List the drafts that were last changed before the cutoff."""
     asked = select(Move).where(Move.state == MoveState.DRAFT, Move.changed_at < moment)
     return session.scalars(asked).all()
 
 
 def follows_by_itself(table: str) -> bool:
-    """Say whether a table's rows are kept in step with others, and are nothing in themselves."""
+    """Say whether a table only holds bookkeeping that follows from other tables' rows."""
     return table in {"counter", "state_change"} or table.startswith(("search_", "move"))
 
 
@@ -74,7 +74,7 @@ def _parted(keys: Sequence[Any]) -> Iterator[Sequence[Any]]:
 
 
 def still_there(session: Session, table: Table, keys: Sequence[Any]) -> list[Any]:
-    """Return the rows that have these keys."""
+    """List the rows with these primary keys that still exist."""
     columns = list(table.primary_key)
     whole = tuple_(*columns) if len(columns) > 1 else columns[0]
     wanted = [tuple(one) if isinstance(one, list) else one for one in keys]
@@ -85,7 +85,7 @@ def still_there(session: Session, table: Table, keys: Sequence[Any]) -> list[Any
 
 
 def key_of(row: Any) -> Any:
-    """Return a row's key as JSON keeps it."""
+    """Return a row's primary key in its JSON form."""
     values = row.__mapper__.primary_key_from_instance(row)
     return values[0] if len(values) == 1 else list(values)
 
@@ -93,7 +93,7 @@ def key_of(row: Any) -> Any:
 def referring(
     session: Session, table: Table, keys: Sequence[Any]
 ) -> Iterator[tuple[str, Any, Any]]:
-    """Yield table and key of each row that refers to one of these, and the key referred to."""
+    """Yield (table, key, referenced key) for each row that refers to one of these rows."""
     for column in _referring_columns(table):
         own = list(column.table.primary_key)
         for part in _parted(keys):
@@ -111,7 +111,7 @@ def _referring_columns(table: Table) -> list[Column[Any]]:
 
 
 def key_sets(made: Mapping[str, Sequence[Any]]) -> set[tuple[str, Any]]:
-    """Return (table, key) of every row."""
+    """Flatten keys grouped by table into a set of (table, key)."""
     return {
         (table, tuple(key) if isinstance(key, list) else key)
         for table, keys in made.items()
@@ -120,7 +120,7 @@ def key_sets(made: Mapping[str, Sequence[Any]]) -> set[tuple[str, Any]]:
 
 
 def taken_back(session: Session) -> set[tuple[str, Any]]:
-    """Return what stands for ever although its import has been taken back."""
+    """Return the append-only rows that remain from imports that were undone."""
     made = session.scalars(select(Move.made).where(Move.state == MoveState.TAKEN_BACK))
     return {one for rows in made for one in key_sets(rows) if one[0] in append_only.SEALED_TABLES}
 
@@ -128,6 +128,6 @@ def taken_back(session: Session) -> set[tuple[str, Any]]:
 def logged_since(
     session: Session, table: str, ids: Collection[int], first: int
 ) -> list[AuditEntry]:
-    """Return what the log says of some rows from one of its entries on."""
+    """List the audit log entries about the given rows after a given entry."""
     asked = select(AuditEntry).where(AuditEntry.subject_type == table, AuditEntry.id > first)
     return [one for one in session.scalars(asked.order_by(AuditEntry.id)) if one.subject_id in ids]

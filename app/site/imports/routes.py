@@ -1,4 +1,4 @@
-"""The pages of Flytta in: bring files, look through what was understood, save, take back."""
+"""The import pages (Flytta in): upload files, review the parsed rows, save and undo."""
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator
@@ -33,7 +33,7 @@ _MOST_FAULTS = 30  # in the summary; every one stands at its row
 @pages.route(_START, methods=GET_POST)
 @requires(MOVE_IN)
 def index() -> ViewResponse:
-    """Take files or pasted text, and list the imports that there are."""
+    """Show the upload form for files or pasted text, and list the existing imports."""
     form = forms.BringForm()
     if form.validate_on_submit() and (move := _bring(form)):
         return _brought(move)
@@ -54,7 +54,7 @@ def index() -> ViewResponse:
 @pages.route(f"{_MOVE}/fler", methods=GET_POST)
 @requires(MOVE_IN)
 def more(move_id: int) -> ViewResponse:
-    """Add files to a draft."""
+    """Add more files to a draft import."""
     found, form = queries.move(db.session(), move_id), forms.BringForm()
     if form.validate_on_submit() and _bring(form, move_id):
         return _brought(found)
@@ -67,7 +67,7 @@ def _called(move: Move) -> str:
 
 
 def _bring(form: forms.BringForm, move_id: int | None = None) -> Move | None:
-    """Read what was brought into a draft; when none of it can be read, the form says why."""
+    """Parse the uploads into a draft; if none can be read, put the reasons on the form."""
     with db.transaction() as session:  # ended before the reading, which nobody shall wait for
         context = queries.context(session)
     kind = KINDS[form.kind.data]
@@ -104,7 +104,7 @@ class _Placed:
     question: Question | None = None
 
     def faults(self) -> Iterator[tuple[str, str]]:
-        """Yield the id of the field and the sentence of everything that stops the row."""
+        """Yield the field id and message of each error that blocks saving the row."""
         groups = self.kind.by_name
         for child, name, told in moves.faults(groups, self.row):
             row = self.row if child is None else self.row.children[child]
@@ -120,7 +120,7 @@ class _Placed:
                 yield forms.field_id(place), self._name(row)
 
     def _name(self, row: ImportRow) -> str:
-        """A row that stands for a whole file is known by the file's name."""
+        """Return a row's title; a row that represents a whole file uses the file's name."""
         title = moves.title(self.kind.by_name[row.group], row)
         if not self.kind.keeps_file:
             return title
@@ -140,7 +140,7 @@ def _placed(move: Move) -> list[_Placed]:
 @pages.get(_MOVE)
 @requires(MOVE_IN)
 def move(move_id: int) -> ViewResponse:
-    """Show what was understood, how far the saving has come, or what came of it."""
+    """Show an import: the draft to review, the saving progress, or the result."""
     session = db.session()
     found = queries.move(session, move_id)
     if found.state is MoveState.DRAFT:
@@ -221,7 +221,7 @@ def _add_faults(context: Context, entry: _Placed) -> _Placed:
 
 
 def _add_question(session: Session, entry: _Placed) -> _Placed:
-    """Attach what the row has to ask now; a question that is not answered stops the row."""
+    """Attach the row's current question; an unanswered one blocks saving the row."""
     if not moves.to_save(entry.kind.by_name, entry.row):
         return entry
     saving = Saving(session, require_actor(), entry.part.name, entry.part.content)
@@ -234,7 +234,7 @@ def _add_question(session: Session, entry: _Placed) -> _Placed:
 
 
 def _counts(placed: list[_Placed]) -> dict[MovePart, Counter[str]]:
-    """Count each file's rows by their sort, so that a long list can be held against the file."""
+    """Count each file's rows by group, so that a long list can be compared with the file."""
     counts: dict[MovePart, Counter[str]] = defaultdict(Counter)
     for one in placed:
         groups = one.kind.by_name
@@ -251,14 +251,14 @@ def _known(session: Session, one: _Placed) -> str:
         return one.kind.known(
             Saving(session, require_actor(), one.part.name, one.part.content), one.row
         )
-    except DomainError:  # told when it is to be saved
+    except DomainError:  # Reported when the import is saved
         return ""
 
 
 def _view(
     kind: Kind, row: ImportRow, place: str, known: str, question: Question | None = None
 ) -> dict[str, Any]:
-    """Return a row as the page shows it."""
+    """Build the template data for a row and its children."""
     group = kind.by_name[row.group]
     shown = texts(group, row)
     if question:
@@ -287,7 +287,7 @@ def _view(
 @pages.post(_MOVE)
 @requires(MOVE_IN)
 def correct(move_id: int) -> ViewResponse:
-    """Keep the corrections, and then save, turn the page, drop a file, or add a row or files."""
+    """Store corrections, then save, change page, drop a file, or add a row or files."""
     act, _, said = request.form.get("do", "").partition(":")
     new = None  # the row that is added
     answers = forms.changed_answers(request.form)
@@ -333,7 +333,7 @@ def _save(move_id: int) -> None:
 @pages.post(f"{_MOVE}/avbryt")
 @requires(MOVE_IN)
 def discard(move_id: int) -> ViewResponse:
-    """Throw a draft away."""
+    """Delete a draft import."""
     if Form().run_service(drafting.discard, move_id=move_id):
         return flash_and_redirect("Importen är avbruten. Inget har sparats.", ".index")
     return redirect_to(".move", move_id=move_id)
@@ -342,7 +342,7 @@ def discard(move_id: int) -> ViewResponse:
 @pages.route(f"{_MOVE}/ta-tillbaka", methods=GET_POST)
 @requires(MOVE_IN)
 def take_back(move_id: int) -> ViewResponse:
-    """Say what builds on an import, or ask and then take it back."""
+    """Confirm and undo a saved import, or show what depends on it."""
     found, form = queries.move(db.session(), move_id), Form()
     if found.state is not MoveState.SAVED:
         return redirect_to(".move", move_id=move_id)
@@ -359,7 +359,7 @@ def take_back(move_id: int) -> ViewResponse:
 @pages.route(f"{_MOVE}/filer/<int:part_id>/ta-tillbaka", methods=GET_POST)
 @requires(MOVE_IN)
 def take_back_file(move_id: int, part_id: int) -> ViewResponse:
-    """Ask, and then take back one of an import's files."""
+    """Confirm and undo the import of a single file."""
     found, form = queries.move(db.session(), move_id), Form()
     name = next((one.name for one in found.parts if one.id == part_id and one.made), None)
     if name is None or found.state is not MoveState.SAVED:

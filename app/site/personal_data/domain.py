@@ -1,4 +1,4 @@
-"""Where a person is named in what is stored, and what the copy says of it (rule GDPR). Pure."""
+"""Which tables hold data about a person, and how the export presents them (rule GDPR)."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -16,10 +16,10 @@ from app.meetings.minutes.domain.terms import CAPACITY_WORDS, METHOD_WORDS, SIGN
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Held:
-    """Rows about somebody: a table, the column that says who, and what is told of each row.
+    """A table with personal data: the column that identifies the person, and the fields.
 
-    ``fields`` gives columns their Swedish names. ``about`` names tables that say what a row belongs
-    to. ``private`` is what nobody else may read, the office neither.
+    ``fields`` gives columns their Swedish labels. ``about`` names the tables that say what a row
+    belongs to. ``private`` rows may be read by nobody else, not even the office.
     """
 
     table: str
@@ -27,12 +27,12 @@ class Held:
     fields: Mapping[str, str]
     about: tuple[str, ...] = ()
     private: bool = False
-    alone: str = ""  # what the first of ``about`` is called when nothing else is told
+    alone: str = ""  # The label of the first ``about`` value when the row has nothing else
 
 
 @dataclass(frozen=True, slots=True)
 class Told:
-    """One row of the copy: the part it stands under, and what it says, each with its name."""
+    """One row of the export: its section heading and its labelled values."""
 
     heading: str
     facts: tuple[tuple[str, Any], ...]

@@ -41,7 +41,7 @@ _PERSON, _USER = get_table(Person), get_table(User)
 
 
 def about(session: Session, person: Person, *, themselves: bool) -> list[Told]:
-    """Return all that names a person; what is private only when they ask ``themselves``."""
+    """List all data that names a person; private data only on their own request."""
     # Another may have the same name: the office judges that, and nobody else reads it.
     contacts = _contacts(session, _emails(session, person), "" if themselves else person.name)
     email = person.email.lower()
@@ -63,7 +63,7 @@ def _select_of_person(held: Held, /, *, person_id: int, email: str) -> db.Statem
 
 
 def _to_former_addresses(session: Session, person: Person) -> Iterator[ColumnElement[bool]]:
-    """Yield the letters to each address that the person has left, while it was the person's."""
+    """Yield a condition for e-mails to each former address while it was the person's."""
     changes = select(AuditEntry.details["before"]["email"].as_string(), AuditEntry.at).where(
         _names(get_table(AuditEntry).c.subject_id, person.id, person.email.lower())
     )
@@ -77,7 +77,7 @@ def _to_former_addresses(session: Session, person: Person) -> Iterator[ColumnEle
 
 
 def about_others(session: Session, *, name: str, email: str) -> list[Told]:
-    """Return what names somebody who is no person here, by address, or by name in applications."""
+    """List data about someone with no person record, by e-mail or name in applications."""
     written = email.lower()
     by_address = [held for held in _HELD if written and _is_address(_by(held))]
     statements = {
@@ -91,7 +91,7 @@ def _copy(
     statements: Mapping[Held, db.Statement | db.BoundStatement],
     contacts: Iterable[Facts],
 ) -> Iterator[Told]:
-    """Yield, part by part, the statements' rows; the contacts stand with the applications."""
+    """Yield the export rows section by section; contacts go with the applications."""
     for heading, parts in domain.PARTS.items():
         for held in (held for held in parts if held in statements):
             yield from (Told(heading, facts) for facts in _rows(session, held, statements[held]))
@@ -100,7 +100,7 @@ def _copy(
 
 
 def people(session: Session, *, name: str, email: str) -> Sequence[Person]:
-    """Return the persons with an address, or with every word of a name."""
+    """Find the people with an e-mail address, or with every word of a name."""
     words, names = fold_for_search(name).split(), (Person.given_name, Person.family_name)
     ways = [and_(*(contains(session, word, *names) for word in words))] if words else []
     if email:
@@ -115,12 +115,12 @@ def _by(held: Held) -> Column[Any]:
 
 
 def _is_address(column: Column[Any]) -> bool:
-    """Say that a column names people by their address, not by key."""
+    """Say whether a column identifies people by e-mail address rather than by key."""
     return column.table is not _PERSON and isinstance(column.type, String)
 
 
 def _select_rows(held: Held) -> Select[*tuple[Any, ...]]:
-    """Select what is told of each row, and after that its subject, if the table has any."""
+    """Select each row's exported columns, followed by its subject if the table has one."""
     table = Base.metadata.tables[held.table]
     subject = [table.c[name] for name in _SUBJECT if name in table.c]
     return (
@@ -157,7 +157,7 @@ def _said(column: Column[Any], value: Any) -> Any:
 
 
 def _joined(table: Table, *targets: Table) -> FromClause:
-    """Return a table with everything on the way to others beside it."""
+    """Outer-join a table with every table on the foreign key paths to the targets."""
     joined: FromClause = table
     seen = {table}
     for target in targets:
@@ -171,7 +171,7 @@ def _joined(table: Table, *targets: Table) -> FromClause:
 def _subjects(
     session: Session, subjects: Collection[tuple[Any, ...]]
 ) -> dict[tuple[Any, ...], Facts]:
-    """Return what the things are called that the person's rows are about, by table and key."""
+    """Map each (table, id) subject to its labelled display name."""
     kinds: defaultdict[str | None, list[int]] = defaultdict(list)
     for kind, number in subjects:
         if number is not None:
@@ -223,7 +223,7 @@ def _contacts(session: Session, emails: Collection[str], name: str) -> Iterator[
 
 
 def _asked(held: Held) -> list[tuple[str, Column[Any]]]:
-    """Return what is told of each row: what it belongs to, and its own columns."""
+    """List the labelled columns to export: what a row belongs to, then its own."""
     tables = Base.metadata.tables
     belongs = [
         (domain.ABOUT[name][1], tables[name].c[domain.ABOUT[name][0]]) for name in held.about
@@ -232,7 +232,7 @@ def _asked(held: Held) -> list[tuple[str, Column[Any]]]:
 
 
 def _names(column: Column[Any], person_id: int, email: str) -> ColumnElement[bool]:
-    """Say that a column names the person, by key or by the address in lower case."""
+    """Build a condition that a column refers to the person, by key or lower-case e-mail."""
     users = select(_USER.c.id).where(_USER.c.person_id == person_id)
     key = pointed_at(column)
     if column.table is _PERSON or (key is not None and key.table is _PERSON):
@@ -249,7 +249,7 @@ def _names(column: Column[Any], person_id: int, email: str) -> ColumnElement[boo
 
 
 def pointed_at(column: Column[Any]) -> Column[Any] | None:
-    """Return the key of a row that a column points at, also by way of another table's columns."""
+    """Return the primary key that a column refers to, directly or through other tables."""
     for foreign in column.foreign_keys:
         target = foreign.column
         if list(target.table.primary_key) == [target]:
@@ -260,7 +260,7 @@ def pointed_at(column: Column[Any]) -> Column[Any] | None:
 
 @cache
 def way(table: Table, target: Table) -> tuple[Hop, ...]:
-    """Return the shortest way from a table to another, along what points.
+    """Find the shortest foreign key path from one table to another.
 
     Raises:
         LookupError: when there is none.

@@ -26,7 +26,7 @@ pages = Blueprint("personal_data", __name__, url_prefix="/personuppgifter")
 
 
 class WhoForm(Form):
-    """Whom the office looks for."""
+    """The name and e-mail address that the office searches for."""
 
     name = TextField("Namn", "Fyll i namnet på den som frågar.")
     email = EmailField("E-postadress")
@@ -40,7 +40,7 @@ _FILE = "fil"
 @pages.get("")
 @requires(PUBLIC)
 def notice() -> ViewResponse:
-    """Tell who is responsible, why, how long, and whom to ask."""
+    """Show the privacy notice: who is responsible, why, for how long, and whom to ask."""
     session = db.session()
     terms = retention.get_terms(session)
     return render_template(
@@ -53,14 +53,14 @@ def notice() -> ViewResponse:
 @pages.get("/mina")
 @requires(READ_OWN_DATA)
 def own() -> ViewResponse:
-    """Show all that is stored about the one who asks."""
+    """Show all data stored about the logged-in user."""
     return render_template("site/personal_data/own.html", parts=_parts(_own()))
 
 
 @pages.get("/mina.xlsx")
 @requires(READ_OWN_DATA)
 def own_file() -> Response:
-    """Give the same as a file."""
+    """Download the logged-in user's personal data as an Excel file."""
     return _file(_own(), require_actor().name)
 
 
@@ -73,7 +73,7 @@ def _own() -> list[Told]:
 @pages.route("/om/<int:person_id>", methods=GET_POST)
 @requires(GIVE_OUT_DATA)
 def about(person_id: int) -> ViewResponse:
-    """Let the office take out the copy for somebody who has no login."""
+    """Let the office export the personal data of a person who has no login."""
     person = accounts.person(db.session(), person_id)
     form = Form()
     told: list[Told] = []
@@ -90,7 +90,7 @@ def about(person_id: int) -> ViewResponse:
 @pages.route("/om", methods=GET_POST)
 @requires(GIVE_OUT_DATA)
 def about_others() -> ViewResponse:
-    """Let the office take out the copy for somebody who is only named, as in an application."""
+    """Let the office export data about someone who is only named, as in an application."""
     form = WhoForm()
     told: list[Told] | None = None
     who = form.service_kwargs
@@ -107,7 +107,7 @@ def about_others() -> ViewResponse:
 
 
 def _parts(told: Iterable[Told]) -> list[tuple[str, list[list[tuple[str, str]]], int]]:
-    """Return each part of the copy with its first rows as they are read, and how many it has."""
+    """Group export rows into sections, each with its first rows formatted and its count."""
     parts = []
     for heading, group in groupby(told, key=lambda row: row.heading):
         rows = list(group)

@@ -1,4 +1,4 @@
-"""Giving somebody a copy of what is stored about them, with a trace when the office does it."""
+"""Export a person's stored data for the office, with an audit log entry."""
 
 from sqlalchemy.orm import Session
 
@@ -14,7 +14,7 @@ _TOOK = "tog fram en kopia av det som finns lagrat om"
 
 
 def copy_for(session: Session, *, actor: Actor, person_id: int) -> list[Told]:
-    """Return what the office hands over to somebody who asks; the log says who took it out.
+    """Return a person's data for the office to hand over, and log who exported it.
 
     Raises:
         NotFound: when there is no such person.
@@ -26,7 +26,7 @@ def copy_for(session: Session, *, actor: Actor, person_id: int) -> list[Told]:
 
 
 def copy_for_others(session: Session, *, actor: Actor, name: str, email: str) -> list[Told]:
-    """Return the same about somebody who is no person here, only named or written to."""
+    """Export and log the data about someone who is only named or e-mailed."""
     told = queries.about_others(session, name=name, email=email)
     who = ", ".join(filter(None, (name, email)))
     _note(session, actor, organisation.get_association(session), "copied", f"{_TOOK} {who}")

@@ -1,4 +1,4 @@
-"""What the public meets of a decision: a line, who got what, how long it can be appealed. Pure."""
+"""How a decision is shown to the public: headline, awards and appeal period. Pure."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, timedelta
@@ -21,7 +21,7 @@ FOLLOWS_PER_NETWORK = Limit(
     "follow", 40, DAY, "För många adresser har anmälts från ditt nätverk i dag."
 )
 FOLLOWS_IN_ALL = Limit("follows", 300, DAY, "Ovanligt många adresser har anmälts i dag.")
-FOLLOWS_PER_EMAIL = Limit("follow-email", 5, DAY, "")  # never told
+FOLLOWS_PER_EMAIL = Limit("follow-email", 5, DAY, "")  # Never shown to the user
 
 SENTENCES: Mapping[str, str] = {
     "decisions.by_mail_off": "Förbundet skickar inte beslut med e-post.",
@@ -33,7 +33,7 @@ SENTENCES: Mapping[str, str] = {
 
 
 class Award(NamedTuple):
-    """What a § made of one application."""
+    """The outcome of one application in a §."""
 
     name: str
     organisation: str
@@ -46,7 +46,7 @@ class Award(NamedTuple):
 
     @property
     def headline(self) -> str:
-        """Return "Växtplats får 450 000 kr av sökta 600 000 kr"; nothing where nothing is told."""
+        """Return "Växtplats får 450 000 kr av sökta 600 000 kr", or "" if there is no news."""
         to = f" till {self.change.lower()}" if self.change else ""
         if self.outcome not in domain.GRANTED:
             return f"{self.name} får nej{to}"
@@ -62,9 +62,9 @@ class Award(NamedTuple):
 
 
 def awards_in(paragraph: Mapping[str, Any], awards: Iterable[Award]) -> list[Award]:
-    """Return the awards that a published § itself tells of, as far as it does (rule GDPR).
+    """Keep only the award details that the published § itself discloses (rule GDPR).
 
-    The application knows what somebody has masked in the §: that is told by no other way.
+    The application still holds what was masked in the §, and that must not leak.
     """
     text = _flat(plain(paragraph))
 
@@ -90,12 +90,12 @@ _NOTE = 170  # letters: two lines on a wide page
 
 
 def title_of(heading: str, awards: Sequence[Award]) -> str:
-    """Return what a decision is called: who got what, when it is about one application."""
+    """Return the award's headline if the § is about one application, else its heading."""
     return (awards[0].headline if len(awards) == 1 else "") or heading
 
 
 def note_of(decided: Sequence[str], awards: Sequence[Award]) -> str:
-    """Return what stands under the title: who applied, and for what or why not; else the matter."""
+    """Return the text under the title: applicant and summary or reasons, else the clauses."""
     if len(awards) != 1 or not awards[0].headline:
         return _shortened("; ".join(decided))
     reasons = awards[0].reasons
@@ -121,9 +121,9 @@ class Appeal(NamedTuple):
 
 
 def appeal(period: AppealPeriod | None, today: date, *, written: str) -> Appeal:
-    """Return what is told of the time to appeal (rule K20); ``written`` is the day in words.
+    """Describe the state of the appeal period (rule K20).
 
-    Nothing is known of minutes that were announced before they came here.
+    Nothing is known about minutes that were announced before they were imported.
     """
     if period is None:
         return Appeal()
@@ -140,5 +140,5 @@ def appeal(period: AppealPeriod | None, today: date, *, written: str) -> Appeal:
 
 
 def place_of(label: str) -> str:
-    """Return a § in an address: "62" of "§ 62", "63-2026" of "§ 63/2026"."""
+    """Return a §'s URL slug: "62" for "§ 62", "63-2026" for "§ 63/2026"."""
     return anchor(label).removeprefix("p-")

@@ -1,4 +1,4 @@
-"""Who wants new notices by mail; a row is gone as soon as somebody leaves."""
+"""E-mail subscriptions to new notices; unsubscribing deletes the row."""
 
 from datetime import datetime
 
@@ -9,10 +9,10 @@ from app.kernel.database.db import Base
 
 
 class Subscription(Base):
-    """An address that gets a letter for each notice, once its owner has confirmed it.
+    """An address that gets an e-mail for each notice, once its owner has confirmed it.
 
-    ``key`` ends the link in every letter. It opens nothing but this row, and has to last as long as
-    old letters do, so it is kept as it is.
+    ``key`` ends the link in every e-mail. It gives access to nothing but this row and must last as
+    long as old e-mails do, so it is stored as it is.
     """
 
     __tablename__ = "notice_subscription"
@@ -21,7 +21,7 @@ class Subscription(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     email: Mapped[str] = mapped_column(unique=True)
     key: Mapped[str] = mapped_column(unique=True)
-    asked_at: Mapped[datetime]  # when a letter that asks was last sent
+    asked_at: Mapped[datetime]  # When a confirmation e-mail was last sent
     place: Mapped[str] = mapped_column(default="")  # the network address; empty once confirmed
-    # Notices put up until then are told of; None until the address is confirmed.
+    # Notices posted until then have been e-mailed; None until the address is confirmed.
     told_until: Mapped[datetime | None]

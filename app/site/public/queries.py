@@ -1,7 +1,7 @@
-"""Questions about decisions as the public meets them, and who wants them by mail.
+"""Queries for publicly shown decisions and their e-mail subscribers.
 
-They start from published minutes, or from grants whose notice has been up: a draft has no way
-here (rule O5).
+They start from published minutes, or from grants whose notice has been posted, so a draft is never
+reachable (rule O5).
 """
 
 from collections.abc import Collection, Sequence
@@ -33,7 +33,7 @@ from app.site.public.models import Subscription
 
 
 class AwardRow(NamedTuple):
-    """What an attested § made of an application."""
+    """The outcome of an application in an attested §."""
 
     record_id: int  # of the decision
     meeting_id: int
@@ -56,7 +56,7 @@ class AwardRow(NamedTuple):
 
     @property
     def award(self) -> Award:
-        """Return what everybody may be told of it."""
+        """Return the public view of the outcome, with personnummer masked."""
         return Award(
             sensitive.mask_personal_numbers(self.name),
             sensitive.mask_personal_numbers(self.former_owner or self.organisation),
@@ -79,15 +79,15 @@ class AwardRow(NamedTuple):
 
     @property
     def public_immediately(self) -> bool:
-        """Say whether it is told without the minutes: a grant is public once it is announced.
+        """Say whether it is shown without the minutes: a grant is public once announced.
 
-        Minutes that have been published decide what is told, also when they were taken away.
+        Minutes that have been published decide what is shown, even after being withdrawn.
         """
         return not self.published and self.outcome in domain.GRANTED and bool(self.award.headline)
 
 
 def _published(*conditions: ColumnElement[bool]) -> Label[bool]:
-    """Hold, in a statement about meetings, for one whose minutes have been published."""
+    """Build an EXISTS column that is true for a meeting with published minutes."""
     frozen = aliased(MinutesVersion)
     found = select(PublishedVersion.id).join(
         frozen, frozen.id == PublishedVersion.minutes_version_id
@@ -102,11 +102,11 @@ def awards(
     until: date | None = None,
     records: Collection[int] | None = None,
 ) -> list[AwardRow]:
-    """Return what meetings of some days made of applications, the latest first.
+    """List the outcomes of applications at meetings in a date range, latest first.
 
-    ``records`` are those of the decisions asked for, when it is not all.
+    ``record_ids`` limits the result to the decisions with those records.
 
-    Nothing is told of a case with a confidentiality mark, nor of changes to it (rules O2, O3).
+    Cases with a confidentiality mark, and changes to them, are left out (rules O2, O3).
     """
     sent_last = (
         select(func.max(Submission.number))
@@ -185,7 +185,7 @@ class NoticedRow(NamedTuple):
 
 
 def noticed(session: Session, postings: Collection[int], today: date) -> list[NoticedRow]:
-    """Return what notices are about."""
+    """List the meeting and §§ that each notice is about, and whether they are published."""
     statement = (
         select(
             Posting.id.label("posting_id"),
@@ -204,25 +204,24 @@ def noticed(session: Session, postings: Collection[int], today: date) -> list[No
 
 
 def subscription(session: Session, key: str) -> Subscription | None:
-    """Return the subscription that a letter's link is about."""
     return session.scalar(select(Subscription).where(Subscription.key == key))
 
 
 def subscription_of(session: Session, email: str) -> Subscription | None:
-    """Return what an address has asked for, locked until the commit."""
+    """Find an address's subscription and lock it until the commit."""
     return session.scalar(select(Subscription).where(Subscription.email == email).with_for_update())
 
 
 def asked_since(session: Session, moment: datetime, *, place: str) -> int:
-    """Return how many addresses have been given from one place since a moment."""
+    """Count the subscription requests from one network since a given time."""
     since = select(func.count()).where(Subscription.place == place, Subscription.asked_at >= moment)
     return session.scalar(since) or 0
 
 
 def behind(session: Session) -> Sequence[Subscription]:
-    """Return the confirmed subscriptions that some notice is newer than, locked until the commit.
+    """Lock and list the confirmed subscriptions that have not had the newest notice.
 
-    Two workers never tell the same: the second one waits, and then finds nothing.
+    Two workers never send the same e-mail: the second waits and then finds nothing.
     """
     newest = select(func.max(Posting.posted_at)).join(NoticeBoard).where(NoticeBoard.digital)
     return session.scalars(
@@ -235,9 +234,9 @@ def behind(session: Session) -> Sequence[Subscription]:
 
 
 def lapsed(session: Session, since: datetime | None) -> Sequence[Subscription]:
-    """Return those asked for before a moment and never confirmed, and those that refuse letters.
+    """List subscriptions left unconfirmed since ``since``, and those whose e-mail fails.
 
-    Without a moment, every one.
+    With None, list every subscription.
     """
     statement = select(Subscription)
     if since is not None:

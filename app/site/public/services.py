@@ -1,7 +1,7 @@
-"""New decisions by mail: asked for, confirmed, left, told.
+"""E-mail subscriptions to new decisions: request, confirm, unsubscribe and send.
 
-The log keeps what it is told for ever, so nothing here is told to it: an address is kept as long as
-somebody wants the letters, and no longer.
+The audit log is permanent, so nothing here is logged: an address is kept only as long as its owner
+wants the e-mails.
 """
 
 import secrets
@@ -25,10 +25,10 @@ PATH = "/beslut/med-e-post/{key}"
 
 
 def ask(session: Session, *, email: str, place: str) -> None:
-    """Send a letter that asks the owner of an address whether she wants new decisions.
+    """Send a confirmation e-mail to an address that asks to subscribe to decisions.
 
-    The caller cannot tell whether the address has asked before, nor that it has had its letter for
-    now: the answer is the same. ``place`` is the network address that the question comes from.
+    The caller cannot tell whether the address has asked before or has reached its limit: the result
+    is the same. ``network`` is the network address of the request.
 
     Raises:
         DomainError: ``decisions.by_mail_off``, ``decisions.asked_too_often``.
@@ -49,7 +49,7 @@ def ask(session: Session, *, email: str, place: str) -> None:
     elif found.asked_at >= since or not quotas.try_spend(
         session, domain.FOLLOWS_PER_EMAIL, found.key
     ):
-        return  # nobody fills another's mailbox from here
+        return  # Do not let anyone flood another person's mailbox
     found.asked_at = now
     found.place = place if found.told_until is None else ""
     session.flush()
@@ -62,14 +62,14 @@ def _link(subscription: Subscription) -> str:
 
 
 def confirm(session: Session, *, key: str) -> None:
-    """Begin to send letters to an address, whose owner has said yes; raises NotFound."""
+    """Activate the subscription with this key; raise NotFound if there is none."""
     found = db.or_404(queries.subscription(session, key))
     if found.told_until is None:
         found.told_until, found.place = clock.now(), ""
 
 
 def leave(session: Session, *, key: str) -> None:
-    """Forget an address, and the letters that went there; raises NotFound."""
+    """Delete a subscription and the e-mails sent to it; raise NotFound if there is none."""
     session.delete(db.or_404(queries.subscription(session, key)))
     _forget_letters(session)
 
@@ -81,9 +81,9 @@ def _forget_letters(session: Session) -> None:
 
 
 def tidy(session: Session) -> None:
-    """Forget the addresses that nobody confirmed, and those that refuse letters; by the worker.
+    """Delete unconfirmed and undeliverable subscriptions. Run by the worker.
 
-    When the association no longer sends decisions by mail, all of them.
+    Deletes all of them if the association no longer sends decisions by e-mail.
     """
     wanted = organisation.charter(session).decisions_by_mail
     for one in queries.lapsed(session, clock.now() - domain.ASKING_LASTS if wanted else None):
@@ -92,7 +92,7 @@ def tidy(session: Session) -> None:
 
 
 def queue_letters(session: Session) -> None:
-    """Send a letter about each notice that has gone up to all who want them; by the worker."""
+    """Queue an e-mail about each new notice to every subscriber. Run by the worker."""
     waiting = queries.behind(session)
     if not waiting:
         return

@@ -1,4 +1,4 @@
-"""The texts that go to whoever has asked: the answer, and the decision with its cover note."""
+"""The texts sent to the requester: the answer, and the decision with its cover note."""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -37,7 +37,7 @@ def _word_withheld(session: Session, request: RecordRequest, outcome: Outcome | 
 
 
 def _word_earlier_answer(session: Session, request: RecordRequest) -> str:
-    """Tell the court what was refused, and when."""
+    """Describe for the court what was refused, and when."""
     if request.answered_on is None or request.outcome is None:
         return ""
     return (
@@ -49,7 +49,7 @@ def _word_earlier_answer(session: Session, request: RecordRequest) -> str:
 def build_answer(
     session: Session, request: RecordRequest, answer: Answer, numbers: Sequence[str]
 ) -> Email:
-    """Name records by number only, so that erasing one leaves nothing of it here."""
+    """Build the answer's text, naming records by number only so erasure leaves no trace."""
     return render_email(
         "site/record_requests/email/answer.txt",
         request=request,
@@ -72,7 +72,7 @@ def build_cover_note(request: RecordRequest) -> Email:
 def build_decision(
     session: Session, request: RecordRequest, decision: Decision, reasons: str
 ) -> dict[str, Any]:
-    """Return the context of UTLAMNANDEBESLUT."""
+    """Build the template context of the written decision (UTLAMNANDEBESLUT)."""
     association = organisation.get_association(session)
     appeal = domain.word_appeal(
         court=request.court,

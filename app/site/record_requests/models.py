@@ -11,7 +11,7 @@ from app.site.record_requests.domain import APPEAL_LABELS, AppealResult, Outcome
 
 
 class RecordRequest(Base):
-    """Where a request stands now. What was said and sent is in the records of its case."""
+    """A request's current state. What was said and sent is in its case's records."""
 
     __tablename__ = "record_request"
     __table_args__ = (enum_check("outcome", Outcome), enum_check("appeal_result", AppealResult))
@@ -48,7 +48,7 @@ class RecordRequest(Base):
 
     @property
     def stage(self) -> str:
-        """How far a refusal has been tried, in words; nothing before a written decision."""
+        """The label for how far a refusal has been contested; "" before a written decision."""
         if self.appeal_result is not None:
             return APPEAL_LABELS[self.appeal_result]
         return "Skriftligt beslut" if self.decided_on else ""

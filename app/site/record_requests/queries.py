@@ -52,7 +52,7 @@ def select_awaited_record_ids() -> Select[int]:
 
 
 def list_requests(session: Session) -> Sequence[RecordRequest]:
-    """Return those that wait first, then the newest."""
+    """List all requests: pending ones first, then the newest."""
     order = (_IS_WAITING.desc(), RecordRequest.received_on.desc(), RecordRequest.id.desc())
     return session.scalars(select(RecordRequest).order_by(*order)).all()
 
@@ -84,7 +84,7 @@ def list_approval_ids(
 
 
 def list_deciders(session: Session) -> dict[int, str]:
-    """Return, by person id, those whom the board can delegate to: the office and its members."""
+    """Map person id to label for the possible delegates: the office and board members."""
     today = clock.today()
     board = organisation.seats_at(session, body_id=organisation.board(session).id, day=today)
     deciders: dict[int, str] = {}

@@ -46,6 +46,7 @@ _ACTIONS = {
 @pages.get("")
 @requires(HANDLE_REQUESTS)
 def index() -> ViewResponse:
+    """List the requests for public records."""
     requests = queries.list_requests(db.session())
     return render_template("site/record_requests/index.html", requests=requests, **_LABELS)
 
@@ -53,6 +54,7 @@ def index() -> ViewResponse:
 @pages.route("/ny", methods=GET_POST)
 @requires(HANDLE_REQUESTS)
 def new() -> ViewResponse:
+    """Register a new request for public records."""
     form = forms.RequestForm()
     if form.validate_on_submit() and (
         request := form.run_for_result(
@@ -69,6 +71,7 @@ def new() -> ViewResponse:
 @pages.get(_REQUEST)
 @requires(HANDLE_REQUESTS)
 def show(record_request_id: int) -> ViewResponse:
+    """Show a request with its records, e-mails and history, and a register search."""
     session = db.session()
     request = queries.get_request(session, record_request_id)
     search = forms.SearchForm(http_request.args, meta={"csrf": False})
@@ -96,6 +99,7 @@ def show(record_request_id: int) -> ViewResponse:
 @pages.post(f"{_REQUEST}/handlingar")
 @requires(HANDLE_REQUESTS)
 def change_records(record_request_id: int) -> ViewResponse:
+    """Add records to a request, or remove one."""
     form = forms.RecordsForm()
     arguments: dict[str, Any] = {"actor": require_actor(), "request_id": record_request_id}
     if removed_id := coerce_id(http_request.form.get("remove")):
@@ -108,7 +112,7 @@ def change_records(record_request_id: int) -> ViewResponse:
 @pages.post(_REQUEST)
 @requires(HANDLE_REQUESTS)
 def act(record_request_id: int) -> ViewResponse:
-    """Take one of the steps that need no form."""
+    """Withdraw a request, register a wish for a decision, or forward or dismiss an appeal."""
     service, message = _ACTIONS.get(http_request.form.get("do", "")) or abort(400)
     form = Form()
     if form.run_on_submit(service, request_id=record_request_id):
@@ -120,6 +124,7 @@ def act(record_request_id: int) -> ViewResponse:
 @pages.route(f"{_REQUEST}/svar", methods=GET_POST)
 @requires(HANDLE_REQUESTS)
 def answer(record_request_id: int) -> ViewResponse:
+    """Show the form for answering a request, and send the answer."""
     session = db.session()
     request = queries.get_request(session, record_request_id)
     records = queries.list_records(session, request.id)
@@ -147,6 +152,7 @@ def answer(record_request_id: int) -> ViewResponse:
 @pages.route(f"{_REQUEST}/beslut", methods=GET_POST)
 @requires(HANDLE_REQUESTS)
 def decide(record_request_id: int) -> ViewResponse:
+    """Show the form for a written refusal decision, and send the decision."""
     session = db.session()
     request = queries.get_request(session, record_request_id)
     decisions = queries.list_decisions(session, request.case_id)
@@ -186,6 +192,7 @@ def _send_decision(session: Session, request_id: int, form: forms.DecisionForm) 
 @pages.route(f"{_REQUEST}/overklagande", methods=GET_POST)
 @requires(HANDLE_REQUESTS)
 def appeal(record_request_id: int) -> ViewResponse:
+    """Register an appeal against the decision on a request."""
     request = queries.get_request(db.session(), record_request_id)
     form = forms.AppealForm()
     if form.validate_on_submit() and form.run_service(
@@ -230,7 +237,7 @@ def _describe_record(record: Record) -> str:
 
 
 def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
-    """Every step is due from its first day (TF 2 kap. 15 and 16 §§)."""
+    """List a task per pending step, due from its first day (TF 2 kap. 15 and 16 §§)."""
     requests = queries.list_waiting(session) if actor.may(HANDLE_REQUESTS) else ()
     return [
         Task(

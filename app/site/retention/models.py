@@ -10,7 +10,10 @@ from app.site.retention.domain.kinds import Disposable
 
 
 class RetentionTerm(Base):
-    """A kind without a row is kept. The log has the earlier terms."""
+    """The decided retention term of a record kind; a kind without a row is kept.
+
+    Earlier terms are in the audit log.
+    """
 
     __tablename__ = "retention_term"
     __table_args__ = (

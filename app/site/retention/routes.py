@@ -37,6 +37,7 @@ def _parse_key(kind: str) -> Disposable:
 @pages.get("")
 @requires(READ_RETENTION)
 def index() -> ViewResponse:
+    """List the record kinds with their retention terms and how many items are due."""
     session, year = db.session(), clock.today().year
     terms = queries.get_terms(session)
     return render_template(
@@ -53,6 +54,7 @@ def index() -> ViewResponse:
 @pages.post("")
 @requires(KEEP_RETENTION)
 def finish_review() -> ViewResponse:
+    """Mark this year's disposal review as finished."""
     with db.transaction() as session:
         services.finish_review(session, actor=require_actor())
     return flash_and_redirect("Årets gallring är avslutad.", "retention.index")
@@ -61,6 +63,7 @@ def finish_review() -> ViewResponse:
 @pages.get("/<retention_document>.docx")
 @requires(READ_RETENTION)
 def document(retention_document: str) -> ViewResponse:
+    """Download the retention plan, records description or processing record as Word."""
     paper = (_DOCUMENTS.get(retention_document) or abort(404))(db.session())
     content = figures.as_word(db.session(), paper)
     return download(content, filename=f"{paper.title} {paper.day}.docx", media_type=DOCX)
@@ -69,6 +72,7 @@ def document(retention_document: str) -> ViewResponse:
 @pages.route("/<record_kind>/frist", methods=GET_POST)
 @requires(KEEP_RETENTION)
 def edit_term(record_kind: str) -> ViewResponse:
+    """Set or remove the retention term of a record kind."""
     key, actor = _parse_key(record_kind), require_actor()
     kind, disposal = DISPOSABLE_KINDS[key]
     term = queries.get_terms(db.session()).get(key)
@@ -86,6 +90,7 @@ def edit_term(record_kind: str) -> ViewResponse:
 @pages.route("/<record_kind>/gallra", methods=GET_POST)
 @requires(KEEP_RETENTION)
 def dispose(record_kind: str) -> ViewResponse:
+    """List a kind's items that are due, and erase those that the office confirms."""
     session, actor, key = db.session(), require_actor(), _parse_key(record_kind)
     terms = queries.get_terms(session)
     if key not in terms:

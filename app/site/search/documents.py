@@ -64,7 +64,7 @@ def extract_text(content: bytes, media_type: str) -> FileText:
 
 
 def _collect_pages(source: Iterator[Page], pages: list[Page]) -> str:
-    """Append pages until a limit is reached, and return what is then left out."""
+    """Append pages until a limit is reached; return a message on what was left out."""
     room = MAX_CHARACTERS
     for page in source:
         if len(pages) == MAX_PAGES:
@@ -79,7 +79,7 @@ def _collect_pages(source: Iterator[Page], pages: list[Page]) -> str:
 
 
 def flatten(content: bytes) -> bytes:
-    """Return a PDF with its filled-in fields and without hidden layers, if it can be had."""
+    """Flatten a PDF's form fields and hidden layers; return it unchanged if damaged."""
     with suppress(PdfDamaged):
         return flatten_pdf(content)
     return content
@@ -132,7 +132,7 @@ def _read_xml_parts(content: bytes) -> dict[str, bytes]:
 
 
 def _read_word(content: bytes) -> Iterator[Page]:
-    """Pages are those that Word noted when it saved the file; other programs note none."""
+    """Yield a Word file's text, split at the page breaks that Word saved, if any."""
     with open_archive(content) as archive:
         document = word_reader.read_document(archive, mark_pages=True)
         if document is None or (not document.body and _has_paragraphs(archive)):
@@ -150,7 +150,7 @@ def _has_paragraphs(archive: zipfile.ZipFile) -> bool:
 
 
 def _join_blocks(blocks: tuple[word_reader.Block, ...]) -> str:
-    """Struck text can be read on the page, so it can be found too."""
+    """Join Word blocks into text, including struck-through text, which is still readable."""
     return "\n".join(
         " ".join([block.text, *(text.replace(PAGE_MARK, "") for text in block.struck)])
         if isinstance(block, word_reader.Paragraph)

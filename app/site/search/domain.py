@@ -11,7 +11,7 @@ from app.kernel.text.sensitive import MASKED, mask_personal_numbers, personal_nu
 
 
 class Kind(StrEnum):
-    """What a hit is; plain letters alone, which both databases put in the same order."""
+    """The type of a hit; values are plain letters, which both databases sort alike."""
 
     MEETING = "meeting"
     PARAGRAPH = "paragraph"
@@ -50,7 +50,7 @@ class Holder(StrEnum):
 
 
 class Group(NamedTuple):
-    """Kinds that a reader takes for one: its name in the address, and its words."""
+    """Kinds that are shown as one filter: its URL key and its labels."""
 
     key: str
     one: str
@@ -82,10 +82,10 @@ GROUP_OF = {kind: group for group in GROUPS for kind in group.kinds}
 
 
 class Told(NamedTuple):
-    """What one thing says: it is found by this, and shown by it.
+    """The searchable text of one object, used both to index it and to show a hit.
 
-    ``name`` is its own number or label, ``note`` where it belongs, and ``place`` what its address
-    is made of.
+    ``name`` is its own number or label, ``note`` where it belongs, and ``place`` the parts of its
+    URL.
     """
 
     id: int
@@ -101,16 +101,16 @@ class Told(NamedTuple):
 
 
 class Weight(IntEnum):
-    """How much a word tells of what holds it.
+    """A word's rank by the field that it is in.
 
-    One more when it stands there as it is looked for, one less when it is but a part of a word.
+    One more for an exact match, one less when it is only part of a word.
     """
 
     TEXT, HEADING, NAME = 3, 6, 9
 
 
 class Piece(NamedTuple):
-    """Some of a text, and whether it is what was looked for."""
+    """A piece of text, and whether it matched the search."""
 
     text: str
     hit: bool = False
@@ -121,7 +121,7 @@ _BEFORE, _LONGEST = 20, 140  # letters before the first hit, and in all
 
 
 def marked(text: str, hits: Iterable[Span]) -> list[Piece]:
-    """Return a text in pieces, with the hits by themselves."""
+    """Split a text into pieces, with each hit as a piece of its own."""
     pieces, at = [], 0
     for start, end in hits:
         pieces += [Piece(text[at:start]), Piece(text[start:end], hit=True)]
@@ -130,7 +130,7 @@ def marked(text: str, hits: Iterable[Span]) -> list[Piece]:
 
 
 def passage(text: str, hits: Sequence[Span]) -> list[Piece]:
-    """Return what stands around the first hit, cut between words; without a hit, the beginning."""
+    """Build a highlighted excerpt around the first hit, or from the start if none."""
     first = hits[0][0] if hits else 0
     start = text.rfind(" ", 0, first - _BEFORE) + 1 if first > _BEFORE else 0
     cut = text.rfind(" ", start, start + _LONGEST) if len(text) > start + _LONGEST else len(text)

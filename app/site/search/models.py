@@ -1,7 +1,7 @@
-"""The index of the search: what there is, and the words that each thing is found by (ADR 38).
+"""The search index: its entries, and the words that each is found by (ADR 38).
 
-No rights are kept here, and no text but that of files: hits are shown from the rows themselves, to
-those who may read them now.
+It stores no permissions, and no text except that of files: hits are rendered from the source rows,
+for users who may read them at the time.
 """
 
 from datetime import date, datetime
@@ -36,7 +36,7 @@ class SearchEntry(Base):
 
 
 class SearchWord(Base):
-    """A word that a thing is found by, and how much it tells of it."""
+    """A word that an entry is found by, with its weight."""
 
     __tablename__ = "search_word"
     # The key holds the whole row, so that a search reads nothing but the key.
@@ -50,7 +50,7 @@ class SearchWord(Base):
 
 
 class SearchFilling(Base):
-    """How far things of a kind that were there before the index have come into it."""
+    """The backfill progress for one kind of rows that predate the index."""
 
     __tablename__ = "search_filling"
     __table_args__ = (enum_check("kind", Kind),)

@@ -1,4 +1,4 @@
-"""The page of the search, for everybody: each finds what he or she may read."""
+"""The search page. It is public: each user finds only what they may read."""
 
 import logging
 from collections.abc import Callable, Iterator, Mapping
@@ -43,7 +43,7 @@ _TEMPLATE = "site/search/index.html"
 
 
 class Hit(NamedTuple):
-    """A row of the page: what it is, what it is called, and a passage, with the hits marked."""
+    """A search result row: its type, name and excerpt, with the matches highlighted."""
 
     kind: str
     href: str
@@ -56,7 +56,7 @@ class Hit(NamedTuple):
 @pages.get("/sok")
 @requires(PUBLIC)
 def index() -> ViewResponse:
-    """Show what somebody may read that holds every word."""
+    """Show the search results that contain every word and that the user may read."""
     session, actor = db.session(), current_actor()
     text = cleaning.clean_query(request.args.get("q"))
     page = min(max(1, request.args.get("sida", 1, type=int)), _MOST_PAGES)
@@ -99,7 +99,7 @@ def index() -> ViewResponse:
 
 
 def _refresh_index() -> bool:
-    """Return False if a full disk or a busy database prevents it; the search goes on anyway."""
+    """Reindex stale entries; return False if a full disk or busy database prevents it."""
     db.close_session()  # it would go on reading the index as it was
     try:
         if db.sqlite_path(db.engine()) and locks.is_database_locked():  # answers sooner
@@ -112,7 +112,7 @@ def _refresh_index() -> bool:
 
 
 def _announced(words: list[WordToken]) -> list[DecisionLine]:
-    """Return the grants that the public reads of before any minutes are published."""
+    """List the matching grants that are announced but not yet in published minutes."""
     return [
         line
         for line in announced_grants(db.session())
@@ -123,7 +123,7 @@ def _announced(words: list[WordToken]) -> list[DecisionLine]:
 def _choices(
     text: str, chosen: Group | None, numbers: Mapping[Group, int]
 ) -> Iterator[dict[str, Any]]:
-    """Yield everything, and each kind that there is any of, to narrow the hits to."""
+    """Yield the filter links: one for all hits, and one for each group with hits."""
     some = [(one, number) for one, number in numbers.items() if number or one is chosen]
     if len(some) > 1 or chosen:
         for one, number in [(None, sum(numbers.values())), *some]:

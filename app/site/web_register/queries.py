@@ -60,7 +60,7 @@ def list_member_names(session: Session) -> frozenset[str]:
 
 
 def list_public_rows(session: Session, year: int) -> list[PublicRow]:
-    """Return all that the public page and the exported list get to know."""
+    """List a year's records with only the fields that the public page and export may show."""
     members = list_member_names(session)
     rows = [to_public_row(row, members) for row in list_rows(session, year)]
     names = list_secret_names(session)  # a record in another case may name one (rule O3)

@@ -35,6 +35,7 @@ def _choose_year(year: int | None) -> tuple[int, list[int]]:
 @pages.get(f"/publikt-diarium/{_YEAR}")
 @requires(PUBLIC)
 def show(year: int | None = None) -> Response:
+    """Show the public register for a year."""
     session = db.session()
     if not organisation.charter(session).register_on_web:
         abort(404)
@@ -55,6 +56,7 @@ def show(year: int | None = None) -> Response:
 @pages.route(f"/diarium/publikt/{_YEAR}", methods=GET_POST)
 @requires(KEEP_REGISTER)
 def review(year: int | None = None) -> ViewResponse:
+    """Let the office choose which of a year's records show their content publicly."""
     session = db.session()
     year, years = _choose_year(year)
     rows, members = queries.list_rows(session, year), queries.list_member_names(session)
@@ -87,7 +89,7 @@ def review(year: int | None = None) -> ViewResponse:
 @pages.get(f"/diarium/publikt/{_YEAR}.xlsx")
 @requires(KEEP_REGISTER)
 def export(year: int) -> Response:
-    """Give the public list to somebody who asks for the register, also when the page is off."""
+    """Download a year's public register as Excel, even if the public page is off."""
     rows = [row.cells for row in queries.list_public_rows(db.session(), year)]
     content = to_xlsx(f"Diarium {year}", _COLUMNS, rows, made_on=clock.today())
     return download_xlsx(content, f"Diarium {year}")

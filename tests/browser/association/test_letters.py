@@ -25,7 +25,7 @@ HELD_BACK = "post.example tar inte emot förbindelser på port 587. Kontrollera 
 
 
 def summoned(session: Session) -> None:
-    """Load a summons whose letters have gone in every way."""
+    """Load a summons whose e-mails cover every delivery status."""
     world = create_world(session)
     make.send_summons(session, world, make.create_meeting(session, world))
     letters = session.scalars(select(OutboxMessage).order_by(OutboxMessage.id)).all()

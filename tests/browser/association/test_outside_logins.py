@@ -21,7 +21,7 @@ def frozen_minutes(session):
 
 
 def authenticate(visitor, button, heading, shown="Legitimering"):
-    """Klubba's two pages on the way go on by themselves; without scripts the last needs a press."""
+    """Authenticate at the e-ID provider; without scripts the return needs a button press."""
     page = visitor.page
     page.get_by_role("button", name=button).click()
     expect(page.locator("body", has=page.get_by_text("Legitimering", exact=True))).to_contain_text(

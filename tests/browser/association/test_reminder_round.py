@@ -1,4 +1,4 @@
-"""The office reminds, an owner reports on a telephone from the letter, the office accepts."""
+"""The office reminds, an owner reports by phone from the e-mail link, the office accepts."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ PASTE = """(field, text) => {
 
 
 def two_are_late(session):
-    """Three initiatives, of which the last has reported."""
+    """Create three initiatives, of which only the last has reported."""
     office = cycle.office(create_world(session))
     for name, given in {"Bryggan": "Alva", "Steget": "Bo", "Lotsen": "Cia"}.items():
         person = create_person(session, f"{given} Lund", email=f"{given.lower()}@insats.example")

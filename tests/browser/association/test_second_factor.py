@@ -19,7 +19,7 @@ EMAIL = "asa@alvbygden.example"
 
 
 def somebody(session: Session) -> None:
-    """An association with one person who can log in."""
+    """Create an association with one person who can log in."""
     factory.create_association(session)
     person = factory.create_person(session, email=EMAIL)
     factory.create_login(session, person)
@@ -27,7 +27,7 @@ def somebody(session: Session) -> None:
 
 @pytest.fixture
 def address(app: Flask, live_server: Callable[..., str]) -> Iterator[str]:
-    """The server by a name: passkeys belong to names and not to numbers."""
+    """Serve on localhost: passkeys are bound to host names, not to IP addresses."""
     known = live_server(somebody).replace("127.0.0.1", "localhost")
     before = app.extensions["settings"]
     app.extensions["settings"] = replace(before, base_url=known)
@@ -36,7 +36,7 @@ def address(app: Flask, live_server: Callable[..., str]) -> Iterator[str]:
 
 
 def with_authenticator(page: Page) -> None:
-    """Give the browser a telephone that says yes."""
+    """Give the browser a virtual authenticator that approves every request."""
     tools = page.context.new_cdp_session(page)
     tools.send("WebAuthn.enable")
     options = {

@@ -23,7 +23,7 @@ from tests.support.second_factor import code_for
 
 
 def asked(session: Session) -> None:
-    """A question that the vice chair has answered, and the chair has not."""
+    """Create a per capsulam question that the vice chair has answered and the chair has not."""
     world = create_world(session)
     session.add(Setting(name="per_capsulam", value=True, changed_at=kernel_clock.now()))
     session.flush()

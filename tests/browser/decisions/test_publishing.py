@@ -12,7 +12,7 @@ OFFICE = "/sammantraden/2016-11-18/publicering"
 
 
 def minutes(session):
-    """Minutes that wait to be masked."""
+    """Create attested minutes that still need masking."""
     world = create_world(session)
     attested_with(session, world, f"{SECRET}. Sekretess råder.", doors=True)
 

@@ -1,4 +1,4 @@
-"""From a dropped file to the accounts behind a krona."""
+"""Import a dropped SIE file and drill down from an amount to its accounts."""
 
 from __future__ import annotations
 

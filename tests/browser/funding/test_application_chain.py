@@ -1,4 +1,4 @@
-"""An application's whole way in chromium, by the six roles that meet it."""
+"""The whole life of an application in chromium, through the six roles involved."""
 
 from __future__ import annotations
 
@@ -89,7 +89,7 @@ def workspace(visitor):
 
 
 def pick(visitor, start):
-    """Mark the alternative that begins so; it may be explained in the same label."""
+    """Check the radio button whose label starts with ``prefix``."""
     visitor.page.get_by_role("radio", name=re.compile(rf"^{start}")).check()
 
 
@@ -273,7 +273,7 @@ def propose_and_place(helena):
 
 
 def amounts(helena):
-    """Write what is granted per line and year; the others are nothing."""
+    """Fill in the granted amount per line and year, and clear the other fields."""
     boxes = helena.page.get_by_role("table", name="Belopp per år").get_by_role("textbox")
     for number in range(boxes.count()):
         boxes.nth(number).fill("")
@@ -315,7 +315,7 @@ def hold(helena):
 
 
 def decide(helena):
-    """The office states what the board decided, and the § says it."""
+    """Enter the board's decision and check that the paragraph shows it."""
     helena.open_paragraph(NAME)
     helena.fill("Villkor", "Insatsen redovisar två gånger om året.")
     helena.press(re.compile("^Spara$"))

@@ -57,7 +57,7 @@ def _applicant(session: Session, name: str) -> User:
 
 
 def login(app: Any, name: str) -> Any:
-    """Return the login of one of the writers."""
+    """Return the user account of the writer with this given name."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
         found = session.scalars(select(Person).where(Person.given_name == name)).one().user
         assert found is not None
@@ -316,7 +316,7 @@ def test_a_table_from_word_is_spread_over_a_list_of_rows(writing: Any, app: Any)
 
 
 def pasted(page: Page, field: str, rows: list[list[str]], *, word: bool = False) -> list[list[str]]:
-    """Paste a table, as Word or Excel copies it; returns what the fields of its rows hold."""
+    """Paste a table as Word or Excel copies it, and return the field values of each row."""
     cells = ["".join(f"<td><p class=MsoNormal>{cell}</p></td>" for cell in row) for row in rows]
     html = f"<table class=MsoTableGrid>{''.join(f'<tr>{row}</tr>' for row in cells)}</table>"
     text = "\n".join("\t".join(row).replace("</p><p>", "\n") for row in rows)

@@ -1,4 +1,4 @@
-"""More time for 0 kr in chromium: from the owner's page through the § to the new days."""
+"""An extension without new funds in chromium: application, decision and new dates."""
 
 from __future__ import annotations
 

@@ -22,7 +22,7 @@ SECRET = "Regionen säger blankt nej."
 
 
 def asked(session: Session) -> None:
-    """An application that the group is asked about; the region has answered."""
+    """Create an application sent to the group for opinions, which the region has answered."""
     world = create_world(session, logins=False)
     made = create_application(session, state=ApplicationState.REGISTERED)
     rounds.assign(

@@ -175,7 +175,7 @@ def the_notice_comes_down_by_itself(app, house, clock):
 
 
 def in_the_worker(app, watched_from=None):
-    """Do what the worker does by the minute; its looks since a day are one span, as if it ran."""
+    """Run the worker's take-down job, recording an unbroken watch since ``watched_from``."""
     with app.app_context(), db.new_session() as session, db.committing(session):
         if watched_from is not None:
             now = kernel_clock.now()

@@ -1,4 +1,4 @@
-"""Earlier minutes in a browser: brought in, found by a word, read on a telephone."""
+"""Earlier minutes in a browser: imported, searched and read on a phone."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A meeting where everything happens in chromium: what the pages write is what the services do."""
+"""An eventful meeting in chromium: the pages must store the same as the services do."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def opened(session: Session) -> None:
 
 
 def login(app: Flask, name: str) -> Any:
-    """Return the login of somebody by the given name."""
+    """Return the user account of the person with this given name."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
         found = session.scalars(select(Person).where(Person.given_name == name)).one().user
         assert found is not None
@@ -64,13 +64,13 @@ def come_in(app: Flask, enter: Callable[..., Any]) -> Callable[..., Visitor]:
 
 @dataclass
 class Once:
-    """Looks at each page the first time that it is met, whatever it shows then."""
+    """Runs the page checks only on the first visit to each path."""
 
     look: Look
     seen: set[str] = field(default_factory=set)
 
     def __call__(self, page: Page) -> None:
-        """Look at the page unless it has been met."""
+        """Check the page unless its path has been visited."""
         kind = re.sub(r"/\d+(?=/|$)", "/n", urlsplit(page.url).path)
         if kind not in self.seen:
             self.seen.add(kind)
@@ -78,7 +78,7 @@ class Once:
 
 
 def written(session: Session) -> dict[str, Any]:
-    """Return what a file of the meeting says about what happened at it."""
+    """Return the minutes, attendance and paragraphs of the meeting's export file."""
     document = json.loads(exchange.export_meeting(session, DAY))
     minutes = document["minutes"]
     # The page of times writes the place of the summons in, since it is there to be changed.
@@ -91,7 +91,7 @@ def written(session: Session) -> dict[str, Any]:
 
 
 def look_back(maj: Visitor) -> None:
-    """Look at what has come to stand on the pages."""
+    """Visit the attendance and minutes pages so that their final content is checked."""
     maj.goto(hard_play.ATTENDANCE, "Närvaro")
     for place in range(5, 5 + len(hard_meeting.ITEMS)):
         maj.goto(f"{hard_play.WRITE}/{place}", "Protokoll")
@@ -100,7 +100,7 @@ def look_back(maj: Visitor) -> None:
 
 @pytest.fixture
 def played_by_services(app: Flask, clock: Any) -> dict[str, Any]:
-    """The meeting as the services play it, in a database that is left as it was."""
+    """The meeting's record when entered through the services; the database is rolled back."""
     clock.stop(MORNING)
     kept.forget()  # a copied factory commits
     with app.app_context(), db.new_session() as session:
@@ -138,7 +138,6 @@ def planned(session: Session) -> None:
 
 
 def letter_to(app: Flask, name: str) -> str:
-    """Return what the mail with the summons says to somebody."""
     address = login(app, name).email
     with app.app_context(), db.new_session(read_only=True) as session:
         mail = session.scalars(select(OutboxMessage).where(OutboxMessage.recipient == address))
@@ -146,7 +145,7 @@ def letter_to(app: Flask, name: str) -> str:
 
 
 def address_after(words: str, letter: str) -> str:
-    """Return the path of the address that stands after some words in a letter."""
+    """Return the path of the URL that follows the label in an e-mail."""
     found = re.search(rf"^{words}: (\S+)$", letter, re.MULTILINE)
     assert found, letter
     return urlsplit(found[1]).path
@@ -185,7 +184,7 @@ def test_a_member_with_a_tablet_or_a_telephone_from_the_letter_to_the_big_screen
 
 
 def answers(member: Visitor, letter: str) -> None:
-    """Answer by the link in the letter, without logging in; opening it answers nothing."""
+    """Reply through the e-mail's link without logging in; opening it is not yet a reply."""
     member.goto(address_after("Svara om du kommer", letter), "Kommer du till sammanträdet?")
     member.press("Jag kommer", "Kommer du till sammanträdet?")
     member.told("Tack. Vi räknar med att du kommer.")
@@ -208,7 +207,7 @@ def reads(member: Visitor, letter: str, email: str) -> None:
 
 
 def goes_on_after_login(member: Visitor, address: str, email: str) -> None:
-    """Open an address, and come to it by way of the login."""
+    """Open a URL that requires a login, and log in."""
     member.goto(address, "Logga in")
     member.fill("E-postadress", email)
     member.fill("Lösenord", PASSWORD)

@@ -75,7 +75,7 @@ def board_with_papers(session: Session) -> None:
 
 
 def login(app: Any, name: str) -> Any:
-    """Return the login of one of the board."""
+    """Return the user account of the board member with this given name."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
         found = session.scalars(select(Person).where(Person.given_name == name)).one().user
         assert found is not None
@@ -84,7 +84,6 @@ def login(app: Any, name: str) -> Any:
 
 
 def notes(app: Any) -> list[str]:
-    """Return every stored note."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
         return list(session.scalars(select(PrivateNote.text).order_by(PrivateNote.id)))
 
@@ -105,13 +104,13 @@ def change(app: Any, **values: Any) -> None:
 
 
 def kept(page: Page) -> list[str]:
-    """Return the names of what the browser keeps of papers."""
+    """Return the names of the browser's offline caches of papers."""
     found: list[str] = page.evaluate("caches.keys()")
     return [name for name in found if name.startswith("klubba-las:")]
 
 
 def eventually(page: Page, asked: str) -> None:
-    """Ask the page over and over until the answer, which may take its time, is yes."""
+    """Poll a JavaScript expression on the page until it is true."""
     for _ in range(50):
         if page.evaluate(asked):
             return
@@ -120,7 +119,7 @@ def eventually(page: Page, asked: str) -> None:
 
 
 def nothing_given(page: Page) -> None:
-    """Ask for the papers without network: the browser refuses, or a worker that still goes."""
+    """Assert that loading the papers offline fails, in the browser or the service worker."""
     with pytest.raises(Exception, match=r"net::ERR_(INTERNET_DISCONNECTED|FAILED)"):
         page.goto(PAGE)
 

@@ -1,4 +1,4 @@
-"""Answering the summons in chromium: from the letter, on the meeting's page, by the office."""
+"""Replying to the summons in chromium: by e-mail link, on the page, or by the office."""
 
 from __future__ import annotations
 
@@ -33,13 +33,13 @@ def summoned_board(session: Session) -> None:
 
 @pytest.fixture
 def address(live_server: Any, clock: Any) -> str:
-    """The address of the server, nine days before the meeting."""
+    """The server's base URL, nine days before the meeting."""
     found: str = live_server(summoned_board)
     return found
 
 
 def login(app: Any, name: str) -> Any:
-    """Return the login of one of the association."""
+    """Return the user account of the person with this given name."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
         found = session.scalars(select(Person).where(Person.given_name == name)).one().user
         session.expunge_all()
@@ -47,7 +47,7 @@ def login(app: Any, name: str) -> Any:
 
 
 def link(app: Any, name: str) -> str:
-    """Return the address in somebody's letter."""
+    """Return the reply link that the person's summons e-mail contains."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
         person = session.scalars(select(Person).where(Person.given_name == name)).one()
         meeting = queries.meeting_on(session, HELD)

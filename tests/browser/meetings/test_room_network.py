@@ -36,7 +36,7 @@ from tests.browser.holding import (
 
 @pytest.fixture
 def chromium(whole_chromium: Browser) -> Browser:
-    """The light one stands still after a page that was left without network."""
+    """Use the full chromium: the light build hangs after leaving a page while offline."""
     return whole_chromium
 
 

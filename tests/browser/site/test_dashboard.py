@@ -1,4 +1,4 @@
-"""The first page in chromium when much is late and something stands still."""
+"""The dashboard in chromium with many overdue tasks and a stopped service."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A whole office moves in with its own files, and what it costs in clicks."""
+"""An office imports its own files, and the number of clicks that takes."""
 
 from __future__ import annotations
 

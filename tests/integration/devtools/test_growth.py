@@ -1,4 +1,4 @@
-"""No page asks the database more because the association has grown older."""
+"""No page's number of SQL statements grows with the association's age."""
 
 from datetime import timedelta
 

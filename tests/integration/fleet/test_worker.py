@@ -1,4 +1,4 @@
-"""The fleet's worker notices new work, rests when there is none, and is stopped by no one."""
+"""The fleet's worker notices new work, idles without it, and no tenant can block it."""
 
 import sqlite3
 import threading

@@ -11,19 +11,19 @@ from tests.factories.people import create_world
 
 @pytest.fixture
 def world(db_session, clock):
-    """An association that lacks nothing, at noon on 2017-02-15."""
+    """A fully set up association, with the clock at noon on 2017-02-15."""
     return create_world(db_session, logins=False)
 
 
 @pytest.fixture
 def applicant(client, sign_in, world):
-    """Somebody signed in who may apply."""
+    """A signed-in applicant."""
     return sign_in(client, Role.APPLICANT)
 
 
 @pytest.fixture
 def fatima(db_session, applicant):
-    """The applicant as a person, whom mail reaches."""
+    """The applicant's person record, with an e-mail address."""
     person = db_session.get(Person, applicant.person_id)
     person.email = "fatima@medlefors.example"
     return person

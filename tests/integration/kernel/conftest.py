@@ -1,4 +1,4 @@
-"""An installation that has something to lose."""
+"""Fixtures for the kernel's integration tests."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from tests.support.installations import store
 
 @pytest.fixture
 def kept(app, db_session):
-    """Ten stored files, sealed."""
+    """Return the app with ten stored files and a sealed audit log."""
     for number in range(10):
         store(db_session, number)
     audit_chain.seal_new_rows(db_session)

@@ -71,7 +71,7 @@ class Provider:
         return path
 
     def set_scene(self, sub="asa", name="Åsa Öberg", claims=None, **scene):
-        """Say who comes next. ``token`` changes the token's claims and header; None removes one."""
+        """Set the next user; ``token`` overrides claims and header, and None removes one."""
         now = clock.now().timestamp() * 1000
         scene |= {"now": now, "sub": sub, "claims": {"name": name} | (claims or {})}
         with _browser() as browser:

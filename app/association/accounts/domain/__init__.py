@@ -17,11 +17,12 @@ IDLE_LIFE = timedelta(hours=8)
 SEEN_EVERY = timedelta(minutes=10)  # a session's last use is written at most this often
 INVITATION_LIFE = timedelta(days=14)
 NEW_PASSWORD_LIFE = timedelta(hours=24)  # a link that anybody may ask for
-BETWEEN_LINKS = timedelta(minutes=10)  # nobody's mailbox is filled by somebody else
+BETWEEN_LINKS = timedelta(minutes=10)  # keeps a third party from flooding a mailbox
 RESETS_PER_NETWORK = Limit(
     "reset", 20, HOUR, "För många nya lösenord har begärts från ditt nätverk."
 )
-RESETS_PER_LOGIN = Limit("reset-login", 10, DAY, "")  # never told, since the login may be unknown
+# never shown, since the login may be unknown
+RESETS_PER_LOGIN = Limit("reset-login", 10, DAY, "")
 FAILURE_WINDOW = timedelta(minutes=15)
 FAILURES_PER_ACCOUNT = 5
 FAILURES_PER_ADDRESS = 20
@@ -46,14 +47,14 @@ class LoginFactor(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class KnownBrowser:
-    """A browser by a name that we gave it, and the logins that have been opened with it."""
+    """A browser, identified by a random name, and the users who have logged in with it."""
 
     name: str
     users: tuple[int, ...] = ()
 
 
 class Purpose(StrEnum):
-    """What a passkey is asked for; an answer to one is of no use to another."""
+    """What a passkey challenge is for; an assertion is valid for that purpose only."""
 
     REGISTER = "register"
     LOGIN = "login"
@@ -165,7 +166,7 @@ SENTENCES = {
 }
 
 
-# How a person showed who they are, as it is kept with what they signed.
+# How a person authenticated, as stored with their signature.
 _SHOWN_BY = {
     "password": "med lösenordet angivet på nytt",
     "password_totp": "med lösenord och engångskod",
@@ -190,9 +191,9 @@ HELP_TOLD = timedelta(days=365)  # after what others did to a login, its signatu
 def assurance(
     how: str, helped: Iterable[tuple[str, date, str]], *, by_password: bool = True
 ) -> str:
-    """Return what is kept with a signature: how it was shown, and what others did to the login.
+    """Build the assurance stored with a signature: the method and others' interventions.
 
-    ``helped`` holds (action, day, by whom).
+    ``interventions`` holds (action, day, by whom) for what others did to the login.
     """
     wording = _HELPED if by_password else _HELPED_WITHOUT_PASSWORD
     notes = [f"{wording[action]} {day.isoformat()} av {who}" for action, day, who in helped]
@@ -200,19 +201,19 @@ def assurance(
 
 
 def assurance_words(kept: str) -> str:
-    """Return it in words: "med lösenord och engångskod (tvåstegsinloggningen återställdes …)"."""
+    """Describe a stored assurance in Swedish, e.g. "med lösenord och engångskod (…)"."""
     how, *told = kept.split("; ")
     words = _SHOWN_BY.get(how, "")
     return f"{words} ({', '.join(told)})" if told else words
 
 
 def code_counter(moment: datetime) -> int:
-    """Return which step of half a minute, since 1970, a moment lies in (RFC 6238)."""
+    """Return the number of 30-second steps from 1970 to a moment (RFC 6238)."""
     return int(moment.timestamp()) // CODE_STEP
 
 
 def clean_code(text: str) -> str:
-    """Return a code as it is compared: "123 456" and "ABCD-efgh" without what separates."""
+    """Lower-case a one-time code and strip its spaces and hyphens."""
     return re.sub(r"[\s\-–]+", "", text).lower()
 
 
@@ -227,14 +228,14 @@ def in_groups(text: str, between: str = " ") -> str:
 
 
 def key_address(secret: str, *, issuer: str, email: str) -> str:
-    """Return the address that a QR code tells an authenticator app; ``secret`` is base32."""
+    """Build the otpauth URI for an authenticator app's QR code; ``secret`` is base32."""
     values = {"secret": secret, "issuer": issuer, "digits": CODE_DIGITS, "period": CODE_STEP}
     label = quote(f"{issuer}:{email}")
     return f"otpauth://totp/{label}?{urlencode(values, quote_via=quote)}"
 
 
 def challenge_of(nonce: bytes, bound_to: str) -> bytes:
-    """Return what a passkey signs: the hash of what is random and of what it is about (rule ATT).
+    """Hash a nonce and a document's hash into the challenge a passkey signs (rule ATT).
 
     ``bound_to`` is the SHA-256 in hex of the document, or empty. An assertion for one document
     can therefore be shown, later too, not to be for another.
@@ -280,10 +281,10 @@ def _sign(letter: str) -> str:
 
 
 def same_person(name: str, certified: str) -> bool:
-    """Say whether a certificate is about the person whom the minutes name (rule ATT).
+    """Check that a certificate's name matches the person named in the minutes (rule ATT).
 
-    A certificate holds every given name: all words of the shorter name must stand in the longer
-    one, in their order, the first and the last among them.
+    A certificate holds every given name: all words of the shorter name must appear in the longer
+    one, in order, including the first and the last.
     """
     wanted, found = _split_name(name), _split_name(certified)
     if not wanted or not found or wanted[-1] != found[-1]:
@@ -324,7 +325,7 @@ _LEET = str.maketrans("013457@$!", "oieastasi")
 
 
 def password_weakness(password: str, own_words: Iterable[str] = ()) -> str | None:
-    """Return the code of what is wrong with a new password, or None.
+    """Return the error code for a weak new password, or None.
 
     ``own_words`` are the person's names and e-mail address, which may not be in it.
     """
@@ -355,7 +356,7 @@ def _repeated(text: str) -> str:
 
 
 def local_target(text: str | None, default: str = "/") -> str:
-    """Return the address within this site that somebody wants to go to, or the default."""
+    """Return the URL if it is a path within this site, otherwise the default."""
     if not text or not text.startswith("/") or text.startswith(("//", "/\\")):
         return default
     if re.search(r"[\x00-\x20\\]", text):
@@ -383,7 +384,7 @@ _MACHINES = (
 
 
 def device_words(user_agent: str) -> str:
-    """Return "Firefox på Windows", so that a person knows the browser again."""
+    """Describe a user agent for the session list, e.g. "Firefox på Windows"."""
     browser = next((word for sign, word in _BROWSERS if sign in user_agent), "Okänd webbläsare")
     machine = next((word for sign, word in _MACHINES if sign in user_agent), "")
     return f"{browser} på {machine}" if machine else browser

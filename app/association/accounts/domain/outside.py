@@ -1,4 +1,4 @@
-"""Outside identities: what an ID token must say, beyond what the library checks. Pure."""
+"""External identities: checks of an ID token beyond those of the library. Pure."""
 
 import re
 from collections.abc import Mapping
@@ -36,7 +36,7 @@ class AttemptPurpose(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Identity:
-    """Whom a provider has vouched for."""
+    """A person as authenticated by an identity provider."""
 
     subject: str
     name: str
@@ -52,7 +52,7 @@ class ConfirmationNeeded(Exception):  # noqa: N818 -- an expected outcome, like 
 
 
 def compute_nonce(salt: str, bound_to: str) -> str:
-    """Return what the provider signs into its token, which ties the token to one document."""
+    """Compute the nonce that ties the provider's ID token to one document."""
     return challenge_of(bytes.fromhex(salt), bound_to).hex()
 
 
@@ -63,7 +63,10 @@ def word_statement(statement: str, bound_to: str) -> str:
 def judge_claims(
     provider: Provider, claims: Mapping[str, Any], *, nonce: str, begun_at: datetime
 ) -> Identity:
-    """Judge a token whose signature, issuer, audience and lifetime have been checked."""
+    """Validate an ID token's claims and return the identity.
+
+    Its signature, issuer, audience and lifetime have already been checked.
+    """
     if not nonce or claims.get("nonce") != nonce:
         raise DomainError("outside.wrong_nonce", provider=provider.name)
     # Entra's "sub" changes with the app registration, and its addresses are not verified.

@@ -1,4 +1,4 @@
-"""The identity providers in the file that KLUBBA_LOGIN names, and its faults. Pure."""
+"""Parse and validate the identity providers in the KLUBBA_LOGIN file. Pure."""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -49,7 +49,7 @@ class Provider:
 
 
 def parse_providers(sections: Mapping[str, Any]) -> tuple[Provider, ...]:
-    """Build the providers of a file in which ``list_faults`` found nothing."""
+    """Build the providers from a configuration that has passed validation."""
     return tuple(
         Provider(
             provider_id,
@@ -129,7 +129,7 @@ def _check_entra(row: Mapping[str, Any], issuer: str) -> Iterator[str]:
 
 
 def is_safe_address(address: str, *, allow_loopback: bool) -> bool:
-    """Say whether secrets may be sent there: over TLS, or without leaving this machine."""
+    """Check that secrets may be sent to a URL: it uses TLS or stays on this machine."""
     try:
         parts = urlsplit(address)
     except ValueError:

@@ -1,7 +1,7 @@
-"""Signing in and out: who is signed in at each request, and browsers that are known.
+"""Logging in and out, loading the current user, and recognising known browsers.
 
-Wrong passwords from elsewhere then keep nobody out who uses the own browser (ADR 12). The cookie
-opens nothing.
+Wrong passwords from elsewhere do not lock out a user in their own browser (ADR 12). The browser
+cookie grants no access.
 """
 
 import logging
@@ -42,7 +42,7 @@ def _signer(secret: str | bytes) -> URLSafeSerializer:
 
 
 def known_browser() -> KnownBrowser:
-    """Return who has logged in with this browser; nobody, when it shows no cookie of ours."""
+    """Read the browser cookie; without a valid one, return a new browser with no users."""
     try:
         name, users = _signer(flask.current_app.secret_key or "").loads(
             request.cookies.get(_COOKIE, "")
@@ -53,7 +53,7 @@ def known_browser() -> KnownBrowser:
 
 
 def remember_browser(user_id: int) -> None:
-    """Know the browser again when this person logs in with it the next time."""
+    """Add a user to the browser cookie, so that their next login is recognised."""
     found = known_browser()
     users = [user_id, *(one for one in found.users if one != user_id)][:_MOST]
     value = _signer(flask.current_app.secret_key or "").dumps([found.name, users])
@@ -115,7 +115,7 @@ _ISSUING = {
 
 
 def load_signed_in(token: str) -> SessionUser | None:
-    """Return who is behind the cookie's token with the seats of today, in two statements."""
+    """Load the user of a session token with today's seats, in two queries."""
     now = clock.now()
     with _reading() as session:
         found = queries.open_session(session, token, now=now)
@@ -131,7 +131,7 @@ def load_signed_in(token: str) -> SessionUser | None:
 
 
 def ask_for_second_factor() -> ViewResponse | None:
-    """Lead a login that has to add a second factor to where that is done, whatever it asks for."""
+    """Redirect a login that must add a second factor to the page for adding one."""
     if request.endpoint is None or request.endpoint in _OPEN or current_actor() is None:
         return None
     return redirect_to("accounts.second_factors") if flask.g.get("limited_login") else None
@@ -144,7 +144,7 @@ def refuse_issuing_after_eid() -> None:
 
 @contextmanager
 def _reading() -> Iterator[Session]:
-    """Read in the request's own session, or beside it when that one would lock for writing."""
+    """Yield the request's session, or a read-only one if it would take a write lock."""
     if request.method in db.SAFE_METHODS:
         yield db.session()
         return
@@ -162,9 +162,9 @@ def _mark_seen(session_id: int) -> None:
 
 
 def start_session(signed: sessions.SignedInAs | sessions.SecondStep) -> None:
-    """Let the browser be signed in from now on, with nothing left but ``LOGIN_VISIT``.
+    """Log the browser in, clearing everything in its session but ``LOGIN_VISIT``.
 
-    A login that waits for its second factor is only remembered, beside what there was.
+    A login that awaits its second factor is only stored, and the session is not cleared.
     """
     if isinstance(signed, sessions.SecondStep):
         flask.session[_PENDING] = signed.token
@@ -203,7 +203,7 @@ def login_post() -> ViewResponse:
 
 
 def continue_login(target: str | None) -> ViewResponse:
-    """Go to the second step when the login waits for it, else where the person was going."""
+    """Redirect to the second step if the login awaits it, otherwise to the target."""
     if _PENDING in flask.session:
         return redirect_to("accounts.second_step", next=local_target(target, HOME))
     return go(target)
@@ -242,7 +242,7 @@ def second_step_post() -> ViewResponse:
 
 
 def _try_second_step(form: SecondStepForm) -> int:
-    """Sign in with the factor; returns 0, or the status of the page with the refusal."""
+    """Log in with the second factor; return 0, or the HTTP status of the failure."""
     form.validate()
     try:
         with db.transaction() as session:
@@ -267,19 +267,19 @@ def _try_second_step(form: SecondStepForm) -> int:
 @pages.post("/logga-in/andra-steget/fraga")
 @requires(PUBLIC)
 def ask_second_step() -> ViewResponse:
-    """Tell the browser what to ask a passkey of the login that waits."""
+    """Return the passkey assertion options for the pending login as JSON."""
     with db.transaction() as session:
         options = sessions.begin_second_step(session, token=flask.session.get(_PENDING, ""))
     return as_json(options)
 
 
 def as_json(options: str) -> Response:
-    """Answer with what a passkey is asked."""
+    """Wrap serialised passkey options in a JSON response."""
     return Response(options, mimetype="application/json")
 
 
 def _try_login(form: LoginForm) -> int:
-    """Sign in with what the form says; returns 0, or the status of the page with the refusal."""
+    """Log in with the form's credentials; return 0, or the HTTP status of the failure."""
     if not form.validate_on_submit():
         return _REFUSED
     try:
@@ -299,7 +299,7 @@ def _try_login(form: LoginForm) -> int:
 
 
 def go(target: str | None) -> Response:
-    """Lead to the address within this site that somebody was on the way to, or to the overview."""
+    """Redirect to the target if it is within this site, otherwise to the overview."""
     return cast("Response", flask.redirect(local_target(target, HOME), 303))
 
 
@@ -323,7 +323,7 @@ def logout() -> ViewResponse:
 @pages.post("/logga-in-igen")
 @requires(PUBLIC)
 def login_again() -> ViewResponse:
-    """Sign in again in the middle of writing, and give back everything that was written."""
+    """Log in again after a session expired mid-edit, and offer to resend the form."""
     kept = [
         (name.removeprefix(KEPT_PREFIX), value)
         for name, value in request.form.items(multi=True)
@@ -347,7 +347,7 @@ def render_resend(kept: list[tuple[str, str]], target: str, writer: int | None) 
 
 
 def _again_page(kept: list[tuple[str, str]], target: str) -> ViewResponse | None:
-    """Try to sign in again, in one step or two; returns the page to show until that is done."""
+    """Try to log in again, in one or two steps; return the page to show, or None if done."""
     values = {"kept": kept, "target": target, "prefix": KEPT_PREFIX}
     second, form = SecondStepForm(prefix="second"), LoginForm(prefix="again")
     if second.step.data and _PENDING in flask.session:

@@ -29,7 +29,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 @pages.get("/mitt-konto")
 @requires(domain.OWN_ACCOUNT)
 def account() -> ViewResponse:
-    """Show one's own facts, the form for a new password and the open sessions."""
+    """Show the user's own details, the password form and the open sessions."""
     return _page(PasswordForm())
 
 
@@ -89,14 +89,14 @@ def _page(form: PasswordForm) -> ViewResponse:
 
 
 _BASE = "/mitt-konto/tvasteg"
-# What a passkey may be asked here, and how what it is about is written.
+# The allowed passkey purposes, each with the pattern that ``bound_to`` must match.
 _ASKED: dict[str, str] = {Purpose.SIGN: "[0-9a-f]{64}", Purpose.MANAGE: ""}
 
 
 @pages.get(_BASE)
 @requires(domain.OWN_ACCOUNT)
 def second_factors() -> ViewResponse:
-    """Show what there is beside the password, and what can be added."""
+    """Show the user's second factors and those that can be added."""
     session = db.session()
     return render_template(
         "association/accounts/second_factors.html",
@@ -119,7 +119,7 @@ def begin_totp() -> ViewResponse:
 @pages.route(f"{_BASE}/kodapp", methods=GET_POST)
 @requires(domain.OWN_ACCOUNT)
 def confirm_totp() -> ViewResponse:
-    """Show the secret as a picture and as text until a first code shows that the app has it."""
+    """Show the TOTP secret as a QR code and text, and confirm it with a first code."""
     form = AppCodeForm()
     try:
         if form.validate_on_submit() and (
@@ -141,7 +141,7 @@ def _totp_page(form: AppCodeForm) -> ViewResponse:
 
 
 def _added(told: str, codes: list[str]) -> ViewResponse:
-    """Show new recovery codes, this once, or go on to where the person was."""
+    """Show new recovery codes once, or flash the message and redirect if there are none."""
     onward = domain.local_target(request.args.get("next"), url_for("accounts.second_factors"))
     if codes:
         return render_template(
@@ -196,7 +196,7 @@ def _factor_page(form: FactorForm, what: str, name: str = "") -> ViewResponse:
 @pages.route(f"{_BASE}/passnyckel/ny", methods=GET_POST)
 @requires(domain.OWN_ACCOUNT)
 def add_passkey() -> ViewResponse:
-    """Keep the passkey that the browser makes on the page; needs JavaScript."""
+    """Register the passkey that the browser creates; needs JavaScript."""
     form = PasskeyForm()
     if form.validate_on_submit() and (
         codes := form.run_for_result(
@@ -210,7 +210,7 @@ def add_passkey() -> ViewResponse:
 @pages.post(f"{_BASE}/passnyckel/fraga")
 @requires(domain.OWN_ACCOUNT)
 def ask_new_passkey() -> ViewResponse:
-    """Tell the browser what passkey to make."""
+    """Return the options for registering a passkey as JSON."""
     with db.transaction() as session:
         return as_json(passkeys.begin_registration(session, actor=require_actor()))
 
@@ -218,7 +218,7 @@ def ask_new_passkey() -> ViewResponse:
 @pages.post(f"{_BASE}/fraga")
 @requires(domain.OWN_ACCOUNT)
 def ask_passkey() -> ViewResponse:
-    """Tell the browser what to ask a passkey: to sign these bytes, or to change the factors."""
+    """Return passkey assertion options as JSON, for signing or for changing factors."""
     purpose, bound_to = request.form.get("purpose", ""), request.form.get("bound_to", "")
     if not re.fullmatch(_ASKED.get(purpose, "-"), bound_to):
         abort(400)
@@ -232,7 +232,7 @@ def ask_passkey() -> ViewResponse:
 @pages.route("/forbundet/personer/<int:person_id>/aterstall-tvasteg", methods=GET_POST)
 @requires(domain.MANAGE_PEOPLE)
 def reset_second_factor(person_id: int) -> ViewResponse:
-    """Ask, and then take away a person's second factors."""
+    """Confirm and then remove a person's second factors."""
     found = queries.person(db.session(), person_id)
     form = Form()
     if form.run_on_submit(factors.reset_second_factor, person_id=person_id):

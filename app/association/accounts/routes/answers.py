@@ -1,4 +1,4 @@
-"""The way back from an identity provider.
+"""The callback from an identity provider.
 
 A GET never writes, and a POST from the provider would come without the cookie. So the return
 address is a page with one button, whose POST does the work.
@@ -54,6 +54,7 @@ _CANCELLED = {"access_denied", "login_required", "consent_required", "interactio
 @pages.route(f"{providers.PATH}/<provider_id>/svar", methods=GET_POST)
 @requires(PUBLIC)
 def outside_answer(provider_id: str) -> ViewResponse:
+    """Handle an identity provider's callback: GET shows a button, POST finishes it."""
     provider = providers.get_client(provider_id).provider
     reference = visits.compute_reference(request.args.get("state", ""))
     attempt = attempts.find(db.session(), reference)
@@ -91,7 +92,7 @@ def _go_back(
 
 
 def _answer_lapsed(*, is_finished: bool) -> ViewResponse:
-    """Send on whoever is logged in; in silence after the browser's Back to a finished visit."""
+    """Show an expiry page, or redirect a logged-in user; silently if the attempt finished."""
     code = "outside.attempt_used" if is_finished else "outside.unknown_attempt"
     reason = format_error(DomainError(code))
     if current_actor() is None:
@@ -112,7 +113,7 @@ def _start_session(login: sessions.SignedInAs | sessions.SecondStep) -> None:
 
 
 def _repost(continuation: Continuation) -> Response:
-    """Let the browser send this request's body, which is the kept form, to the form's address."""
+    """Redirect with 307, so that the browser reposts the saved form to its own URL."""
     return cast("Response", flask.redirect(continuation.target, HTTPStatus.TEMPORARY_REDIRECT))
 
 

@@ -26,7 +26,7 @@ _OWN = "/mitt-konto/kopplingar"
 @pages.post(f"{_BY_LINK}/tjanst/<provider_id>")
 @requires(PUBLIC)
 def bind_by_link(kind: str, token: str, provider_id: str) -> ViewResponse:
-    """Go to the provider; a login that has a second factor is asked for it first."""
+    """Redirect to the provider to link an identity; ask for any second factor first."""
     provider, purpose = providers.get_client(provider_id).provider, AttemptPurpose(kind)
     if user := link_binding.find_guarded_login(db.session(), purpose, token):
         form, user_id = SecondStepForm(), user.id

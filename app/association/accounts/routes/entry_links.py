@@ -25,7 +25,10 @@ def _keep_address_private(response: Response) -> Response:
 @pages.route("/<token>", methods=GET_POST)
 @requires(PUBLIC)
 def enter(token: str) -> ViewResponse:
-    """A GET changes nothing, since mail scanners follow links."""
+    """Let the holder of an entry link choose a password and log in.
+
+    A GET changes nothing, since mail scanners follow links.
+    """
     link = entry_links.find_link(db.session(), token)
     if link is not None and link.person.user is not None and link.person.user.is_activated:
         return go(link.target)  # which asks for the login like any other address

@@ -38,7 +38,7 @@ def people() -> ViewResponse:
 @pages.get(_PERSON)
 @requires(domain.SEE_PEOPLE)
 def person(person_id: int) -> ViewResponse:
-    """Show one person: facts, assignments, login, what has happened."""
+    """Show a person's details, assignments, login and history."""
     session = db.session()
     found = queries.person(session, person_id)
     entity = queries.person_entity(session, person_id)
@@ -110,7 +110,7 @@ def edit_person(person_id: int) -> ViewResponse:
 @pages.route(f"{_PERSON}/bjud-in", methods=GET_POST)
 @requires(domain.MANAGE_PEOPLE)
 def invite(person_id: int) -> ViewResponse:
-    """Give a person a login; without a mail server the link is shown, this once."""
+    """Invite a person to log in; without a mail server, show the link once."""
     found = queries.person(db.session(), person_id)
     form = InviteForm(data={"email": found.login_email or found.email})
     if form.validate_on_submit() and (
@@ -160,7 +160,7 @@ def invite_all() -> ViewResponse:
 @pages.route("/logga-in/glomt-losenord", methods=GET_POST)
 @requires(PUBLIC)
 def forgotten() -> ViewResponse:
-    """Ask for the address, and send a link to a new password if somebody logs in with it."""
+    """Ask for an e-mail address, and send a password reset link if it has a login."""
     form = ForgottenForm()
     sent = form.validate_on_submit() and form.run_service(
         services.forgotten, network=client_network(), **form.service_kwargs
@@ -171,7 +171,7 @@ def forgotten() -> ViewResponse:
 @pages.route(f"{_PERSON}/stang-inloggningen", methods=GET_POST)
 @requires(domain.MANAGE_PEOPLE)
 def close_user(person_id: int) -> ViewResponse:
-    """Ask, and then close a person's login."""
+    """Confirm and then close a person's login."""
     found = queries.person(db.session(), person_id)
     form = Form()
     if form.run_on_submit(services.close_user, person_id=person_id):
@@ -183,7 +183,7 @@ def close_user(person_id: int) -> ViewResponse:
 @pages.route(f"{_PERSON}/ta-bort", methods=GET_POST)
 @requires(domain.MANAGE_PEOPLE)
 def remove_person(person_id: int) -> ViewResponse:
-    """Ask, and then remove somebody who was added by mistake."""
+    """Confirm and then remove a person who was added by mistake."""
     found = queries.person(db.session(), person_id)
     form = Form()
     if form.run_on_submit(services.remove_person, person_id=person_id):

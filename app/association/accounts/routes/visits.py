@@ -1,4 +1,4 @@
-"""The way to an identity provider, for a login, a binding or a signature."""
+"""Redirects to an identity provider, for a login, a binding or a signature."""
 
 import secrets
 
@@ -25,7 +25,7 @@ _CREDENTIALS = {"password", "present", "again", "code", "assertion", "eid_choice
 
 
 def compute_reference(state: str) -> str:
-    """Return what an attempt is found by. Only the browser that began it can compute that."""
+    """Compute an attempt's lookup key, which only the browser that began it can do."""
     return domain.hash_token(f"{flask.session.get(_BROWSER_SECRET)}:{state}")
 
 
@@ -38,9 +38,9 @@ def leave_for_provider(
     bound_to: str = "",
     statement: str = "",
 ) -> ViewResponse:
-    """Store an attempt, and answer with the page that goes on to the provider.
+    """Store an attempt and return a page that forwards the browser to the provider.
 
-    It is no redirect, since ``form-action`` would then govern every step at the provider.
+    It is not an HTTP redirect, since ``form-action`` would then govern every step at the provider.
     """
     client, state = providers.get_client(provider_id), secrets.token_urlsafe(32)
     flask.session.setdefault(_BROWSER_SECRET, secrets.token_urlsafe(32))
@@ -105,7 +105,7 @@ def _is_credential(name: str) -> bool:
 
 
 def leave_to_confirm(needed: ConfirmationNeeded) -> ViewResponse:
-    """Keep the signing form, which is posted again when the signer comes back."""
+    """Save the signing form and send the signer to the provider; it is reposted on return."""
     choice_field = next(name for name in request.form if name.endswith("eid_choice"))
     continuation = Continuation(
         target=request.full_path.rstrip("?"),
@@ -125,7 +125,7 @@ def leave_to_confirm(needed: ConfirmationNeeded) -> ViewResponse:
 @pages.post(f"{providers.PATH}/<provider_id>")
 @requires(PUBLIC)
 def begin_outside_login(provider_id: str) -> ViewResponse:
-    """Also from "Logga in igen", where what was being written goes along."""
+    """Start a login at a provider, carrying along any form saved by "Logga in igen"."""
     target = domain.local_target(request.form.get("again-target") or request.args.get("next"), "")
     writer_id = queries.user_behind(db.session(), flask.session.get("_user_id", ""))
     fields = None

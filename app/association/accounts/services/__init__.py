@@ -69,11 +69,11 @@ def create_person(
 def edit_person(
     session: Session, *, actor: Actor, person_id: int, version: int, facts: PersonFacts
 ) -> bool:
-    """Change what the register says; a login follows the person's e-mail address.
+    """Update a person's details; the login follows the person's e-mail address.
 
-    The one who logs in is told of it at the former address.
+    The user is notified of the change at the former address.
 
-    Returns whether there are letters that did not arrive, and now have the new address.
+    Returns whether any undelivered e-mails were given the new address.
 
     Raises:
         EditConflict: when somebody else saved first; carries both texts.
@@ -88,7 +88,7 @@ def edit_person(
     left = earlier["before"].get("email", "")
     moved = left.lower() != facts.email.lower() and "" not in {left, facts.email}
     alone = moved and not queries.others_at(session, left, person_id)
-    # Before the former address is written to: that letter must stay there.
+    # Done before the notice to the former address is queued, which must not be redirected.
     letters = outbox.change_recipient(session, old=left, new=facts.email) if alone else ()
     if person.user is not None:
         links = queries.waiting_invitations(session, person.user.id)
@@ -109,7 +109,7 @@ def _check_name(facts: PersonFacts) -> None:
 
 
 def _give_address(session: Session, actor: Actor | None, user: User, email: str) -> None:
-    """Let the login have the address, unless another has it; who uses it hears at the former."""
+    """Set a login's e-mail unless it is taken, and notify an active user at the old one."""
     address = domain.fold_email(email)
     if not address:
         raise DomainError("accounts.email_missing", field="email")
@@ -120,7 +120,7 @@ def _give_address(session: Session, actor: Actor | None, user: User, email: str)
     before, user.email = user.email, address
     if before in {"", user.email}:
         return
-    void_links(session, user)  # they lie in the mailbox that is left
+    void_links(session, user)  # they were sent to the former mailbox
     if not user.is_activated:
         return
     by = actor.name if actor else audit_log.SYSTEM_NAME
@@ -137,10 +137,10 @@ def invite(
     email: str,
     link_of: Callable[[str], str] = notifications.build_invitation_url,
 ) -> str:
-    """Give a person a login by a one-time link in a mail; returns the link.
+    """E-mail a person a one-time link to create a login, and return the link.
 
-    ``link_of`` makes a link from a token. Earlier links stop working; a closed login is opened
-    again, without its old password.
+    ``link_of`` makes a link from a token. Earlier links stop working; a closed login is reopened,
+    without its old password.
 
     Raises:
         DomainError: the address is empty or another's login (field ``email``).
@@ -188,9 +188,9 @@ def _login_for(session: Session, person: Person, email: str, actor: Actor | None
 
 
 def forgotten(session: Session, *, email: str, network: str = "") -> None:
-    """Send a link to a new password, when the address is that of an open login.
+    """Send a password reset link if the address belongs to an open login.
 
-    Nothing tells whoever asks whether it is. The second factors stay as they are.
+    The requester is never told whether it does. Second factors are left unchanged.
 
     Raises:
         LimitReached: after many requests from the same network, whatever addresses they named.
@@ -206,7 +206,7 @@ def forgotten(session: Session, *, email: str, network: str = "") -> None:
         return
     providers = queries.list_providers() if user.password_hash is None else ()
     if names := [provider.name for provider in providers if provider.issuer in user.bound_issuers]:
-        # A link would let whoever reads the mailbox past the e-ID.
+        # A link would let anyone with access to the mailbox bypass the e-ID.
         notifications.queue_no_password(session, user, names)
         return
     token, invitation = _new_invitation(session, user, domain.NEW_PASSWORD_LIFE)
@@ -261,7 +261,7 @@ def _explain_used_invitation(user: User) -> DomainError:
 def use_invitation(
     session: Session, *, token: str, password: str, user_agent: str
 ) -> SignedInAs | SecondStep:
-    """Let the person behind a one-time link choose a password, and sign in (in two steps, maybe).
+    """Set a password through a one-time link and log in, possibly with a second step.
 
     Called on POST only, since mail scanners open links. Other sessions of the login are closed.
 
@@ -323,7 +323,7 @@ def close_user(session: Session, *, actor: Actor, person_id: int) -> None:
 
 
 def referred_to(session: Session, person_id: int) -> bool:
-    """Say whether any row names the person, but for a login that has never been used."""
+    """Check whether any table other than the logins refers to the person."""
     columns = [
         key.parent
         for table in Base.metadata.sorted_tables

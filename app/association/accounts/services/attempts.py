@@ -1,4 +1,4 @@
-"""A visit to an identity provider, from leaving Klubba until the answer is taken, once."""
+"""A single-use attempt at an identity provider, from the redirect until the callback."""
 
 import json
 import secrets
@@ -27,7 +27,7 @@ _KEPT = timedelta(days=1)  # until then, somebody who comes back late gets the t
 
 @dataclass(frozen=True, slots=True)
 class Continuation:
-    """What to go on with after the visit. It is stored encrypted."""
+    """The state to resume after returning from the provider. Stored encrypted."""
 
     target: str = ""  # a path
     fields: list[tuple[str, str]] | None = None  # the form to post there
@@ -99,7 +99,7 @@ def refuse_expired(attempt: OutsideAttempt) -> None:
 
 
 def claim(session: Session, attempt: OutsideAttempt) -> None:
-    """Take the right to redeem the provider's code. Of two requests, the database lets one."""
+    """Claim the right to redeem the provider's code; only one concurrent request wins."""
     refuse_expired(attempt)
     claimed = session.scalar(
         update(OutsideAttempt)

@@ -73,7 +73,7 @@ def _refuse_other_person(
 
 
 def use(session: Session, actor: Actor, reference: str, bound_to: str) -> None:
-    """Use up a confirmation of exactly these bytes, and store its evidence."""
+    """Consume an e-ID confirmation of exactly this document hash, and store its evidence."""
     attempt = attempts.find(session, reference)
     if attempt is None or attempt.user_id != actor.user_id:
         raise DomainError("outside.not_confirmed")
@@ -113,7 +113,7 @@ def use(session: Session, actor: Actor, reference: str, bound_to: str) -> None:
 
 
 def verify_evidence(session: Session) -> list[Verification]:
-    """Check each token as of its day. The sealed log says which there are, and about what."""
+    """Verify every e-ID confirmation in the sealed audit log, as of the day it was made."""
     entries = queries.list_log_entries(session, _ACTION)
     findings = tuple(
         Finding(

@@ -1,4 +1,4 @@
-"""The way in that an e-mail carries when it asks for something that needs a login.
+"""Personal links in e-mails that ask for something that needs a login.
 
 Somebody who has never chosen a password gets a personal link, chooses one there and goes straight
 on. Everybody else gets the page's own address. A link can only create a first password: it never
@@ -30,7 +30,7 @@ def _may_create_login(session: Session, person: Person) -> bool:
 
 
 def issue_link(session: Session, *, actor: Actor | None, person_id: int, target: str) -> str:
-    """Return the text that leads this person to the path ``target``, for an e-mail to them only."""
+    """Return e-mail text with a link to ``target``, personal if the person has no login."""
     person = queries.person_entity(session, person_id)
     if not person.email or not _may_create_login(session, person):
         return absolute_url(target)
@@ -56,7 +56,7 @@ def issue_link(session: Session, *, actor: Actor | None, person_id: int, target:
 
 
 def issue_link_by_address(session: Session, *, email: str, target: str) -> str:
-    """Do ``issue_link`` for the one person with this address. Anybody else gets the page's URL."""
+    """Issue a link for the sole holder of an address; otherwise return the plain URL."""
     address = domain.fold_email(email)
     owners = session.scalars(select(Person.id).where(func.lower(Person.email) == address)).all()
     if len(owners) != 1:

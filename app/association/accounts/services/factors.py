@@ -1,4 +1,4 @@
-"""Adding and removing one's own second factors, and the office's way to start somebody over."""
+"""Adding and removing one's own second factors, and the office's reset of them."""
 
 from dataclasses import dataclass
 
@@ -33,7 +33,7 @@ def describe_key(session: Session, secret: str, email: str) -> AppKey:
 
 
 def begin_totp(session: Session, *, actor: Actor, password: str) -> None:
-    """Make the secret that an authenticator app is to share with us; it counts when confirmed.
+    """Create the secret for an authenticator app; it becomes active once confirmed.
 
     Raises:
         DomainError: ``accounts.totp_exists``, or the password is wrong.
@@ -57,12 +57,12 @@ def _waiting_app(session: Session, actor: Actor) -> Totp:
 
 
 def waiting_secret(session: Session, *, actor: Actor) -> str:
-    """Return the secret in base32 that waits for its first code; raises NotFound when none does."""
+    """Return the base32 secret that awaits its first code; raises NotFound if none does."""
     return strong.shown(_waiting_app(session, actor).secret)
 
 
 def confirm_totp(session: Session, *, actor: Actor, code: str) -> list[str]:
-    """Let the authenticator app count from now on; returns new recovery codes, shown this once.
+    """Activate the authenticator app with its first code; return new recovery codes.
 
     The list is empty when there are recovery codes already.
 
@@ -100,7 +100,7 @@ def enrol_and_confirm(
 def add_passkey(
     session: Session, *, actor: Actor, password: str, name: str, credential: str
 ) -> list[str]:
-    """Let a passkey that the browser has made count; returns new recovery codes as above.
+    """Register a passkey; return new recovery codes if the user had none.
 
     Raises:
         DomainError: the password is wrong, or what :func:`passkeys.keep_passkey` raises.
@@ -112,7 +112,7 @@ def add_passkey(
 
 
 def _enrolled(session: Session, actor: Actor) -> list[str]:
-    """Open what waited for a second factor, and give recovery codes to the one who has none."""
+    """Lift the limit on the user's sessions, and create recovery codes if none are left."""
     session.execute(
         update(LoginSession)
         .where(LoginSession.user_id == actor.user_id, LoginSession.limited)
@@ -125,7 +125,7 @@ def _enrolled(session: Session, actor: Actor) -> list[str]:
 def _confirmed(
     session: Session, actor: Actor, *, password: str, code: str = "", assertion: str = ""
 ) -> int:
-    """Ask for the password and a factor before the factors change; a recovery code will do."""
+    """Check the password and a second factor or recovery code; return the user id."""
     user = strong.confirm_password(session, actor=actor, password=password)
     strong.second_factor(session, user, code, assertion, purpose=Purpose.MANAGE)
     return user.id
@@ -134,7 +134,7 @@ def _confirmed(
 def remove_totp(session: Session, /, *, actor: Actor, **shown: str) -> None:
     """Remove one's authenticator app; recovery codes go with the last factor.
 
-    ``shown`` is ``FactorForm.credentials``: the password, and a code or a passkey's answer.
+    ``credentials`` is ``FactorForm.credentials``: the password, and a code or a passkey assertion.
 
     Raises:
         DomainError: the password, the code or the passkey's answer is wrong.
@@ -146,7 +146,7 @@ def remove_totp(session: Session, /, *, actor: Actor, **shown: str) -> None:
 
 
 def remove_passkey(session: Session, /, *, actor: Actor, passkey_id: int, **shown: str) -> None:
-    """Remove one of one's own passkeys; ``shown`` as above.
+    """Remove one of the actor's passkeys; ``credentials`` as in :func:`remove_totp`.
 
     Raises:
         NotFound: it is nobody's, or somebody else's.
@@ -169,14 +169,14 @@ def own_passkey(session: Session, actor: Actor, passkey_id: int) -> Passkey:
 
 
 def _without_factor(session: Session, user_id: int) -> None:
-    """Let recovery codes end with the last factor that they stand in for."""
+    """Delete the user's recovery codes if no second factor remains."""
     session.expire_all()
     if not queries.second_factors(session, user_id).enrolled:
         session.execute(delete(RecoveryCode).where(RecoveryCode.user_id == user_id))
 
 
 def renew_recovery_codes(session: Session, /, *, actor: Actor, **shown: str) -> list[str]:
-    """Make new recovery codes, shown this once; earlier ones stop working. ``shown`` as above.
+    """Replace the recovery codes with new ones; ``credentials`` as in :func:`remove_totp`.
 
     Raises:
         DomainError: the password, the code or the passkey's answer is wrong.

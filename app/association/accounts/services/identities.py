@@ -36,7 +36,7 @@ def log_in(
 def confirm_owner(
     session: Session, login: queries.OpenSession, *, password: str, code: str, assertion: str
 ) -> None:
-    """Make sure of the person at the keyboard before a way to log in is added."""
+    """Reauthenticate the user before another login method is added."""
     user = queries.user(session, login.user_id)
     if user.password_hash is not None:
         strong.confirm_password(session, actor=sessions.actor_of(user), password=password)
@@ -111,7 +111,7 @@ def _accept(session: Session, binding: OutsideIdentity) -> None:
 
 
 def approve(session: Session, *, actor: Actor, person_id: int, binding_id: int) -> None:
-    """Let a waiting e-ID count, after the office has compared the two names."""
+    """Accept a pending e-ID binding, after the office has compared the two names."""
     binding = queries.get_binding(session, person_id, binding_id)
     if binding.user_id == actor.user_id:
         raise DomainError("outside.cannot_approve_own")

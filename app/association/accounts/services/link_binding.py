@@ -28,7 +28,7 @@ def confirm_factor(session: Session, user: User, *, code: str, assertion: str) -
 def bind(
     session: Session, kind: AttemptPurpose, token: str, provider: Provider, identity: Identity
 ) -> OutsideIdentity:
-    """Use up the link. Other sessions of the login are closed, as when a password is chosen."""
+    """Consume an e-mailed link to bind an identity, and close the login's other sessions."""
     if kind is AttemptPurpose.INVITATION:
         invitation = services.usable_invitation(session, token)
         invitation.consumed_at, user = clock.now(), invitation.user

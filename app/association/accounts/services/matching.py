@@ -27,7 +27,7 @@ _NONE_OF = "not:"
 
 @dataclass(frozen=True, slots=True)
 class Match:
-    """``person`` is who is meant, or None for a new person; unless the match is not settled."""
+    """The matched person, or None for a new one; meaningful only when ``is_settled``."""
 
     person: PersonRow | None = None
     namesakes: tuple[PersonRow, ...] = ()  # those whom the office chooses among
@@ -84,7 +84,7 @@ def match_typed_person(
 
 
 def list_holders(people: Sequence[PersonRow], email: str) -> list[PersonRow]:
-    """Return those who have an address, in the register or as their login."""
+    """List the people with this e-mail address, in the register or as their login."""
     return [row for row in people if fold_email(email) in row.addresses]
 
 
@@ -100,7 +100,7 @@ def _needs_no_answer(namesakes: Sequence[PersonRow]) -> bool:
 def find_by_address_and_name(
     people: Sequence[PersonRow], name: str, email: str
 ) -> PersonRow | None:
-    """Find who has the address and the name, give or take a word. Several may share an address."""
+    """Find the person with this address and roughly this name; addresses may be shared."""
     words, address = _strip_accents(_split_name(name)), fold_email(email)
     for row in people:
         if address in row.addresses:

@@ -48,7 +48,7 @@ _MALFORMED = (JoseError, ValueError, TypeError, KeyError)
 
 
 class UnavailableError(DomainError):
-    """The provider does not answer as one. ``cause`` is for the operator."""
+    """The provider is unreachable or misbehaves. ``cause`` is for the operator."""
 
     def __init__(self, provider: Provider, cause: str) -> None:
         super().__init__("outside.unavailable", provider=provider.name)
@@ -133,7 +133,7 @@ class Client:
         statement: str = "",
         subjects: Sequence[str] = (),
     ) -> str:
-        """Return where to send the browser. The last three are given for a signature."""
+        """Build the authorization URL. The last three arguments are given for a signature."""
         # A recent answer shows that the provider is up; if not, the browser's own error is shown.
         metadata = self._get_discovery(_RETRY_AFTER).metadata
         parameters: dict[str, Any] = {
@@ -235,7 +235,7 @@ class Client:
         return self.discover()
 
     def discover(self) -> _Discovery:
-        """Fetch the provider's description and keys anew."""
+        """Fetch the provider's metadata and keys, bypassing the cache."""
         try:
             metadata = self._fetch_metadata()
             self._discovery = _Discovery(metadata, self._fetch_keys(metadata), clock.now())
@@ -276,7 +276,7 @@ class Client:
         return self._call(address, fetch)
 
     def _call(self, address: str, work: Callable[[], T]) -> T:
-        """Wait at most ``TIME_LIMIT``; requests' own limit is for each read, and spares DNS."""
+        """Run a call for at most ``TIME_LIMIT``; requests' timeout is per read and skips DNS."""
         future: Future[T] = Future()
 
         def run() -> None:

@@ -1,10 +1,10 @@
-"""Passkeys: what they are asked to sign, and whether they did.
+"""Passkey challenges, registration and verification.
 
-A challenge lies in the database, is used once within five minutes, and is bound to one person and
-one purpose. When signing it is the SHA-256 of something random and the document's own SHA-256, so
-that an assertion for one document is of no use for another (rule ATT).
+A challenge is stored in the database, is used once within five minutes, and is bound to one person
+and one purpose. When signing it is the SHA-256 of a nonce and the document's own SHA-256, so that
+an assertion for one document is of no use for another (rule ATT).
 
-webauthn is imported where it is used: a worker that meets no passkey does without its memory.
+webauthn is imported where it is used, to save memory in workers that never see a passkey.
 """
 
 from __future__ import annotations
@@ -69,7 +69,7 @@ def _described(passkeys: list[Passkey]) -> list[PublicKeyCredentialDescriptor]:
 
 
 def begin_assertion(session: Session, user_id: int, purpose: Purpose, bound_to: str = "") -> str:
-    """Return, as JSON, what the browser's ``navigator.credentials.get`` is asked for.
+    """Create a challenge and return the JSON options for ``navigator.credentials.get``.
 
     ``bound_to`` is the SHA-256 in hex of the bytes that are signed, when the purpose is
     ``Purpose.SIGN``, and the answer goes to :func:`confirm_strongly` with the same ``bound_to``.
@@ -93,7 +93,7 @@ def begin_assertion(session: Session, user_id: int, purpose: Purpose, bound_to: 
 def check_assertion(
     session: Session, user: User, assertion: str, *, purpose: Purpose, bound_to: str = ""
 ) -> None:
-    """Make sure that one of the login's passkeys signed what it was asked, and note the use.
+    """Verify that one of the user's passkeys signed the challenge, and record the use.
 
     Raises:
         DomainError: ``accounts.wrong_passkey`` or ``accounts.passkey_lapsed``.
@@ -122,7 +122,7 @@ def check_assertion(
 def _verified(
     verify: Callable[..., V], credential: dict[str, Any], challenge: bytes, **more: Any
 ) -> V:
-    """Return what the library reads in an answer that was given to us, at our own address."""
+    """Run a webauthn verifier against our challenge, host and origin."""
     from webauthn.helpers.exceptions import WebAuthnException  # noqa: PLC0415 -- see the module
 
     host, origin = _site()
@@ -144,7 +144,7 @@ def _read(text: str) -> dict[str, Any]:
 
 
 def _asked_in(credential: dict[str, Any]) -> str:
-    """Return the challenge that the answer says it answers, in base64url."""
+    """Return the base64url challenge named in a credential's client data."""
     from webauthn import base64url_to_bytes  # noqa: PLC0415 -- see the module
 
     try:
@@ -157,7 +157,7 @@ def _asked_in(credential: dict[str, Any]) -> str:
 def _take(
     session: Session, user_id: int, credential: dict[str, Any], purpose: Purpose, bound_to: str
 ) -> bytes:
-    """Use up the challenge that was asked for just this, and return what must have been signed."""
+    """Consume the matching stored challenge and return the bytes that must be signed."""
     now = clock.now()
     nonce = session.scalar(
         update(PasskeyChallenge)
@@ -178,7 +178,7 @@ def _take(
 
 
 def begin_registration(session: Session, *, actor: Actor) -> str:
-    """Return, as JSON, what the browser's ``navigator.credentials.create`` is asked for."""
+    """Create a challenge and return the JSON options for ``navigator.credentials.create``."""
     from webauthn import generate_registration_options, options_to_json  # noqa: PLC0415
     from webauthn.helpers.structs import AuthenticatorSelectionCriteria, ResidentKeyRequirement  # noqa: PLC0415 -- see the module
 
@@ -200,7 +200,7 @@ def begin_registration(session: Session, *, actor: Actor) -> str:
 
 
 def keep_passkey(session: Session, *, actor: Actor, name: str, credential: str) -> Passkey:
-    """Keep the public key of a passkey that the browser has just made.
+    """Verify a newly created passkey and store its public key.
 
     Raises:
         DomainError: ``accounts.passkey_unnamed`` on ``name``, ``accounts.wrong_passkey``,

@@ -28,7 +28,10 @@ _PART = "Extern inloggning"
 
 
 def load_clients(settings: Settings) -> dict[str, Client]:
-    """Judge the file and its keys, without network. Raises SettingsError naming the faults."""
+    """Validate the provider file and its keys offline, and build a client per provider.
+
+    Raises SettingsError naming the problems.
+    """
     path = settings.login_file
     if path is None:
         return {}
@@ -83,7 +86,10 @@ def get_client(provider_id: str) -> Client:
 
 @component(_PART)
 def check_providers() -> Iterator[CheckResult]:
-    """Only warn: everything else works while a provider is down."""
+    """Check that providers respond and their credentials are not about to expire.
+
+    It only warns, since everything else works while a provider is down.
+    """
     clients = _get_clients().values()
     with ThreadPoolExecutor(max(1, len(clients))) as pool:
         yield from pool.map(_check_answer, clients)

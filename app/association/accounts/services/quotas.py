@@ -14,14 +14,14 @@ EVERYBODY = ""  # for a limit on the whole installation
 
 
 def spend(session: Session, limit: Limit, who: object) -> None:
-    """Count one use, which is undone with the transaction; raises LimitReached."""
+    """Count one use of a rate limit, within the transaction; raises LimitReached."""
     key, now = f"{limit.name}:{hash_token(str(who))}", clock.now()
     limit.check(queries.failures(session, key, since=now - limit.window))
     session.add(LoginAttempt(key=key, at=now))
 
 
 def try_spend(session: Session, limit: Limit, who: object) -> bool:
-    """Do the same without raising, where a refusal would tell who has a login."""
+    """Count one use and return False at the limit, where an error would reveal a login."""
     try:
         spend(session, limit, who)
     except LimitReached:

@@ -16,7 +16,7 @@ from app.kernel.core.settings import has_public_address, settings
 
 @dataclass(frozen=True, slots=True)
 class SendCheck:
-    """What stands between an e-mail and its recipients, who are given by name."""
+    """The obstacles to an e-mail reaching its recipients, who are listed by name."""
 
     has_mail_server: bool
     has_public_address: bool
@@ -32,7 +32,7 @@ def check_before_send(
     with_entry_links: bool = False,
     names_by_address: Mapping[str, str] | None = None,
 ) -> SendCheck:
-    """Check a send to these people; those ``with_own_link`` need no login.
+    """Check that these people can be e-mailed and log in; ``with_own_link`` need no login.
 
     ``with_entry_links`` says that the e-mail's link comes from ``entry_links.issue_link``.
     ``names_by_address`` are further recipients who need a login but are known only by address.

@@ -1,4 +1,4 @@
-"""Signing in and out in one step or two, sessions, and the password one has."""
+"""Logging in and out in one or two steps, sessions, and password changes."""
 
 import secrets
 from dataclasses import dataclass
@@ -57,7 +57,7 @@ def login(
     user_agent: str,
     browser: domain.KnownBrowser | None = None,
 ) -> SignedInAs | SecondStep:
-    """Open a session for the right e-mail address and password, or go on to the second step.
+    """Check the e-mail and password, then open a session or start the second step.
 
     ``address`` is the machine's, ``browser`` the one that it may be known by.
 
@@ -80,7 +80,7 @@ def login(
 def admit(
     session: Session, user: User, *, user_agent: str, opened_with: ProviderKind | None = None
 ) -> SignedInAs | SecondStep:
-    """Let in somebody who has shown one factor, or ask for the second factor as the rules say."""
+    """After the first factor, open a session or require the second, as the settings say."""
     rule = organisation.login_factor(session)
     enrolled = queries.has_second_factor(session, user.id)
     if domain.second_factor_needed(rule, enrolled=enrolled):
@@ -118,7 +118,7 @@ def waiting_login(session: Session, token: str) -> PendingLogin:
 
 
 def begin_second_step(session: Session, *, token: str) -> str:
-    """Return, as JSON, what the browser asks a passkey of the waiting login."""
+    """Return the JSON passkey assertion options for a pending login."""
     waiting = waiting_login(session, token)
     return passkeys.begin_assertion(session, waiting.user_id, domain.Purpose.LOGIN)
 
@@ -150,7 +150,7 @@ def open_for(
     limited: bool = False,
     opened_with: ProviderKind | None = None,
 ) -> SignedInAs:
-    """Open a session for somebody who has shown who they are."""
+    """Open a session for an authenticated user."""
     token, now = secrets.token_urlsafe(32), clock.now()
     opened = LoginSession(
         user=user,
@@ -169,7 +169,7 @@ def open_for(
 
 
 def actor_of(user: User) -> Actor:
-    """Return the login's person as the one who acts, before any seats are known."""
+    """Build an Actor for a user, without any seats."""
     return Actor(user.id, user.person_id, user.person.name)
 
 
@@ -194,7 +194,7 @@ def _revoke(session: Session, actor: Actor, session_id: int, sentence: str) -> N
 
 
 def revoke_all(session: Session, user_id: int, *, but: str | None = None) -> None:
-    """Close every session of a login, but for the one with the token ``but``."""
+    """Close every session of a user, except the one with ``except_token``."""
     statement = update(LoginSession).where(
         LoginSession.user_id == user_id, LoginSession.revoked_at.is_(None)
     )
@@ -218,7 +218,7 @@ def change_password(
 
 
 def mark_seen(session: Session, *, session_id: int) -> None:
-    """Note that a session is in use, unless another request just did."""
+    """Update a session's last-seen time, unless another request just did."""
     now = clock.now()
     session.execute(
         update(LoginSession)
@@ -228,7 +228,7 @@ def mark_seen(session: Session, *, session_id: int) -> None:
 
 
 def tidy(session: Session) -> None:
-    """Remove counted failures, lapsed sessions and old questions that say nothing any longer."""
+    """Delete old failed attempts, sessions, pending logins and unused passkey challenges."""
     before = clock.now() - _KEPT
     session.execute(delete(PendingLogin).where(PendingLogin.created_at < before))
     session.execute(

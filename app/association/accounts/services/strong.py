@@ -1,4 +1,4 @@
-"""What proves who somebody is: passwords, codes, and a strong login asked for again.
+"""Authentication: passwords, one-time codes, and strong reauthentication for signing.
 
 How a signature is confirmed, for any package that asks for one:
 
@@ -48,7 +48,7 @@ def hash_new(password: str, person: Person, email: str) -> str:
 
 
 def fits(user: User | None, password: str) -> bool:
-    """Say whether the password is the open login's; the work is the same when there is none."""
+    """Check a password against an open login, taking the same time when there is none."""
     stored = user.password_hash if user and user.closed_at is None else None
     try:
         hasher.verify(stored or _NOBODY, password)
@@ -58,7 +58,7 @@ def fits(user: User | None, password: str) -> bool:
 
 
 def renew(user: User, password: str) -> None:
-    """Hash anew when the parameters have become stronger since the password was chosen."""
+    """Rehash the password if the hashing parameters have been strengthened."""
     if user.password_hash and hasher.check_needs_rehash(user.password_hash):
         user.password_hash = hasher.hash(password)
 
@@ -66,10 +66,10 @@ def renew(user: User, password: str) -> None:
 def login_limits(
     email: str, address: str, user: User | None, browser: domain.KnownBrowser | None
 ) -> dict[str, int]:
-    """Return how many failures each key may have within the window, when somebody logs in.
+    """Map each rate-limit key of a login attempt to its allowed number of failures.
 
-    A browser that the login has been opened with counts for itself: whoever guesses elsewhere
-    keeps nobody out of it.
+    A browser that the user has logged in with is counted separately, so that guesses from elsewhere
+    cannot lock it out.
     """
     if user is not None and browser is not None and user.id in browser.users:
         return {f"browser:{browser.name}:{user.id}": domain.FAILURES_PER_ACCOUNT}
@@ -80,18 +80,18 @@ def login_limits(
 
 
 def own_limits(user: User, what: str) -> dict[str, int]:
-    """Return the same for a step that only the right password leads to, or the open login."""
+    """Return the failure limit for a step that follows a correct password or a login."""
     return {f"{what}:{user.id}": domain.FAILURES_PER_ACCOUNT}
 
 
 def forget_failures(session: Session, allowed: Mapping[str, int]) -> None:
-    """Count from the start after what was right; an address that many share keeps its count."""
+    """Clear the failures after a success, except those of the shared network address."""
     own = [key for key in allowed if not key.startswith("address:")]
     session.execute(delete(LoginAttempt).where(LoginAttempt.key.in_(own)))
 
 
 def refuse_too_many(session: Session, allowed: Mapping[str, int]) -> None:
-    """Refuse while a key has too many failures; the sentence says when to try again."""
+    """Raise if any key has too many failures; the error says when to try again."""
     since = clock.now() - domain.FAILURE_WINDOW
     for key, most in allowed.items():
         failed = queries.failures(session, key, since=since)
@@ -101,7 +101,7 @@ def refuse_too_many(session: Session, allowed: Mapping[str, int]) -> None:
 
 
 def count_failure(session: Session, allowed: Mapping[str, int]) -> None:
-    """Count a failed try, also when what was tried is rolled back because of it."""
+    """Record a failed attempt, even if the transaction is rolled back."""
     at = clock.now()
 
     def add(own: Session) -> None:
@@ -123,12 +123,12 @@ def _box() -> Fernet:
 
 
 def hidden(text: str) -> str:
-    """Return the text encrypted, for the database."""
+    """Encrypt a TOTP secret for the database."""
     return _box().encrypt(text.encode()).decode()
 
 
 def shown(stored: str) -> str:
-    """Return the text again.
+    """Decrypt a stored TOTP secret.
 
     Raises:
         DomainError: ``accounts.factor_unreadable`` when SECRET_KEY is another than when it was
@@ -159,7 +159,7 @@ def code_at(secret: str, counter: int) -> str:
 
 
 def use_app_code(session: Session, totp: Totp, code: str) -> None:
-    """Take a code of the authenticator app, once; it may be one step early or late.
+    """Accept an authenticator app's code, once; it may be one step early or late.
 
     Raises:
         DomainError: on ``code``: ``accounts.wrong_code`` or ``accounts.code_used``.
@@ -181,7 +181,7 @@ def use_app_code(session: Session, totp: Totp, code: str) -> None:
 
 
 def new_recovery_codes(session: Session, user_id: int) -> list[str]:
-    """Make ten recovery codes, shown this once, in the place of earlier ones."""
+    """Replace the user's recovery codes with ten new ones, and return them in plain text."""
     session.execute(delete(RecoveryCode).where(RecoveryCode.user_id == user_id))
     plain = [
         "".join(secrets.choice(_LETTERS) for _ in range(_RECOVERY_LENGTH))
@@ -217,7 +217,7 @@ _GUESSES = {"accounts.wrong_code", "accounts.wrong_passkey"}
 def confirm_password(
     session: Session, *, actor: Actor, password: str, field: str = "password"
 ) -> User:
-    """Return the login of the one who acts, made sure of before something weighty.
+    """Check the actor's password before a sensitive action, and return their user.
 
     Raises:
         DomainError: ``accounts.wrong_password`` on the field;
@@ -246,7 +246,7 @@ def confirm_strongly(
     bound_to: str = "",
     statement: str = "Jag bekräftar handlingen",
 ) -> str:
-    """Make sure of the same with two factors, and return how it was shown.
+    """Reauthenticate the actor with two factors or an e-ID, and return the assurance.
 
     ``code`` is of an authenticator app; ``assertion`` is the JSON that a passkey answered to
     :func:`begin_assertion` with ``Purpose.SIGN`` and the same ``bound_to``, the SHA-256 in hex of
@@ -287,7 +287,7 @@ def build_assurance(session: Session, user: User, how: str) -> str:
 
 
 def with_help_noted(session: Session, actor: Actor, sentence: str) -> str:
-    """Return a sentence of the log with what others have lately done to the actor's login."""
+    """Append to an audit log sentence what others recently did to the actor's login."""
     user = queries.user(session, actor.user_id)
     helped = _help(session, user, domain.HELP_OR_INVITATION)
     return domain.assurance(sentence, helped, by_password=not user.has_only_bindings)
@@ -307,7 +307,7 @@ def second_factor(
     purpose: domain.Purpose = domain.Purpose.SIGN,
     bound_to: str = "",
 ) -> str:
-    """Check a passkey's answer or a code, count wrong ones, and return which it was.
+    """Verify a passkey assertion or a code, record failures, and return the method used.
 
     Returns "passkey", "totp" or "recovery"; the last never when the purpose is to sign.
     """
@@ -345,14 +345,14 @@ _ADVICE = (
 
 @conditions.component(PART)
 def authenticator_apps() -> Iterator[conditions.CheckResult]:
-    """Say when SECRET_KEY is another than when apps were added: their owners cannot sign."""
+    """Report TOTP secrets that a changed SECRET_KEY has made unreadable."""
     with read_only_session() as session:
         secrets = session.scalars(select(Totp.secret).where(Totp.confirmed_at.is_not(None))).all()
     lost = sum(not _readable(secret) for secret in secrets)
     if not lost:
         yield conditions.CheckResult(PART, conditions.HealthState.OK, "Koderna kan kontrolleras.")
         return
-    # Somebody who has added the app anew has seen that the old key is gone.
+    # If any secret is readable, somebody has re-added their app and knows that the key is gone.
     state = (
         conditions.HealthState.STOPPED if lost == len(secrets) else conditions.HealthState.WARNING
     )

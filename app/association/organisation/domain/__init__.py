@@ -1,6 +1,6 @@
-"""What the charter and the rules of procedure decide, numbers, letterhead, and the refusals. Pure.
+"""Charter settings, number patterns, letterhead and error messages. Pure.
 
-People write ``{år}/{nummer:4}``; kept is ``{year}/{serial:04d}``, which is formatted as it stands.
+People write ``{år}/{nummer:4}``; it is stored as ``{year}/{serial:04d}``.
 """
 
 import re
@@ -141,7 +141,7 @@ def pattern_for(patterns: Iterable[BodyPattern], body_id: int, year: int) -> Bod
 
 
 def fields_in(pattern: str) -> set[str] | None:
-    """Return the names within braces, or None when the pattern cannot be written with."""
+    """Return a pattern's placeholder names, or None if the pattern is invalid."""
     found = list(_FIELD.finditer(pattern))
     years = {part[2] for part in found if part[1] == "year"}
     if set("{}") & set(_FIELD.sub("", pattern)) or not years <= _YEAR_DIGITS:
@@ -164,7 +164,7 @@ def filled(pattern: str, numbers: str, year: int) -> str:
 def renumbered(
     before: Sequence[BodyPattern], after: Sequence[BodyPattern], given: Iterable[Series]
 ) -> list[Series]:
-    """Return the series whose numbers would read in another way, which they never may (NUM)."""
+    """List the used series whose numbers a pattern change would alter (forbidden by NUM)."""
     return [
         (body_id, year)
         for body_id, year in sorted(given)
@@ -242,7 +242,7 @@ class Charter:
     paragraph_patterns: tuple[BodyPattern, ...] = ()  # rows of their own, no setting (rule NUM)
 
     def pattern_of(self, body_id: int, year: int) -> str:
-        """Return how a body's § numbers of a year read; the body's own goes first (rule NUM)."""
+        """Return a body's § number pattern for a year; its own takes precedence (rule NUM)."""
         own = pattern_for(self.paragraph_patterns, body_id, year)
         return own.pattern if own else self.paragraph_pattern
 
@@ -259,7 +259,7 @@ class Charter:
         return f"{self.opening_items}\n{self.closing_items}"
 
     def spoken_by(self, body_name: str) -> Self:
-        """Return the charter as another body than the board words its papers."""
+        """Return the charter with this body's name in the decision and proposal wording."""
         name = spoken(body_name)
         return replace(
             self,
@@ -278,7 +278,7 @@ SETTING_NAMES = tuple(field.name for field in fields(Charter) if field.name != "
 
 
 def term_end(valid_from: date, charter: Charter) -> date:
-    """Return the last day of the term of office that a day lies in (rule F11)."""
+    """Return the last day of the term of office that includes a day (rule F11)."""
     month, day = (int(part) for part in charter.term_starts.split("-"))
     start = date(valid_from.year, month, day)
     year = start.year if start <= valid_from else start.year - 1
@@ -289,7 +289,7 @@ _IN_WORDS = {"number": "nummer", "serial": "nummer", "year": "år"}
 
 
 def check_pattern(field: str, pattern: str, number: str = "number") -> None:
-    """Refuse a pattern that nothing could be written with; ``number`` is its word (rule NUM).
+    """Reject an invalid number pattern; ``number`` names its placeholder (rule NUM).
 
     Raises:
         DomainError: on the field: ``association.pattern_needs``, ``…pattern_unreadable``.
@@ -321,7 +321,7 @@ def as_written(charter: Charter) -> Charter:
 
 
 def as_kept(charter: Charter) -> Charter:
-    """Return settings that people wrote with their patterns as they are kept."""
+    """Return the settings with their patterns converted to the stored form."""
     return replace(
         charter,
         paragraph_pattern=pattern_as_kept(charter.paragraph_pattern),
@@ -330,7 +330,7 @@ def as_kept(charter: Charter) -> Charter:
 
 
 def pattern_as_written(pattern: str) -> str:
-    """Return one pattern as people write it."""
+    """Convert a stored pattern to the Swedish placeholders that people write."""
 
     def word(part: re.Match[str]) -> str:
         digits = f":{part[2]}" if part[2] else ""
@@ -340,7 +340,7 @@ def pattern_as_written(pattern: str) -> str:
 
 
 def pattern_as_kept(pattern: str, number: str = "number") -> str:
-    """Return a pattern that people wrote as it is kept; ``number`` is what it calls the number."""
+    """Convert a typed pattern to the stored form; ``number`` names its number field."""
     names = {"nummer": number, "år": "year"}
 
     def word(part: re.Match[str]) -> str:

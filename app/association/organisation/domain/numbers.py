@@ -1,4 +1,4 @@
-"""The series that the association numbers its papers in, and where one may go on (rule NUM)."""
+"""The association's number series, and checks of their next number (rule NUM)."""
 
 import re
 from collections.abc import Callable
@@ -34,7 +34,7 @@ class NumberSeries:
 
 
 def check_next(series: NumberSeries, wanted: int, *, used: int) -> None:
-    """Refuse a next number that something bears already, or that no series reaches (rule NUM)."""
+    """Reject a next number that is already used or out of range (rule NUM)."""
     if not 1 <= wanted <= HIGHEST:
         raise DomainError("association.number_out_of_range", field=series.key, high=HIGHEST)
     if wanted <= used:
@@ -44,7 +44,7 @@ def check_next(series: NumberSeries, wanted: int, *, used: int) -> None:
 
 
 def serial_in(text: str, year: int) -> int | None:
-    """Return the serial of a number as the papers have it: "§ 57", "2025-14" or "3/25"."""
+    """Parse the serial out of a printed number such as "§ 57", "2025-14" or "3/25"."""
     found = re.fullmatch(r"[^\d-]*(\d{1,9})(?:\s*[-–/:.]\s*(\d{1,9}))?\D*", text)
     if found is None:
         return None

@@ -1,4 +1,4 @@
-"""Who may sit where, and what the rules find missing. Pure."""
+"""Validation of seats, and shortcomings in the board's composition. Pure."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ class SeatFacts:
 
 
 def check_seat(new: SeatFacts, others: Collection[SeatFacts]) -> None:
-    """Refuse a seat that cannot stand beside the others in the same body.
+    """Reject a seat that conflicts with the others in the same body.
 
     Raises:
         DomainError: it ends before it starts, the person sits there already, or somebody else
@@ -125,7 +125,7 @@ def _unseated(
 
 
 def _vacant(seats: Sequence[SeatFacts], wanted: int) -> Iterator[Shortcoming]:
-    """Rule F13: vacant ordinary seats count when it is told whether the board may decide."""
+    """Rule F13: vacant ordinary seats count when the quorum is computed."""
     filled = sum(seat.role in domain.REGULAR_SEATS for seat in seats)
     if filled < wanted:
         text = f"{filled} av styrelsens {wanted} ordinarie platser är besatta."
@@ -185,9 +185,9 @@ _AHEAD = timedelta(days=90)  # so early that members have time to appoint anew
 
 
 def ending_soon(seats: Sequence[SeatFacts], day: date) -> dict[date, list[str]]:
-    """Return who leaves within three months, by last day, the first one first (rule F11).
+    """Group by last day the names of people whose seats end within three months (rule F11).
 
-    ``seats`` are all that the body has or will have: who has a successor already is left out.
+    ``seats`` are all present and future seats of the body; those with a successor are left out.
     """
     ending: dict[date, list[str]] = {}
     coming = [seat for seat in seats if seat.valid_from > day]

@@ -1,4 +1,4 @@
-"""The settings as their page and the log have them, and what they may be. Pure."""
+"""Labels, bounds and validation of the settings. Pure."""
 
 from collections.abc import Iterator
 from collections.abc import Set as AbstractSet
@@ -179,7 +179,7 @@ def _words(value: object) -> str:
 
 
 def check_charter(charter: Charter) -> None:
-    """Refuse settings that nothing could work with.
+    """Reject invalid settings.
 
     Raises:
         DomainError: naming the field: a number out of range, a pattern without its number, a

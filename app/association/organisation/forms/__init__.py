@@ -40,7 +40,7 @@ _ADDRESS = 300
 def _one_of(
     label: str, wrong: str, kind: Callable[[Any], StrEnum], words: Mapping[Any, str]
 ) -> RadioField:
-    """Return radio buttons for an enum; ``wrong`` is said when none of them is chosen."""
+    """Create radio buttons for an enum; ``error_message`` is shown if none is chosen."""
     choices = {str(value): word for value, word in words.items()}
     messages: dict[str, Any] = {"invalid_value_message": wrong, "invalid_choice_message": wrong}
     return RadioField(label, coerce=kind, choices=choices, **messages)
@@ -207,7 +207,7 @@ class AssignmentForm(InlineConflictForm):
         self.role.choices = {role.value: domain.ROLE_WORDS[role].capitalize() for role in roles}
 
     def to_values(self, body_id: int | None) -> SeatValues:
-        """Return what was typed, as the services want it."""
+        """Convert the submitted fields to SeatValues."""
         person_id = int(self.service_kwargs.get("person_id", 0))  # a newcomer has none yet
         order = self.service_kwargs.get("order_of_call") or 0
         return self.to_dataclass(
@@ -262,7 +262,7 @@ class BoardNewcomerForm(NewcomerForm, BoardSeatForm):
 
 
 class SetUpCodeForm(Form):
-    """What only the one who runs the server knows."""
+    """The set-up code, which only the server's operator knows."""
 
     code = TextField(
         "Kod", "Skriv koden.", limit=40, description="Tolv tecken, som ABCD-EFGH-IJKL."
@@ -314,7 +314,7 @@ class _Serial(WholeNumberField):
         return found
 
     def pre_validate(self, _form: Any) -> None:
-        """Say one thing only about what could not be read."""
+        """Stop validating after a parse error, so that only one message is shown."""
         if self.process_errors:
             raise StopValidation
 
@@ -335,7 +335,7 @@ class NextNumbersForm(InlineConflictForm):
         return cls.with_fields(fields, data={series.key: number for series, number in now})
 
     def changed(self) -> list[tuple[NumberSeries, int]]:
-        """Return what was typed anew; the other series may have gone on since the page came."""
+        """List the numbers the user changed; the other series may have advanced since."""
         typed = [(series, self[series.key].data) for series in self.series]
         return [(one, number) for one, number in typed if number != self[one.key].object_data]
 
@@ -426,7 +426,7 @@ class PapersForm(Form):
     template = FileField("Er mall", description="Word (.docx eller .dotx).")
 
     def chosen(self, *names: str) -> dict[str, tuple[str, bytes]]:
-        """Return name and content of the files that were chosen, and say so when none was."""
+        """Return the name and content of each uploaded file; add an error if there is none."""
         files = {name: self[name].data for name in names if self[name].data}
         if not files:
             self.add_domain_error(DomainError("documents.no_file", field=names[0]))

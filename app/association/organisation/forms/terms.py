@@ -89,7 +89,7 @@ class TermForm(Form):
         return is_valid
 
     def to_appointments(self) -> list[Appointment]:
-        """A typed name takes the place of the person in the list."""
+        """Build the appointments; a typed name overrides the person chosen in the list."""
         return [
             Appointment(
                 place,

@@ -1,4 +1,4 @@
-"""The association's own page, its set-up, and what it shows on the pages of others."""
+"""The association's page, the set-up wizard, and its page header and tasks."""
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -179,7 +179,7 @@ def settings() -> ViewResponse:
 
 
 _KEPT = "kom-igang"
-_KNOWN = "kom-igang-kod"  # in the signed cookie of whoever has written the code
+_KNOWN = "kom-igang-kod"  # set in the signed cookie once the set-up code has been entered
 F = TypeVar("F", bound=Form)
 
 
@@ -236,7 +236,7 @@ def _only_when_empty() -> None:
 
 
 def _may_set_up() -> bool:
-    """Say whether this is the one who runs the server, not the first who happened to come by."""
+    """Check that the visitor has entered the set-up code; only required in production."""
     return not kernel_settings().production or _KNOWN in flask.session
 
 
@@ -266,7 +266,7 @@ def _next() -> ViewResponse:
 @pages.route("/kom-igang", methods=GET_POST)
 @requires(PUBLIC)
 def set_up() -> ViewResponse:
-    """Tell what the set-up asks for; in production, ask for the code that the server prints."""
+    """Introduce the set-up; in production, ask for the code that the server prints."""
     _only_when_empty()
     if _may_set_up():
         return render_template("association/organisation/set_up.html", started=bool(_kept()))
@@ -283,7 +283,7 @@ def set_up() -> ViewResponse:
 @pages.route("/kom-igang/<name>", methods=GET_POST)
 @requires(PUBLIC)
 def set_up_step(name: str) -> ViewResponse:
-    """Ask one thing, keep the answer and go on."""
+    """Show one step of the set-up wizard, save its answers and go to the next."""
     _only_when_empty()
     if not _may_set_up():
         return redirect_to("association.set_up")
@@ -315,7 +315,7 @@ def _answered(form: type[F], name: str) -> F:
 @pages.route("/kom-igang/kontrollera", methods=GET_POST)
 @requires(PUBLIC)
 def set_up_check() -> ViewResponse:
-    """Show every answer, ask for a password, and make everything in one go."""
+    """Show all set-up answers, ask for a password, and create the association."""
     _only_when_empty()
     if not _may_set_up():
         return redirect_to("association.set_up")
@@ -344,7 +344,7 @@ def set_up_check() -> ViewResponse:
 
 
 def _whole_answer() -> dict[str, Any]:
-    """Return what every step has been answered with, as the services want it."""
+    """Return the answers of all set-up steps as arguments for the service."""
     return {
         "facts": _answered(forms.SetUpAssociationForm, "forbundet").to_dataclass(
             services.AssociationFacts
@@ -392,7 +392,7 @@ def association_of_page() -> queries.PageHead | None:
 
 
 def set_up_first() -> ViewResponse | None:
-    """Send whoever opens an empty installation to the set-up; nobody has a login before it."""
+    """Redirect visitors to the set-up while the installation has no association."""
     endpoint = request.endpoint or "static"
     if request.method != "GET" or endpoint in {"static", "health", "metrics"}:
         return None
@@ -402,7 +402,7 @@ def set_up_first() -> ViewResponse | None:
 
 
 def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return what the office has to see to among members, boards and seats (rules F1, F7, F9)."""
+    """List the office's tasks about members, notice boards and seats (rules F1, F7, F9)."""
     if not actor.may(domain.MANAGE_ASSOCIATION):
         return []
     board = queries.board(session)

@@ -26,7 +26,7 @@ def next_numbers() -> ViewResponse:
 @routes.pages.post(_PAGE)
 @requires(MANAGE_ASSOCIATION)
 def set_next_numbers() -> ViewResponse:
-    """Keep the numbers that were changed."""
+    """Save the next numbers that were changed."""
     form = _form()
     if form.validate_on_submit() and form.run_service(
         services.set_next_numbers, actor=require_actor(), wanted=form.changed()
@@ -38,7 +38,10 @@ def set_next_numbers() -> ViewResponse:
 
 
 def _years() -> range:
-    """Last year's minutes may still be unwritten, and a series may go on over New Year."""
+    """Return last, this and next year.
+
+    Last year's minutes may still be unwritten, and a series may continue over New Year.
+    """
     return range(clock.today().year - 1, clock.today().year + 2)
 
 

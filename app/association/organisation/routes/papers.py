@@ -27,7 +27,7 @@ _FROM_NOW = "Dokument som redan har skapats ändras inte."
 @pages.route(_PAGE, methods=GET_POST)
 @requires(domain.MANAGE_ASSOCIATION)
 def papers() -> ViewResponse:
-    """Show how the documents look; take a logotype or a letterhead, or take one away."""
+    """Preview the documents' look; upload or remove a logotype or letterhead."""
     session, form = db.session(), PapersForm()
     if form.validate_on_submit():
         gone = request.form.get("remove", "")
@@ -73,7 +73,7 @@ def papers() -> ViewResponse:
 @pages.route(_ONE, methods=GET_POST)
 @requires(domain.MANAGE_ASSOCIATION)
 def paper(document: str) -> ViewResponse:
-    """Show one kind of document; take the office's own template of it, or go back to Klubba's."""
+    """Preview one kind of document; upload a custom template or restore Klubba's."""
     kind, form = _kind(document), PapersForm()
     if form.validate_on_submit():
         if "remove" in request.form:
@@ -97,7 +97,7 @@ def paper(document: str) -> ViewResponse:
 @pages.get(f"{_ONE}/mall.docx")
 @requires(domain.MANAGE_ASSOCIATION)
 def paper_template(document: str) -> ViewResponse:
-    """Give the template that is in use, to be restyled in Word."""
+    """Download the active template, to be restyled in Word."""
     kind = _kind(document)
     content = file_services.read_active_template(files.get_current_stationery(db.session()), kind)
     return download(content, filename=f"mall-{kind.name}.docx", media_type=DOCX)
@@ -106,14 +106,14 @@ def paper_template(document: str) -> ViewResponse:
 @pages.get(f"{_ONE}/exempel.docx")
 @requires(domain.MANAGE_ASSOCIATION)
 def paper_example(document: str) -> ViewResponse:
-    """Give an example of the document as Word."""
+    """Download an example of the document as a Word file."""
     return download(_example(_kind(document)), filename=f"exempel-{document}.docx", media_type=DOCX)
 
 
 @pages.get(f"{_ONE}/sida/<int:sheet>.webp")
 @requires(domain.MANAGE_ASSOCIATION)
 def paper_picture(document: str, sheet: int) -> ViewResponse:
-    """Give one page of the example as a picture."""
+    """Serve one page of the example document as an image."""
     try:
         picture = page_images.render_page(
             libreoffice.to_preview_pdf(_example(_kind(document))), sheet
@@ -135,7 +135,7 @@ def _example(kind: DocumentKind) -> bytes:
 
 
 def _version(kind: DocumentKind) -> str:
-    """Return what makes the address of a picture another when the document is."""
+    """Hash the example document, so that its image URLs change when it does."""
     return hashlib.sha256(_example(kind)).hexdigest()[:12]
 
 

@@ -185,7 +185,7 @@ class _Place:
         return self.body is not None and self.body.kind is BodyKind.BOARD
 
     def done(self, sentence: str) -> Response:
-        """Go back to it after a POST."""
+        """Flash a message and redirect to this place's list of seats."""
         if self.body:
             return flash_and_redirect(sentence, "association.body", body_id=self.body.id)
         return flash_and_redirect(sentence, "association.office")
@@ -194,7 +194,7 @@ class _Place:
 @pages.get("/forbundet/organ/<int:body_id>")
 @requires(SEE_ASSOCIATION)
 def body(body_id: int) -> ViewResponse:
-    """Show who sits, sat and will sit in a body."""
+    """Show a body's current, past and future seats."""
     found = queries.body(db.session(), body_id)
     rows = queries.seats_in(db.session(), body_id=body_id)
     return _seats_page(_Place(found), rows)
@@ -230,7 +230,7 @@ def new_seat(body_id: int) -> ViewResponse:
 @pages.route("/forbundet/organ/<int:body_id>/personer/ny", methods=GET_POST)
 @requires(MANAGE_ASSOCIATION)
 def newcomer(body_id: int) -> ViewResponse:
-    """Add a person with a seat, and go on to the next; the seat that comes next is suggested."""
+    """Add a new person with a seat, then show the form again with the next vacancy."""
     session, day = db.session(), clock.today()
     place, members = _Place(queries.body(session, body_id)), queries.members(session, day)
     seats = queries.seats_in(session, body_id=body_id)
@@ -320,7 +320,7 @@ def _last_day(place: _Place) -> date | None:
 @pages.route("/forbundet/platser/<int:seat_id>/ta-bort", methods=GET_POST)
 @requires(MANAGE_ASSOCIATION)
 def remove_seat(seat_id: int) -> ViewResponse:
-    """Ask, and then remove a seat that was entered by mistake."""
+    """Confirm and then remove a seat that was entered by mistake."""
     stored = queries.one(db.session(), Seat, seat_id)
     name, place, form = stored.person.name, _Place(stored.body), Form()
     if form.run_on_submit(services.remove_seat, seat_id=seat_id):
@@ -364,7 +364,7 @@ def add_paragraph_pattern() -> ViewResponse:
 @pages.post(f"{_PAGE}/<int:pattern_id>/ta-bort")
 @requires(MANAGE_ASSOCIATION)
 def remove_paragraph_pattern(pattern_id: int) -> ViewResponse:
-    """Remove a pattern that no number has been given by."""
+    """Remove a § number pattern that has not been used."""
     form = _form()
     if form.run_service(
         services.remove_paragraph_pattern, actor=require_actor(), pattern_id=pattern_id
@@ -381,7 +381,7 @@ def _form() -> forms.ParagraphPatternForm:
 
 
 def _shown(form: forms.ParagraphPatternForm, pattern: str) -> str:
-    """Return how a § would read, or nothing when the form says what is wrong with the pattern."""
+    """Format an example § number; on an invalid pattern, add a form error and return ""."""
     with form.catch_domain_errors():
         domain.check_pattern("pattern", pattern)
     if form.summary_errors:

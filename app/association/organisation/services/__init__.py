@@ -1,4 +1,4 @@
-"""Everything that can be done with the association, its bodies, seats and settings."""
+"""Services for the association, its members, bodies, seats and settings."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, fields, replace
@@ -32,7 +32,7 @@ def _free(
     code: str,
     row_id: int | None = None,
 ) -> None:
-    """Refuse a new name that another row of the same kind has, whatever its capitals."""
+    """Reject a new name that another row of the model has, ignoring case."""
     names = dict(session.execute(select(kind.id, kind.name)).all())
     if names.pop(row_id or 0, None) != name:
         for other in names.values():
@@ -41,7 +41,7 @@ def _free(
 
 
 def _change(row: Base, values: Mapping[str, object]) -> dict[str, str]:
-    """Put values in the place of the stored ones, and return those as the log keeps them."""
+    """Set attributes on a row and return the old values as strings for the audit log."""
     before = {name: str(getattr(row, name)) for name in values}
     for name, value in values.items():
         setattr(row, name, value)
@@ -92,7 +92,7 @@ def edit_member(
     left_on: date | None,
     outside_region: bool = False,
 ) -> None:
-    """Change a member organisation; with a last day it stays in what has been."""
+    """Update a member organisation; one with a last day remains in the history."""
     member = queries.one(session, models.MemberOrganisation, member_id)
     _free(session, models.MemberOrganisation, name, "association.member_exists", member_id)
     if joined_on and left_on and left_on < joined_on:
@@ -219,7 +219,7 @@ def _check_board_member(
     board_id: int | None = None,
     ended_on: date | None = None,
 ) -> None:
-    """Refuse a board that cannot be this member's; a member has one that has no last day."""
+    """Reject a notice board that cannot be this member's; it may have one open-ended board."""
     member, field = (
         queries.one(session, models.MemberOrganisation, member_id),
         "member_organisation_id",
@@ -342,7 +342,7 @@ def move_seat_start(session: Session, *, actor: Actor, seat_id: int, day: date) 
 
 
 def _keep_office(session: Session, field: str | None = None) -> None:
-    """Refuse that nobody is left who can look after the association."""
+    """Reject a change that would leave nobody in the office."""
     if not queries.office_at(session, clock.today()):
         raise DomainError("association.nobody_left", field=field)
 
@@ -353,9 +353,9 @@ def _is_used(session: Session, seat: models.Seat) -> bool:
 
 
 def used_seats(session: Session, seat_ids: Sequence[int]) -> list[str]:
-    """Return who holds those of the seats that something has followed from.
+    """List the names of the holders of those seats that have already been used.
 
-    What somebody does who has another seat at the office follows from that one.
+    Actions by somebody who has another office seat are attributed to that seat.
     """
     office = queries.office_at(session, clock.today())
     anyway = {one.person_id for one in office if one.id not in seat_ids}
@@ -365,7 +365,7 @@ def used_seats(session: Session, seat_ids: Sequence[int]) -> list[str]:
 
 
 def remove_seat(session: Session, *, actor: Actor, seat_id: int) -> None:
-    """Remove a seat that was entered by mistake and that nothing has followed from.
+    """Remove a seat that was entered by mistake and has never been used.
 
     Raises:
         DomainError: ``association.seat_used``, or nobody would be left at the office.
@@ -389,7 +389,7 @@ def _words(session: Session, values: SeatValues) -> str:
 
 
 def _check(session: Session, values: SeatValues, *, seat_id: int | None) -> str:
-    """Refuse what cannot stand, and return the person's name."""
+    """Validate a seat's values and return the holder's name."""
     person = accounts.person(session, values.person_id)
     if values.body_id is None:
         others = queries.seats_outside_bodies(session)
@@ -477,7 +477,7 @@ def remove_paragraph_pattern(session: Session, *, actor: Actor, pattern_id: int)
 
 
 def keep_own_pattern(session: Session, charter: domain.Charter) -> None:
-    """Refuse another pattern of the association's own where §§ have got numbers by it (NUM).
+    """Reject a change of the default § pattern once it has been used (NUM).
 
     Raises:
         DomainError: ``association.own_pattern_in_use`` on ``paragraph_pattern``.
@@ -515,7 +515,7 @@ def series_of_year(session: Session, year: int) -> list[NumberSeries]:
 def set_next_numbers(
     session: Session, *, actor: Actor, wanted: Sequence[tuple[NumberSeries, int]]
 ) -> None:
-    """Let series go on with these numbers, lower ones too while nothing bears them (rule NUM).
+    """Set the next number of each series; it may be lowered if unused (rule NUM).
 
     Raises:
         DomainError: on the series' key, ``association.number_used`` or ``number_out_of_range``.
@@ -569,7 +569,7 @@ def set_up(
     next_numbers: Mapping[Numbered, int] | None = None,
     appeal_court: str = "",
 ) -> models.Association:
-    """Make the association, its members, its board and the director's login, all or nothing.
+    """Create the association, its members, board and director's login, atomically.
 
     Notice boards are made too: the association's digital one, and one for each kommun and region
     (rule F7). ``next_numbers`` are this year's.
@@ -630,7 +630,7 @@ def edit_association(
 
 
 def change_settings(session: Session, *, actor: Actor | None, charter: domain.Charter) -> None:
-    """Keep what the charter and the rules of procedure decide; only what differs is stored.
+    """Save the association's settings; only those that differ from defaults are stored.
 
     Raises:
         DomainError: a setting that nothing could work with; names its field.

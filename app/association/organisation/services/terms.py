@@ -180,7 +180,7 @@ def _compare(
     leaving_ids = before - {seat.person_id for seat in incoming}
     bodies = queries.bodies(session, first_day)
     committee_ids = {body.id for body in bodies if body.kind in COMMITTEES}
-    # A presidium or a committee is elected anew, so those who stay may leave it too.
+    # A presidium or committee is re-elected, so continuing board members may leave it too.
     other_seats = [
         seat
         for seat in queries.all_seats_at(session, first_day)

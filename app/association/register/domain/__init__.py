@@ -1,4 +1,4 @@
-"""The register's words and rules: numbers, confidentiality, lateness, permissions. Pure."""
+"""The register's labels and rules: numbers, confidentiality, lateness, permissions. Pure."""
 
 import json
 import re
@@ -133,7 +133,7 @@ def case_number(pattern: str, *, year: int, serial: int) -> str:
 
 
 def read_case_number(pattern: str, number: str) -> tuple[int, int] | None:
-    """Return (year, serial) of a number written by the pattern, or None when it is another's."""
+    """Parse a case number into (year, serial); None if it does not match the pattern."""
     short = f"{{year:{_SHORT_YEAR}}}" in pattern
     groups = {"year": rf"(?P<year>\d{{{2 if short else 4}}})", "serial": r"(?P<serial>\d+)"}
     written = "".join(
@@ -164,9 +164,10 @@ _YEARS, _CENTURY = range(1990, 2100), 2000
 
 @lru_cache(maxsize=64)  # an import asks several times about each number
 def read_others_number(number: str, near: int) -> OthersNumber | None:
-    """Read "2025-07", "SF 2025:7", "7/2025" or "7/25"; None when it is no year and serial.
+    """Parse another register's case number, such as "2025-07", "SF 2025:7" or "7/25".
 
-    Where both could be the year it is the one nearest to ``near``, the year of the case's papers.
+    Returns None if it is not a year and a serial. Where both parts could be the year, it is the one
+    nearest to ``near_year``, the year of the case's papers.
     """
     found = _TWO_NUMBERS.fullmatch(_A_CLASS.sub(r"\1", number))
     if found is None:
@@ -193,7 +194,7 @@ _ANYHOW = re.compile(r"(?P<year>\d{4})(?:\s*/\s*|[- ](?=\d{4}))(?P<serial>\d+)")
 
 
 def sought(pattern: str, text: str) -> str:
-    """Return what is looked for; a case number as the register writes it ("Dnr 2017/3")."""
+    """Normalise a search text, rewriting a case number ("Dnr 2017/3") by the pattern."""
     bare = _DNR.sub("", fold_for_search(text))
     number = bare.rstrip(".,;")
     found = read_case_number(pattern, number)
@@ -204,7 +205,7 @@ def sought(pattern: str, text: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Confidentiality:
-    """A mark: a reminder that is tried anew at every request, never a decision (rule O3)."""
+    """A confidentiality mark: a reminder reassessed at every request, not a decision (rule O3)."""
 
     provision: str
     authority: str
@@ -212,7 +213,7 @@ class Confidentiality:
 
 
 def check_confidentiality(mark: Confidentiality, *, today: date) -> None:
-    """Refuse a mark without provision, authority or a day that has been (rule O3).
+    """Reject a mark that lacks provision or authority, or is dated in the future (rule O3).
 
     Raises:
         DomainError: on ``provision``, ``authority`` or ``marked_on``.
@@ -321,7 +322,7 @@ class CaseDeadline(NamedTuple):
     ours: bool = True
 
     def mark(self, today: date) -> str:
-        """Return the kind of tag that shows it: colour only where somebody has to act."""
+        """Return the kind of status tag: coloured only where somebody has to act."""
         if self.due is not None and self.due < today:
             return "late"
         return "warning" if self.ours else "coming"
@@ -349,7 +350,7 @@ class MatterPaper:
 
 @dataclass(frozen=True, slots=True)
 class AgendaMatter:
-    """A case as it stands on an agenda; ``clauses`` are att-satser without the word "att".
+    """A case as an agenda item; ``clauses`` are att-satser without the word "att".
 
     ``clauses`` follow those of the ``ruling``. ``lacks`` says in a few words what keeps a
     waiting one from being taken up.
@@ -376,7 +377,7 @@ class RecusalHint:
 
 @dataclass(frozen=True, slots=True)
 class Beside:
-    """What stands beside a case on an agenda and in the minutes."""
+    """The panels and recusal hints shown beside a case on an agenda and in the minutes."""
 
     panels: tuple[CasePanel, ...] = ()
     hints: tuple[RecusalHint, ...] = ()
@@ -388,7 +389,7 @@ def differences(before: Mapping[str, str], after: Mapping[str, str]) -> dict[str
 
 
 def changes_wording(action: str, details: Mapping[str, Any]) -> bool:
-    """Tell whether a log entry keeps an earlier heading or counterpart of a case."""
+    """Check whether a log entry changed a case's heading or counterpart."""
     changes = details.get("changes", {}) if action == "registry.edit_case" else {}
     return "heading" in changes or "counterpart" in changes
 

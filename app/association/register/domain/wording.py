@@ -26,7 +26,7 @@ def inside(sentence: str) -> str:
 
 
 def motivated(reasons: str) -> str:
-    """Return reasons as the end of an att-sats, in a way that any text fits (rule A5)."""
+    """Format free-text reasons as the ending of an att-sats (rule A5)."""
     return f"med följande motivering: {' '.join(reasons.split())}".rstrip(".")
 
 

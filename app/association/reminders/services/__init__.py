@@ -90,7 +90,7 @@ awaited: Hook[[Session, date], Sequence[Awaited]] = Hook()
 
 @dataclass(frozen=True, slots=True)
 class AwaitedState:
-    """Something awaited, with how it is with its reminders."""
+    """An awaited item with its last and next reminder days, and whether they are stopped."""
 
     awaited: Awaited
     last: date | None
@@ -99,7 +99,7 @@ class AwaitedState:
 
 
 def standings(session: Session) -> list[AwaitedState]:
-    """Return everything that is awaited, what is due first first."""
+    """List every awaited item with its reminder state, earliest due date first."""
     today = clock.today()
     last, stopped = queries.last_days(session), queries.stopped(session)
     subscribers = filter_shown(awaited, hidden_features(session))
@@ -120,7 +120,7 @@ def _next_day(one: Awaited, last: date | None, today: date) -> date | None:
 
 
 def send_due(session: Session) -> None:
-    """Send the reminders whose time has come; what the worker does now and then."""
+    """Send the reminders that are due. A periodic task of the worker."""
     if not is_office_hours(clock.now()):
         return
     today = clock.today()
@@ -139,7 +139,7 @@ def _still_awaited(session: Session, keys: Sequence[queries.Key]) -> list[Awaite
 
 
 def send(session: Session, *, actor: Actor, keys: Sequence[queries.Key]) -> int:
-    """Remind of some things now; return how many letters there are.
+    """Send reminders about these items now, and return the number of e-mails.
 
     Raises:
         DomainError: ``reminder.over`` when none is awaited any more, ``.sent_today``,
@@ -160,7 +160,7 @@ def queue_letter(
     filed: HasIdentity,
     attachments: Sequence[dict[str, str]] = (),
 ) -> list[str]:
-    """Queue a letter once to each address, and return the names of those who get it."""
+    """Queue an e-mail once per address, and return the recipients' names."""
     people = {email.lower(): name for name, email in letter.people if email}
     sender = sender_name(session)
     for address, name in people.items():
@@ -207,7 +207,7 @@ _note = audit_log.Recorder("reminder")
 
 
 def stop(session: Session, *, actor: Actor, keys: Sequence[queries.Key], wanted: bool) -> None:
-    """Let the program remind nobody of something, or begin again; twice is once.
+    """Stop or resume automatic reminders about these items. Idempotent.
 
     Raises:
         DomainError: ``reminder.over`` when it is not awaited any more.

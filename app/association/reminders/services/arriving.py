@@ -1,6 +1,6 @@
-"""Telling the office by mail what has come, several things in one letter.
+"""E-mail digests that notify the office of incoming items.
 
-A package calls :func:`arrived` in the transaction that takes something in.
+A package calls :func:`record_arrival` in the transaction that receives something.
 """
 
 from sqlalchemy.orm import Session
@@ -16,18 +16,18 @@ from app.kernel.mail.templating import queue_rendered, render_email
 
 
 def arrived(session: Session, *, actor: Actor | None, text: str, place: str) -> None:
-    """Remember that something has come; what the office did itself is no news.
+    """Record an incoming item for the office's digest, unless the office itself acted.
 
-    ``text`` is the line of the letter, and ``place`` the path of the page that deals with it.
+    ``text`` is its line in the e-mail, and ``path`` the page where it is handled.
     """
     if actor is None or not is_office(actor, None):
         session.add(Arrival(came_at=clock.now(), text=text, place=place))
 
 
 def mail_office(session: Session) -> None:
-    """Mail the office what has come since the last letter; what the worker does now and then.
+    """E-mail the office the arrivals since the last digest. A periodic task of the worker.
 
-    What comes at night or on a day off waits until somebody is at work.
+    Arrivals at night or on a day off wait until office hours.
     """
     now = clock.now()
     found = queries.arrivals(session)

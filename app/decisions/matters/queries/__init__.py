@@ -60,7 +60,7 @@ def list_unconfirmed(session: Session, record_id: int | None = None) -> Sequence
 
 
 def is_ruled(record_id: InstrumentedAttribute[int]) -> ColumnElement[bool]:
-    """Hold for the record of a § that has had its ruling, or is known to have none."""
+    """Build the SQL condition that a §'s record has had a ruling, or none, applied."""
     return exists().where(SignedRuling.record_id == record_id, SignedRuling.applied_at.is_not(None))
 
 

@@ -23,7 +23,7 @@ class Pending(NamedTuple):
 
 
 def find_pending(session: Session) -> Pending:
-    """Tell in one statement whether there are any tasks; on most days there are none."""
+    """Check in one query for open findings and unconfirmed rulings; usually there are none."""
     return db.memoize(
         session,
         "pending rulings",

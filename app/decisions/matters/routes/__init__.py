@@ -1,4 +1,4 @@
-"""The way from a matter to its §, and the page where two people state a signed §'s ruling."""
+"""Links from a matter to its §, and the page where two people state a signed §'s ruling."""
 
 from dataclasses import replace
 from datetime import date
@@ -32,7 +32,7 @@ pages = Blueprint("matters", __name__, url_prefix="/sammantraden/beslut/arende/<
 
 
 def find_paragraph_url(session: Session, case_id: int | None) -> str | None:
-    """Return the address of the § that decides a matter, or of the last one that did."""
+    """Return the URL of the § that decides a matter, or of the last one that did."""
     matter = find_matter(session, case_id)
     if matter is None:
         return None
@@ -64,7 +64,7 @@ def _signed_url(session: Session, signed: DecisionRecorded) -> str | None:
 
 
 def redirect_to_paragraph(case_id: int | None, otherwise: str) -> ViewResponse:
-    """Answer an address of the decision pages that releases 1 and 2 had."""
+    """Redirect a decision page URL from releases 1 and 2 to the matter's §."""
     if request.method == "POST":
         flash("Inget är sparat. Beslutet anges numera i paragrafen.", "warning")
     return make_response(redirect(find_paragraph_url(db.session(), case_id) or otherwise, 303))

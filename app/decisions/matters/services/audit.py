@@ -29,7 +29,7 @@ from app.meetings.minutes.domain.terms import label
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """``key`` is the same in every check, for as long as the cause is."""
+    """An audit finding; its ``key`` is stable across checks for as long as the cause is."""
 
     key: str
     kind: FindingKind
@@ -67,7 +67,7 @@ def list_findings(session: Session) -> list[Finding]:
 
 
 def _compute_key(doubt: Doubt) -> str:
-    """A violation's sentence holds its amounts, so other amounts are a new finding."""
+    """Hash a doubt into a stable key; a violation with other amounts gets a new one."""
     source = doubt.sentence if doubt.kind is FindingKind.VIOLATION else doubt.source
     identity = f"{doubt.kind}:{doubt.invariant}:{doubt.case_id}:{doubt.paragraph_id}:{source}"
     return hashlib.sha256(identity.encode()).hexdigest()[:16]
@@ -96,7 +96,7 @@ def _describe(session: Session, key: str, doubt: Doubt) -> Finding:
 
 
 def store_findings(session: Session, findings: Collection[Finding]) -> None:
-    """Let these be the open findings; one that was closed meanwhile stays closed."""
+    """Replace the open findings with these; one that was closed meanwhile stays closed."""
     stored = {row.key: row for row in queries.list_open(session, locked=True)}
     closed = queries.list_closed_keys(session)
     for finding in findings:
@@ -118,7 +118,7 @@ def store_findings(session: Session, findings: Collection[Finding]) -> None:
 
 
 def run_check() -> None:
-    """Check and store. The slow part holds no write lock."""
+    """Audit all decisions and store the findings, without a write lock in the slow part."""
     with db.new_session(read_only=True) as session:
         findings = list_findings(session)
     with db.new_transaction() as session:
@@ -126,7 +126,7 @@ def run_check() -> None:
 
 
 def recheck_case(case_id: int) -> None:
-    """Check at once if a case that has just got a ruling has open findings."""
+    """Rerun the audit at once if a case that has just got a ruling has open findings."""
     with db.new_session(read_only=True) as session:
         is_listed = any(row.case_id == case_id for row in queries.list_open(session))
     if is_listed:

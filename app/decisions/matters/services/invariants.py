@@ -54,7 +54,7 @@ def check_matter(matter: Matter) -> Iterator[Violation]:
 
 
 def _check_effect(matter: Matter, signed: DecisionRecorded) -> Iterator[Violation]:
-    """What is in effect is what was signed (I1), in the deciding body's latest § (I3)."""
+    """Check that the ruling in effect was signed (I1), in the deciding body's latest § (I3)."""
     where = (matter.case_id, signed.paragraph_id)
     rows = queries.list_applied(matter.session, matter.case_id)
     last = next((row for row in reversed(rows) if row.record_id == signed.record_id), None)
@@ -73,7 +73,7 @@ def _check_effect(matter: Matter, signed: DecisionRecorded) -> Iterator[Violatio
 
 
 def _check_unapplied(matter: Matter, signed: list[DecisionRecorded]) -> Iterator[Violation]:
-    """The latest signed ruling has been applied, or waits for two people (I3)."""
+    """Check that the latest signed ruling is applied, or awaits two people (I3)."""
     settling = [each for each in signed if each.ruling and not each.ruling.verdict.postpones]
     rows = queries.list_applied(matter.session, matter.case_id)
     awaiting = matter.find_awaiting()
@@ -85,7 +85,7 @@ def _check_unapplied(matter: Matter, signed: list[DecisionRecorded]) -> Iterator
 
 
 def _check_treatments(matter: Matter) -> Iterator[Violation]:
-    """A pending matter is on one deciding agenda, or else it waits (I6)."""
+    """Check that a pending matter is on one deciding agenda, or else is waiting (I6)."""
     if matter.stage not in lifecycle.PENDING or matter.find_awaiting():
         return
     deciding = lifecycle.list_deciding(matter)
@@ -133,7 +133,7 @@ def check_minutes(session: Session, facts: MinutesFacts) -> Iterator[Violation]:
 
 
 def _check_paragraph(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[tuple[str, str]]:
-    """The decision follows the winner (I4) of questions that could be put (I5)."""
+    """Check that the decision follows the winner (I4) of questions that could be put (I5)."""
     for problem in decision_problems(facts, paragraph, even_if_locked=True):
         if problem.weight is Weight.ERROR:
             yield "I5" if problem.code == "freeze.question_unknown" else "I4", problem.sentence

@@ -1,4 +1,4 @@
-"""What a person must read once among the decisions of releases 1 and 2. Read-only.
+"""Decisions from releases 1 and 2 that a person must review once. Read-only.
 
 Those releases stored a § as text and guessed what it meant. Nothing here guesses: a § passes only
 if it is exactly what the ruling in effect generates, and nothing else happened at it.
@@ -68,7 +68,7 @@ def _check_assignments(session: Session) -> Iterator[Doubt]:
 
 
 def _check_reports(session: Session) -> Iterator[Doubt]:
-    """An assignment counted as reported by a § that did more than take note.
+    """Yield doubts about assignments reported by a § that did more than take note.
 
     Only the report that the program wrote names that §.
     """
@@ -148,7 +148,7 @@ def _check_wording(
 
 
 def _list_wordings(ruling: MatterRuling) -> list[tuple[str, ...]]:
-    """A postponement could also be worded by the §'s outcome."""
+    """List the accepted wordings of a ruling; a postponement may use the §'s outcome."""
     if not ruling.verdict.postpones:
         reasons = str(ruling.terms.get("reasons") or "")
         return [ruling.clauses, word_as_release_2(ruling.clauses, reasons)]
@@ -164,7 +164,7 @@ def _without_immediate(clauses: Sequence[str]) -> tuple[str, ...]:
 def _check_awaiting(
     matter: Matter, awaiting: DecisionRecorded, unruled: Sequence[DecisionRecorded]
 ) -> Iterator[Doubt]:
-    """Another body's § used to stand in the way of the deciding body's."""
+    """Yield a doubt when another body's § may have blocked the deciding body's."""
     for other in [each for each in unruled if not matter.is_decided_by(each.body_id)][-1:]:
         sentence = (
             f"Paragrafen är justerad men har inte fått verkan. Ärendet har också varit uppe i "

@@ -1,4 +1,4 @@
-"""A matter's way: onto an agenda, decided in a §, in effect when that is attested (rule DEC)."""
+"""A matter's life cycle: onto an agenda, decided in a §, in effect when attested (rule DEC)."""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -40,7 +40,7 @@ def list_deciding(matter: Matter) -> list[minutes.Treatment]:
 
 
 def place(matter: Matter, *, actor: Actor, meeting_id: int, proposal: AgendaMatter) -> None:
-    """Put a matter on a meeting's agenda, or write its item there anew.
+    """Put a matter on a meeting's agenda, or rewrite its item there.
 
     On the deciding body's agenda it leaves that body's other agendas. Another body only prepares:
     its item proposes the ruling in words, and the matter goes on waiting.
@@ -81,7 +81,7 @@ def call_up(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bo
 
 
 def follow_treatments(session: Session, actor: Actor | None, case_id: int) -> None:
-    """Let a matter be on an agenda exactly when the deciding body has an open item for it.
+    """Set a matter's stage to on-agenda exactly when the deciding body has an open item.
 
     An item without a proposed ruling keeps a matter there, but does not put it there.
     """
@@ -175,7 +175,7 @@ def _stands_elsewhere(matter: Matter, signed: DecisionRecorded) -> bool:
 
 
 def _link_exactly(matter: Matter, signed: DecisionRecorded) -> MatterRuling | None:
-    """Return the ruling of a § that an earlier release locked, if it holds that and no more."""
+    """Find the ruling whose clauses exactly match a § locked by an earlier release."""
     if not signed.text_only or matter.stage not in PENDING:
         return None
     if signed.paragraph_id and minutes.has_deliberation(matter.session, signed.paragraph_id):
@@ -211,7 +211,7 @@ def new_ruling(
 def apply(
     matter: Matter, actor: Actor | None, row: SignedRuling, signed: DecisionRecorded, *, cause: str
 ) -> None:
-    """Let a ruling take effect: the only way to an outcome. ``cause`` explains a revision."""
+    """Put a ruling into effect; the only way to an outcome. ``cause`` explains a revision."""
     session, ruling = matter.session, MatterRuling.from_json(row.content)
     if ruling is None:
         matter.await_ruling(None)
@@ -231,7 +231,7 @@ def apply(
 def on_corrected(
     session: Session, actor: Actor, paragraph_id: int, ruling: MatterRuling, cause: str
 ) -> None:
-    """Apply the ruling of a signed rättelse; the other att-satser of the § stand."""
+    """Apply the ruling of a signed rättelse; the §'s other att-satser are kept."""
     case_id = minutes.paragraph(session, paragraph_id).case_id
     matter = find_matter(session, case_id)
     if matter is None:

@@ -90,7 +90,7 @@ class Matter(ABC):
 
     @abstractmethod
     def lock(self) -> None:
-        """Hold the matter until the commit, and read it again."""
+        """Lock the matter until the commit, and reload it."""
 
     @abstractmethod
     def call_up(self, actor: Actor, meeting_id: int) -> None:
@@ -98,11 +98,11 @@ class Matter(ABC):
 
     @abstractmethod
     def on_placed(self, actor: Actor | None, held_on: date) -> None:
-        """It stands on the deciding body's agenda for this day."""
+        """Handle the matter being put on the deciding body's agenda for this day."""
 
     @abstractmethod
     def on_left(self, actor: Actor | None) -> None:
-        """It is no longer before the deciding body, and waits again."""
+        """Handle the matter leaving the deciding body's agenda, so that it waits again."""
 
     def on_signed(self, signed: DecisionRecorded, *, counts: bool) -> None:  # noqa: B027
         """A § about it is attested. One that ``counts`` gets a ruling, now or from two people."""
@@ -111,13 +111,13 @@ class Matter(ABC):
     def on_adopted(
         self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
     ) -> None:
-        """A ruling that settles it takes effect."""
+        """Put into effect a ruling that settles the matter."""
 
     @abstractmethod
     def on_returned(
         self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
     ) -> None:
-        """It is tabled or referred back."""
+        """Handle the matter being tabled or referred back."""
 
     def on_revised(
         self,
@@ -161,7 +161,7 @@ class Matter(ABC):
     @property
     @abstractmethod
     def path(self) -> str:
-        """The address of its own page."""
+        """The URL path of the matter's page."""
 
     @property
     def remedy(self) -> str:

@@ -52,7 +52,7 @@ if TYPE_CHECKING:
 READ_POSTINGS = permission(
     "publication.read", is_office, (has_meeting_seat, in_its_body), is_auditor
 )
-# Register what was put up or taken down by hand, put a broken notice up anew.
+# Register manual posting and removal, and repost a broken notice.
 POST_NOTICES = permission("publication.post", is_office)
 
 
@@ -128,7 +128,7 @@ def put_up(day: date, board_id: int, paragraph_id: int | None = None) -> ViewRes
 @pages.post("/alla")
 @requires(POST_NOTICES)
 def put_up_all(day: date, paragraph_id: int | None = None) -> ViewResponse:
-    """Register one day for all the boards that the page listed."""
+    """Register the same posting day for all the boards that the page listed."""
     name = _missing_name(_ALL, paragraph_id)
     form = PostingForm(prefix=f"{name}-")
     act = partial(
@@ -159,7 +159,7 @@ def _missing_name(board_id: int | str, paragraph_id: int | None) -> str:
 @pages.post(f"{_ONE}/pa-nytt")
 @requires(POST_NOTICES)
 def put_up_anew(day: date, posting_id: int) -> ViewResponse:
-    """Put a broken notice up anew."""
+    """Repost a broken notice, which starts a new appeal period."""
     form = PostingForm(prefix=f"anslag-{posting_id}-")
     act = partial(services.post_anew, posting_id=posting_id, posted_on=_day(form.posted_on))
     words = "Anslaget är uppsatt på nytt, med en ny överklagandetid."
@@ -194,7 +194,7 @@ def taken_down(day: date, posting_id: int) -> ViewResponse:
 @pages.post(f"{_ONE}/brutet")
 @requires(POST_NOTICES)
 def broken(day: date, posting_id: int) -> ViewResponse:
-    """Note that a notice was not shown for the whole time."""
+    """Mark a notice as not displayed for the whole period."""
     act = partial(services.mark_broken, posting_id=posting_id)
     words = "Det är registrerat. Sätt upp anslaget på nytt."
     return _do(day, Form(), f"brutet-{posting_id}", act, words)
@@ -205,7 +205,7 @@ def _day(field: Any) -> date:
 
 
 def _do(day: date, form: Form, name: str, act: Callable[..., object], done: str) -> ViewResponse:
-    """Do one act from the page, and show the page again when it is refused."""
+    """Run a service for a form on the page; redirect, or show the page again with errors."""
     meeting, attested = _meeting(day, POST_NOTICES)
     if form.validate_on_submit() and form.run_service(
         act, actor=require_actor(), meeting_id=meeting.id
@@ -231,14 +231,14 @@ def closing(day: date, posting_id: int) -> ViewResponse:
 @pages.get(f"{_ONE}/bevis.docx")
 @requires(READ_POSTINGS)
 def proof_file(day: date, posting_id: int) -> ViewResponse:
-    """Give the proof of posting as it was made."""
+    """Download the stored proof of posting."""
     return download_stored(_proof(day, posting_id, "proof")[2])
 
 
 @pages.get(f"{_ONE}/anslagstid.docx")
 @requires(READ_POSTINGS)
 def closing_file(day: date, posting_id: int) -> ViewResponse:
-    """Give the proof of how long the notice was up as it was made."""
+    """Download the stored proof of how long the notice was up."""
     return download_stored(_proof(day, posting_id, "closing_proof")[2])
 
 
@@ -271,7 +271,7 @@ def _page(
 
 
 def _group(minutes: AttestedMinutes, forms: dict[str, Form]) -> dict[str, Any]:
-    """Return what one attested version has on the boards: the whole minutes, or one § alone."""
+    """Build the page's section for one attested version: the whole minutes, or one §."""
     session, office = db.session(), require_actor().may(POST_NOTICES)
     due = domain.post_by(minutes.attested_on)
     meeting_id, paragraph_id = minutes.meeting_id, minutes.paragraph_id
@@ -373,7 +373,7 @@ _A_WHILE = timedelta(minutes=15)
 
 
 def notice_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
-    """Return the notices of a meeting's minutes, and what is to be put up anew."""
+    """Build the meeting's panel with its notices and what remains to be posted."""
     if meeting.state not in terms.ATTESTED or not actor.may(READ_POSTINGS, meeting):
         return Panel()
     href = url_for("publication.board", day=meeting.day)
@@ -456,7 +456,7 @@ def _link(posting: Posting, href: str, period: domain.AppealPeriod, *, asked: bo
 
 
 def notice_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return what the office has to put up, answer for, put up anew or take down (K19, K20)."""
+    """List the office's tasks to post, vouch for, repost or take down notices (K19, K20)."""
     if not actor.may(POST_NOTICES):
         return []
     up = queries.still_up(session)
@@ -474,7 +474,7 @@ def notice_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
 
 
 def _see_to(one: Posting, unseen: Sequence[domain.Pause], today: date) -> Task | None:
-    """Return what has to be done about a notice that is up."""
+    """Build the task that an active posting needs, if any."""
     day = one.minutes_version.meeting.day
     href = url_for("publication.board", day=day)
     where = f"{one.notice_board.name} för protokollet från den {ui.long_date(day)}"
@@ -495,7 +495,7 @@ def _see_to(one: Posting, unseen: Sequence[domain.Pause], today: date) -> Task |
 
 
 def _out_of_reach() -> Iterator[Task]:
-    """Ask the office to look at the board when the server has not reached it for a while."""
+    """Yield a task to check the board if the server has not reached it for a while."""
     since = public.window().out_of_reach_since
     if since is not None and clock.now() - since >= _A_WHILE:
         text = f"Kontrollera att anslagstavlan kan läsas på {proving.board_address()}"

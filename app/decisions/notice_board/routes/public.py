@@ -41,7 +41,7 @@ notices = Blueprint("notices", __name__, url_prefix="/anslagstavla")
 
 
 def lead_of(posting: queries.NoticeRow) -> str:
-    """Return what has been announced, a sentence."""
+    """Return the Swedish lead sentence of a notice."""
     if posting.by_members:
         what = "Paragrafen är justerad" if posting.immediate else "Protokollet är justerat"
         return (
@@ -57,7 +57,7 @@ def lead_of(posting: queries.NoticeRow) -> str:
 
 
 def facts_of(posting: queries.NoticeRow) -> list[tuple[str, str]]:
-    """Return everything that a notice has to tell (rule K19)."""
+    """List the (label, value) pairs that a notice must state (rule K19)."""
     days = [ui.full_date(date.fromisoformat(day)) for day in posting.dates.split("–")]
     last_day = posting.appeal_until
     return [
@@ -151,17 +151,17 @@ _WINDOW, _WATCHER = "notice_board", "notice_board_watcher"
 
 
 def init_app(app: Flask) -> None:
-    """Give the application its window, before the server divides itself."""
+    """Create the board's shared monitoring state before the server forks."""
     app.extensions[_WINDOW] = Window()
 
 
 def window() -> Window:
-    """Return what the web processes know of the board."""
+    """Return the board monitoring state that the web processes share."""
     return cast("Window", current_app.extensions[_WINDOW])
 
 
 def shown_to_somebody() -> None:
-    """Remember that somebody got the board with its notices; costs the page nothing."""
+    """Record cheaply that a visitor was served the board, and start the watcher."""
     window().read()
     app = cast("Flask", current_app._get_current_object())  # type: ignore[attr-defined]  # noqa: SLF001
     if not app.testing:
@@ -169,9 +169,9 @@ def shown_to_somebody() -> None:
 
 
 def begin(app: Flask, listening: socket.socket | None = None, delay: float = 0) -> None:
-    """Look now and then from this process until it ends; ``listening`` is the server's own socket.
+    """Start the thread that monitors the board; ``listening`` is the server's socket.
 
-    A server that does not begin by itself does so when the board is first shown.
+    A server that does not start it by itself does so when the board is first shown.
     """
     if app.extensions.get(_WATCHER) == os.getpid():
         return
@@ -212,7 +212,7 @@ def index() -> ViewResponse:
 
 
 def _readable(session: Session, postings: Collection[int]) -> dict[int, PanelLink]:
-    """Return by the id of a notice where everybody reads what it is about, if that is published."""
+    """Map posting ids to links to the published minutes, where there are any."""
     answers = services.read_at(session, postings) if postings else []
     return {number: link for found in answers for number, link in found.items()}
 
@@ -220,7 +220,7 @@ def _readable(session: Session, postings: Collection[int]) -> dict[int, PanelLin
 @notices.get("/flode.xml")
 @requires(PUBLIC)
 def feed() -> ViewResponse:
-    """Give the same notices as an Atom feed (RFC 4287)."""
+    """Serve the notices and coming meetings as an Atom feed (RFC 4287)."""
     session, today = db.session(), clock.today()
     head = organisation.get_association(session)
     number, page = head.organisation_number, _absolute("notices.index")
@@ -246,7 +246,7 @@ def feed() -> ViewResponse:
 @notices.get("/<int:posting_id>")
 @requires(PUBLIC)
 def show(posting_id: int) -> ViewResponse:
-    """Show one notice as long as it is up, and then what it was about when that is published."""
+    """Show a notice while it is up; afterwards redirect to the published minutes."""
     session = db.session()
     reading = _readable(session, [posting_id]).get(posting_id)
     found = queries.notice(session, posting_id, clock.today())

@@ -1,4 +1,4 @@
-"""Notices put up and taken down, and the days that follow from it (rules K19, K20, F7).
+"""Posting and taking down notices, and the dates that follow (rules K19, K20, F7).
 
 A posting date cannot be changed alone: the log, the proof of posting and the arithmetic of rule
 K20 each say what it was.
@@ -57,7 +57,7 @@ def _locked(session: Session, meeting_id: int, posting_id: int) -> Posting:
 
 
 def announce(session: Session, actor: Actor | None, minutes: AttestedMinutes) -> None:
-    """Put the notice up on every digital board the day that the last one signs (rule K19).
+    """Post the notice on every digital board on the day of the last signature (rule K19).
 
     Each member's registrar is asked to post it too (rule F7). The system does both by itself,
     whoever it was that signed last. A § attested at once has a notice of its own, which does not
@@ -128,7 +128,7 @@ def _board(session: Session, board_id: int) -> NoticeBoard:
 def attested_of(
     session: Session, meeting_id: int, paragraph_id: int | None = None
 ) -> AttestedMinutes:
-    """Return the whole minutes that everybody has signed, or one § attested at once (rule IMM).
+    """Return the fully signed minutes, or one § attested at once (rule IMM).
 
     Raises:
         DomainError: ``attest.not_done`` before that.
@@ -200,7 +200,7 @@ def register_postings(
 def post_anew(
     session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int, posted_on: date
 ) -> Posting:
-    """Put a broken notice up anew: a new posting with a new appeal period (rule K20).
+    """Repost a broken notice as a new posting with a new appeal period (rule K20).
 
     Raises:
         DomainError: ``posting.not_broken``; on ``posted_on`` as :func:`register_posting`.
@@ -219,7 +219,7 @@ def post_anew(
 
 
 def mark_broken(session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int) -> None:
-    """Note that a notice was not shown for the whole time, so that it is posted anew (K20).
+    """Mark a notice as not displayed for the whole period, so that it is reposted (K20).
 
     Raises:
         DomainError: ``posting.already_down``.
@@ -234,9 +234,9 @@ def mark_broken(session: Session, *, actor: Actor | None, meeting_id: int, posti
 
 
 def count_after_all(session: Session, *, actor: Actor | None, posting: Posting) -> Posting:
-    """Let a notice that the program took for broken count as it was put up, with the same days.
+    """Reinstate a notice that the program marked as broken, with its original dates.
 
-    What was set of a notice is never changed back, so another one with the same days follows it.
+    A posting's fields are never changed back, so a copy with the same dates replaces it.
     """
     posting.taken_down_at = clock.now()
     session.flush()
@@ -352,10 +352,10 @@ Pauses = tuple[domain.Pause, ...]
 
 
 def unanswered(session: Session, postings: Sequence[Posting]) -> dict[int, Pauses]:
-    """Return {id: when nobody knows whether it was shown} for those that somebody must answer for.
+    """Map posting ids to the display gaps that somebody has yet to answer for.
 
-    Only digital notices that are up are asked about: whole ones, and those that an earlier release
-    took for broken without asking. Nothing is asked while the clock has just jumped.
+    Only digital notices that are up are included: unbroken ones, and those that an earlier release
+    marked as broken without asking. Nothing is returned right after a clock jump.
     """
     watched = [row for row in postings if row.notice_board.digital and row.reachable]
     up = [posting for posting in watched if posting.taken_down_at is None]
@@ -382,7 +382,7 @@ def _unseen(session: Session, postings: Sequence[Posting]) -> dict[int, Pauses]:
             spans, vouched, posted_at=one.posted_at, until=until, tolerance=tolerance
         )
 
-    if any(pauses(one) for one in postings):  # seldom: the log is not asked for nothing
+    if any(pauses(one) for one in postings):  # rare, so the audit log is only queried then
         vouched += [domain.Pause(row.begins, row.ends) for row in queries.vouched(session, since)]
     return {one.id: found for one in postings if (found := pauses(one))}
 
@@ -390,7 +390,7 @@ def _unseen(session: Session, postings: Sequence[Posting]) -> dict[int, Pauses]:
 def answer(
     session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int, shown: bool
 ) -> None:
-    """Answer for that a notice was shown all the time, or put it up anew (rule K20).
+    """Vouch that a notice was displayed during its gaps, or else repost it (rule K20).
 
     Raises:
         DomainError: ``posting.not_asked`` when nobody needs to know.
@@ -412,7 +412,7 @@ def answer(
 
 
 def _vouch(session: Session, actor: Actor | None, posting: Posting, pauses: Pauses) -> None:
-    """Keep the answer in the log; it counts for every notice that was up at the time."""
+    """Log that the actor vouches for the gaps; it covers every notice that was up then."""
     sentence = (
         f"intygade att anslaget på {posting.notice_board.name} visades "
         f"{domain.between(pauses)}, då Klubba inte hade sett det"
@@ -431,8 +431,8 @@ def _vouch(session: Session, actor: Actor | None, posting: Posting, pauses: Paus
 def take_down_due(session: Session) -> None:
     """Take down the digital notices whose appeal period is over, from midnight on (rule K20).
 
-    One that may not have been shown waits until somebody has answered; nothing is done while the
-    clock has just jumped.
+    One that may not have been displayed waits until somebody has answered; nothing is done right
+    after a clock jump.
     """
     today = clock.today()
     due = [
@@ -491,7 +491,7 @@ def register_taken_down(
 
 
 def finish_when_all_are_down(session: Session, actor: Actor | None, meeting_id: int) -> None:
-    """Take the meeting to its end when every notice is down after a whole appeal period.
+    """Finish the meeting once every notice is down after an unbroken appeal period.
 
     The notices of the whole minutes decide; those of §§ attested at once have their own (IMM).
     """
@@ -514,7 +514,7 @@ decided_at: Hook[[Session, int], tuple[domain.DecisionLine, ...]] = Hook()
 
 
 def verify_postings(session: Session) -> list[Verification]:
-    """Look whether the days of every notice are those it was put up with (rules K19, K20)."""
+    """Verify that every notice still has the dates it was posted with (rules K19, K20)."""
     told = queries.logged_postings(session)
     postings = queries.every_posting(session)
     findings = [

@@ -1,9 +1,9 @@
-"""That a notice was shown all the time: watched, proven, and told when nobody sees the board (K20).
+"""Monitoring of the notice board, proofs of display, and outage warnings (K20).
 
 The worker does it: when the web server is down, no page can.
 
-It looks at the board now and then as the public does, and remembers in between that somebody got
-the page. What is noted are spans of time that only grow.
+The board is fetched periodically as the public would, and visitors' page views count in between.
+The result is stored as spans of time that only grow.
 """
 
 import logging
@@ -51,13 +51,13 @@ def board_address() -> str:
 
 
 def attested_behind(session: Session, posting: Posting) -> AttestedMinutes:
-    """Return what a notice is about: the whole minutes, or one § attested at once."""
+    """Return the attested minutes, or the § attested at once, that a notice is about."""
     version = minutes_queries.version(session, posting.minutes_version_id)
     return minutes_services.attested_version(session, version)
 
 
 def shown(session: Session, posting: Posting) -> domain.Shown | None:
-    """Return how a digital notice has been shown until now or its end; None on other boards."""
+    """Return how a digital notice has been displayed so far; None for other boards."""
     if not posting.notice_board.digital or not posting.reachable:
         return None
     until = min(
@@ -68,7 +68,7 @@ def shown(session: Session, posting: Posting) -> domain.Shown | None:
 
 
 def appeal_day_on(session: Session, posting: Posting) -> date | None:
-    """Return the last day to appeal as one notice and its proofs tell it; None while unknown."""
+    """Return the last day to appeal as printed on a notice and its proofs, or None."""
     period = queries.appeal_period(session, posting.minutes_version_id)
     return period.day_on_notice(posting.last_day, reachable=posting.reachable)
 
@@ -143,7 +143,7 @@ def prove_closing(
 
 
 def _vouched(session: Session, posting: Posting) -> list[str]:
-    """Tell who answers for that the notice was shown while nobody noted it."""
+    """Describe in Swedish who has vouched for the notice's unmonitored periods."""
     return [
         f"{row.by} har den {format_day(clock.local_date(row.at))} intygat att "
         f"anslaget visades {domain.between([domain.Pause(row.begins, row.ends)])}."
@@ -157,7 +157,7 @@ def _name(posting: Posting) -> str:
 
 
 def _official(session: Session, actor: Actor | None) -> tuple[str, str]:
-    """Return who certifies: whoever at the office acted, or the director when nobody did."""
+    """Return the certifier's name and role: the acting office user, else the director."""
     held = [role for role in Role if actor and role in actor.roles & OFFICE_ROLES]
     if actor and held:
         return actor.name, ROLE_WORDS[held[0]]
@@ -181,14 +181,14 @@ def render_proof(session: Session, day: date, _paragraph: int | None) -> files.R
     return files.RenderedFile(file.filename, Rendered(files.read_content(file), file.sha256, ()))
 
 
-OURSELVES = "Klubba"  # what a look of our own says that it is
+OURSELVES = "Klubba"  # identifies our own monitoring requests
 TIMEOUT = 3  # seconds
 MOST = 2_000_000  # bytes that are read of the page
 _ANY_BOARD = f'href="{BOARD_PATH}/flode.xml"'  # on every notice board that Klubba shows
 
 
 class Look(Enum):
-    """What a look found."""
+    """The result of fetching the notice board."""
 
     SHOWN = auto()  # every notice was there
     HIDDEN = auto()  # the public gets an error, or the board without its notices
@@ -196,7 +196,7 @@ class Look(Enum):
 
 
 def look(base_url: str, expected: Sequence[int]) -> Look:
-    """Ask at the public address, past any proxy of this machine, for every notice expected.
+    """Fetch the board at its public URL, bypassing proxies, and check for the notices.
 
     A server may be unable to reach its own address though everybody else can: that says nothing
     of what the public sees.
@@ -216,7 +216,7 @@ def look(base_url: str, expected: Sequence[int]) -> Look:
 
 
 def look_inside(listening: socket.socket, base_url: str, expected: Sequence[int]) -> Look:
-    """Ask the web server at the very socket that it listens on."""
+    """Fetch the board through the server's own socket, and check for the notices."""
     connection = _Inside(listening)
     headers = {"User-Agent": OURSELVES, "Host": urlsplit(base_url).netloc or "localhost"}
     try:
@@ -256,9 +256,10 @@ _A_WHILE = timedelta(minutes=45)
 
 
 def queue_warning_when_unseen(session: Session) -> None:
-    """Write to the office once when the board, with notices on it, has not been seen for a while.
+    """E-mail the office once when the board has notices but has not been seen for a while.
 
-    Waits until this process has gone for a while too: after a standstill the web comes back first.
+    Waits until this process has run for a while too: after downtime the web server comes back
+    first.
     """
     now, today = clock.now(), clock.today()
     up = [notice for notice in queries.notices(session, today) if notice.reachable]
@@ -295,9 +296,9 @@ ONE_SPAN = timedelta(minutes=15)  # between two looks that count as the same spa
 
 
 class Window:
-    """What the web processes know together about the board that they show; nothing is stored.
+    """In-memory monitoring state of the board, shared by the web processes.
 
-    Made before the server divides itself, the memory is shared by all of its processes.
+    It is created before the server forks, so that all its processes share the memory.
     """
 
     def __init__(self) -> None:
@@ -324,7 +325,7 @@ class Window:
         return None if since and read_at and read_at >= since else since
 
     def looked(self, *, in_vain: bool) -> None:
-        """Remember how a look at the public address went."""
+        """Record whether a probe of the public URL failed."""
         if not in_vain:
             self._moments[1] = 0
         elif not self._moments[1]:
@@ -332,7 +333,7 @@ class Window:
 
 
 def keep_watch(own: Window, listening: socket.socket | None = None) -> None:
-    """Look at the board, and note when it was last seen to show every notice (rule K20).
+    """Probe the board and record when it last showed every notice (rule K20).
 
     When the public address cannot be asked from here, what the server itself shows counts.
     """

@@ -1,4 +1,4 @@
-"""Published minutes in words: what is found and decided, and the texts that the public reads. Pure.
+"""Published minutes: findings, masking decisions, and the texts that the public reads. Pure.
 
 Signatures, places to sign, who took part in each § as figures and the posting's form are left out
 before anything is looked for (rule GDPR).
@@ -94,7 +94,7 @@ SENTENCES: Mapping[str, str] = {
 
 @dataclass(frozen=True, slots=True)
 class Passage:
-    """Where something stands: the path of a text, and from and to which letter of it.
+    """A span of text in the minutes: the path of a text, and character offsets into it.
 
     A path is "paragrafer.3.bakgrund.0.stycke". An empty span stands for the whole §.
     """
@@ -116,13 +116,13 @@ class Passage:
 
 
 def mark_of(key: str) -> str:
-    """Return a short name of a finding for addresses and forms, from its key."""
+    """Shorten a finding's key to an identifier for URLs and forms."""
     return hashlib.sha256(key.encode()).hexdigest()[:12]
 
 
 @dataclass(frozen=True, slots=True)
 class SecrecyFinding:
-    """Something that a person must decide about: mask it, or let it stand.
+    """Something that a person must decide to mask or leave visible.
 
     ``before``, ``text`` and ``after`` are shown to the office alone. ``grounds`` say why a § is
     thought to be confidential, ``provision`` what the register's mark names.
@@ -166,7 +166,7 @@ def mask_word(kind: Kind, provision: str = "") -> str:
 
 
 def explanation(why: str) -> str:
-    """Return in a sentence why something was masked, from what stands in the mask itself."""
+    """Explain in a Swedish sentence why something was masked, given the mask's label."""
     known = _EXPLANATIONS.get(why)
     if known:
         return known
@@ -246,7 +246,7 @@ def public_data(
     signed: Sequence[tuple[str, str, str, str]],
     corrections: Mapping[int, Sequence[str]] | None = None,
 ) -> Data:
-    """Return what may be shown of attested minutes, before anything is masked.
+    """Select the parts of attested minutes that may be public, before any masking.
 
     ``signed`` is (name, role, §§ when not all, ISO day) of each signature, told without any mark;
     ``corrections`` are sentences by the number of the §.
@@ -282,7 +282,7 @@ def _paragraph(one: Mapping[str, Any], corrections: Sequence[str]) -> Data:
 
 
 def texts(value: Any, *steps: str) -> Iterator[tuple[str, str]]:
-    """Give the path and the text of everything that is read, in the order of the data."""
+    """Yield (path, text) for every readable text in a snapshot, in order."""
     if isinstance(value, str):
         if value:
             yield ".".join(steps), value

@@ -1,4 +1,4 @@
-"""What must or might be masked, and masking: what was decided is carried out (rule GDPR). Pure."""
+"""Finding text that may need masking, and applying masking decisions (rule GDPR). Pure."""
 
 import copy
 import hashlib
@@ -46,9 +46,9 @@ _SECRET = re.compile(
 def findings(
     data: Mapping[str, Any], marks: Marks | None = None, names: Iterable[MarkedName] = ()
 ) -> list[SecrecyFinding]:
-    """Return everything that a person has to decide about, in the order of the minutes.
+    """List everything in a public snapshot that needs a masking decision, in order.
 
-    ``data`` is what :func:`public_data` gave. A confidential § comes first of its own findings.
+    A finding about a whole confidential § comes before the others in that §.
     """
     unsorted = [*_numbers(data), *_confidential(data, marks or {}), *find_names(data, names)]
     order = {path: at for at, (path, _) in enumerate(domain.texts(data))}
@@ -64,9 +64,9 @@ def findings(
 
 
 def numbers_left(data: Mapping[str, Any], held: Iterable[Decision] = ()) -> list[str]:
-    """Return where something still looks like a personnummer: "§ 63, Bakgrund" (rule GDPR).
+    """List where something still looks like a personnummer: "§ 63, Bakgrund" (rule GDPR).
 
-    ``held`` are decisions; what somebody has said is no personnummer is not counted.
+    Matches that one of the ``decisions`` declares not to be a personnummer are not counted.
     """
     no_numbers = Counter(
         one.passage.path
@@ -145,7 +145,7 @@ def _is_telephone(found: re.Match[str]) -> bool:
 
 
 def _confidential(data: Mapping[str, Any], marks: Marks) -> Iterator[SecrecyFinding]:
-    """Point out every § that may be secret: by its doors, its words or the register (rule O3)."""
+    """Yield each § that may be secret, by closed doors, wording or the register (rule O3)."""
     if data["dnr"] in marks:
         front = _register(data["dnr"], marks)
         yield _confidentiality("dnr", "Första sidan", [front], marks[data["dnr"]])
@@ -233,7 +233,7 @@ def check_provision(provision: str) -> None:
 
 
 def check_words(masked: str, **words: str) -> None:
-    """Refuse words about a masking that tell what is masked, since they are kept in the log.
+    """Reject a reason or provision that reveals the masked text, since they are logged.
 
     Raises:
         DomainError: ``disclosure.holds_number`` or ``disclosure.holds_masked`` on the field.
@@ -248,7 +248,7 @@ def check_words(masked: str, **words: str) -> None:
 def occurrences(
     data: Mapping[str, Any], *, place: int | None, part: str, text: str
 ) -> list[Passage]:
-    """Return every place where a passage stands in a § or on the front page.
+    """Find every occurrence of a text in a § or on the front page.
 
     ``part`` is a field of it, or nothing for all of them.
 
@@ -284,7 +284,7 @@ def _quoted(data: Mapping[str, Any], masks: Iterable[Decision]) -> Iterator[Deci
 
 
 def masked(data: Mapping[str, Any], held: Mapping[str, Decision]) -> Data:
-    """Return the data as the public will see it, every masked passage replaced by why."""
+    """Return a copy of the snapshot with each masked passage replaced by its reason."""
     made: Data = copy.deepcopy(dict(data))
     wanted = [one for one in held.values() if one.verdict is Verdict.MASK]
     by_path: dict[str, list[Decision]] = {}
@@ -313,7 +313,7 @@ def _put(data: Any, path: str, decisions: Sequence[Decision]) -> None:
 
 
 def _masks(decisions: Sequence[Decision]) -> list[tuple[int, int, str]]:
-    """Return what is replaced by which word; spans that overlap become one, called by the first."""
+    """Return (start, end, replacement) spans; overlapping ones merge under the first label."""
     masks: list[tuple[int, int, str]] = []
     for one in sorted(decisions, key=lambda d: (d.passage.start, -d.passage.end)):
         start, end = one.passage.start, one.passage.end
@@ -325,7 +325,7 @@ def _masks(decisions: Sequence[Decision]) -> list[tuple[int, int, str]]:
 
 
 def _look_beside(masks: Sequence[tuple[int, int, str]], look: Data) -> Data:
-    """Return which letters are bold, italic or a link once words before or in them are masked."""
+    """Shift a bold, italic or link span to match the text after masking."""
 
     def moved(edge: int) -> int:
         by = 0
@@ -344,7 +344,7 @@ def _look_beside(masks: Sequence[tuple[int, int, str]], look: Data) -> Data:
 
 
 def _mask_paragraph(one: Data, decision: Decision) -> None:
-    """Leave number and case of a § that is secret as a whole."""
+    """Mask a whole secret § in place, leaving only its number and case number."""
     word = domain.mask_word(decision.kind, decision.provision)
     one.update(dict.fromkeys(domain.PARAGRAPH_WORDS, ""))
     one.update({name: [] for name in domain.PARAGRAPH_LISTS})
@@ -354,9 +354,9 @@ def _mask_paragraph(one: Data, decision: Decision) -> None:
 def check_publishable(
     data: Mapping[str, Any], found: Sequence[SecrecyFinding], held: Mapping[str, Decision]
 ) -> None:
-    """Refuse to publish while anything is undecided, or a personnummer would be shown (rule GDPR).
+    """Refuse to publish with undecided findings or a visible personnummer (rule GDPR).
 
-    ``data`` is what would be shown.
+    ``snapshot`` is what would be shown, after masking.
 
     Raises:
         DomainError: ``disclosure.undecided``, ``disclosure.number_left``.

@@ -16,7 +16,7 @@ from app.kernel.database.storage import get_storage
 
 
 def blank_file(session: Session, act: Erasure, version: FileVersion) -> None:
-    """Put the placeholder in the place of a version's bytes and name."""
+    """Replace a version's content and filename with the erasure placeholder."""
     names = {"filename": domain.ERASED_FILENAME, "media_type": domain.TXT}
     _replace_content(session, act, version, domain.ERASED_CONTENT, **names)
     if all(other.is_erased for other in queries.list_versions(session, version.document_id)):
@@ -26,7 +26,7 @@ def blank_file(session: Session, act: Erasure, version: FileVersion) -> None:
 def redact_document(
     session: Session, act: Erasure, version: FileVersion, data: Mapping[str, Any]
 ) -> None:
-    """Give a generated document new data, and render it again unless its bytes are not ours."""
+    """Replace a generated document's data; re-render it unless erased or edited by hand."""
     if version.is_erased or version.edited_by_hand:
         erasure.overwrite(session, act, version, data=dict(data))
         return

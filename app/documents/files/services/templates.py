@@ -95,7 +95,7 @@ def list_template_errors(kind: DocumentKind, docx: bytes | None = None) -> list[
 
 
 def list_template_warnings(kind: DocumentKind) -> list[str]:
-    """Return in Swedish what the delivered template prints and the folder's does not.
+    """Return Swedish warnings for fields of the delivered template that the office's omits.
 
     These are not errors: a template of an earlier release must go on working.
     """

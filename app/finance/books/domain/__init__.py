@@ -1,4 +1,4 @@
-"""The life of a book that has been read, who may do what, and what Klubba says no with. Pure."""
+"""The state machine, permissions and error messages of imported books. Pure."""
 
 from enum import StrEnum
 
@@ -11,7 +11,7 @@ KEEP_BOOKS = permission("books.keep", is_office)
 
 
 class BookState(StrEnum):
-    """How far a file has come."""
+    """The state of an imported bookkeeping file."""
 
     READ = "read"
     PLACED = "placed"
@@ -20,7 +20,7 @@ class BookState(StrEnum):
 
 
 class BookEvent(StrEnum):
-    """What moves it."""
+    """An event that changes a book's state."""
 
     PLACE = "place"
     REOPEN = "reopen"
@@ -30,7 +30,7 @@ class BookEvent(StrEnum):
 
 
 def _all_placed(unplaced: int) -> str | None:
-    """Rule PLACE: every account with a balance meets a line."""
+    """Return an error code unless every account with a balance has a line (rule PLACE)."""
     return "books.unplaced" if unplaced else None
 
 

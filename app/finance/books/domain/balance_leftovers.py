@@ -1,6 +1,6 @@
-"""What a sheet of a balance list holds besides its accounts. Pure.
+"""Find the content of a balance list sheet that is not accounts. Pure.
 
-A row or a column that follows from the accounts is no loss, and gives no warning.
+A row or column that can be derived from the accounts gives no warning.
 """
 
 import re
@@ -36,7 +36,7 @@ class Leftovers:
 
 
 def list_leftovers(sheet: Sheet, sums: Collection[Entry], parsed: ParsedFile) -> Leftovers:
-    """Account for the cells that ``parsed`` was not made of."""
+    """Classify the sheet's unused cells as skipped rows, headings or unread content."""
     leftovers = Leftovers(
         [
             f"{entry.account} {entry.name} ({format_kronor(entry.closing)})"
@@ -67,7 +67,7 @@ def list_leftovers(sheet: Sheet, sums: Collection[Entry], parsed: ParsedFile) ->
 
 
 def _strip_digits(row: OtherRow) -> str:
-    """A page's head differs from the title only in its number."""
+    """Return the row's text without digits, so that page headers match the title."""
     return re.sub(r"\d", "", "".join(row.cells))
 
 
@@ -84,7 +84,10 @@ def _list_amounts(row: OtherRow) -> list[str]:
 
 
 def _make_sum_test(accounts: Sequence[Entry]) -> Callable[[OtherRow], bool]:
-    """A sum adds up the accounts just above or below it, a class, or one side of the books."""
+    """Build a function that tests whether a row is a sum of accounts.
+
+    A sum adds up the accounts just above or below it, a class, or one side of the books.
+    """
     numbers = [entry.row for entry in accounts]
     running = [0, *accumulate(entry.closing for entry in accounts)]
     reached = set(running)
@@ -139,7 +142,7 @@ def _describe_spare_columns(
 
 
 def _find_derived_places(accounts: Sequence[Entry], spare: Collection[int]) -> set[int]:
-    """Return the columns that give every closing balance, such as opening plus change."""
+    """Return the columns that add up to the closing balance, such as opening plus change."""
     amounts: dict[int, list[int]] = {-1: [entry.opening for entry in accounts]}
     for place in sorted(spare):
         column = [_try_amount(get_cell(entry.cells, place)) or 0 for entry in accounts]

@@ -1,4 +1,4 @@
-"""A saldolista from a spreadsheet: one row for each account, under a row of headings. Pure."""
+"""Parse a balance list (saldolista): one row per account, under a row of headings. Pure."""
 
 import re
 from collections.abc import Iterator, Sequence
@@ -36,7 +36,7 @@ _MAX_SUSPECTS = 20  # sums that are tried as accounts, one at a time
 
 
 def _is_sum(entry: Entry, above: Sequence[Entry], below: Sequence[Entry]) -> bool:
-    """Say whether a row is the sum of those next to it, or the result that the others give."""
+    """Return whether a row equals the sum of adjacent rows or the result of all the others."""
     runs = (accumulate(row.closing for row in rows) for rows in (reversed(above), below))
     totals = sum_by_key((is_balance(row.account), row.closing) for row in (*above, *below))
     if not entry.closing and not entry.opening and not entry.last:
@@ -47,7 +47,7 @@ def _is_sum(entry: Entry, above: Sequence[Entry], below: Sequence[Entry]) -> boo
 
 
 def _find_named_sums(entries: Sequence[Entry]) -> set[Entry]:
-    """Return the rows that are called sums, and whose amounts bear it out."""
+    """Return the rows that are labelled as sums and whose amounts confirm it."""
     accounts: list[Entry] = []
     sums = set()
     certain = [entry for entry in entries if not _SUM.match(entry.name)]
@@ -63,7 +63,7 @@ def _find_named_sums(entries: Sequence[Entry]) -> set[Entry]:
 def _find_subtotals(entries: Sequence[Entry]) -> set[Entry]:
     """Return the rows, whatever their names, that add up two or more accounts just above them."""
     sums = set()
-    first_seen = {0: 0}  # a running total, and after how many accounts it first stood
+    first_seen = {0: 0}  # Running total -> number of accounts when it was first reached.
     total = count = 0
     for entry in entries:
         if entry.closing and first_seen.get(total - entry.closing, count) < count - 1:
@@ -89,7 +89,9 @@ def _propose_sums(sheets: Sequence[Sheet]) -> Iterator[set[Entry]]:
 
 
 def read(sheets: Sequence[tuple[str, Rows]]) -> ParsedFile:
-    """Return what the sheets say; a later one counts when it has other accounts than the first.
+    """Parse spreadsheet sheets as one balance list.
+
+    A later sheet is used only if it shares no account with the earlier ones.
 
     Raises:
         DomainError: no headings, an account twice, or a cell that is no amount.
@@ -123,13 +125,17 @@ def read(sheets: Sequence[tuple[str, Rows]]) -> ParsedFile:
 
 
 def _choose_sums(empty: ParsedFile, sheets: Sequence[Sheet]) -> tuple[ParsedFile, set[Entry]]:
-    """Return the first reading that balances, or else the likeliest, with the rows it left out."""
+    """Parse with the first set of sum rows that balances, or else with the likeliest set.
+
+    Returns the parsed file and the rows that were excluded as sums.
+    """
     proposals = _propose_sums(sheets)
     named = next(proposals)
     likeliest = _without_sums(empty, sheets, named)
     if standing(likeliest.years[0]) is YearBalance.BROKEN:
         for sums in proposals:
-            with suppress(DomainError):  # a sum that is taken for an account may stand twice
+            # A sum row mistaken for an account may be a duplicate.
+            with suppress(DomainError):
                 other = _without_sums(empty, sheets, sums)
                 if standing(other.years[0]) is not YearBalance.BROKEN:
                     return other, sums
@@ -145,6 +151,7 @@ def _without_sums(empty: ParsedFile, sheets: Sequence[Sheet], sums: set[Entry]) 
 
 
 def _read_title(parsed: ParsedFile, above: list[str]) -> None:
+    """Set the company, organisation number and dates from the rows above the accounts."""
     cells = [cell for row in above for cell in row.split(" | ")]
     parsed.company = next((cell for cell in cells if "förbund" in cell.lower()), "")
     text = " | ".join(map(cleaning.fold_for_search, cells))
@@ -157,7 +164,7 @@ def _read_title(parsed: ParsedFile, above: list[str]) -> None:
         date(int(year), int(month), 1) + relativedelta(day=31)
         for year, month in _MONTH.findall(text)
     ]
-    # The year and the period may both stand there, each from and to, and so may last year.
+    # The title may give date ranges for the year, the period and last year.
     ends = days[1::2] or days or [date(int(year), 12, 31) for year in YEAR.findall(text)]
     if ends:
         year = max(ends).year
@@ -166,7 +173,7 @@ def _read_title(parsed: ParsedFile, above: list[str]) -> None:
 
 
 def _as_number(named: re.Match[str]) -> str:
-    """Write "31 augusti 2026" and "augusti 2026" with figures."""
+    """Convert "31 augusti 2026" or "augusti 2026" to ISO format."""
     month = f"{named['year']}-{parsing.MONTHS.index(named['name'].lower()) + 1:02}"
     return f"{month}-{named['day']:0>2}" if named["day"] else month
 
@@ -183,6 +190,7 @@ def _days(text: str) -> Iterator[date]:
 
 
 def _fill(parsed: ParsedFile, entries: list[Entry]) -> None:
+    """Add the entries' amounts and names to the parsed file."""
     own, last = parsed.years.setdefault(0, Balances()), Balances()
     seen: dict[tuple[str, str], int] = {}
     parted = sum_by_key(
@@ -213,7 +221,7 @@ def _fill(parsed: ParsedFile, entries: list[Entry]) -> None:
 
 
 def _turn_signs(year: Balances) -> Iterator[str]:
-    """Give amounts the signs of the books, where a report has printed them the other way."""
+    """Flip amounts that a report printed with reversed signs; yield a remark per change."""
 
     def of(classes: str) -> int:
         return sum(ore for account, ore in year.amounts.items() if account[0] in classes)

@@ -12,7 +12,8 @@ from app.kernel.text.swedish import join_words
 Rows = Sequence[Sequence[str]]
 
 YEAR = re.compile(r"\b20\d\d\b")
-# What a heading means: the first that suits. Of two columns for one thing, the earlier kind wins.
+# The first matching pattern gives a heading's kind. Of two columns for one thing, the earlier kind
+# wins.
 _HEADINGS = [
     (kind, re.compile(pattern))
     for kind, pattern in (
@@ -53,12 +54,12 @@ def _words(cell: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Columns:
-    """Where things stand; an amount is one column, or debit and credit with their signs."""
+    """The column indexes of a table; an amount maps one or two columns to their signs."""
 
     account: int
     name: int | None
     objects: int | None
-    apart: Sequence[int]  # what else parts an account into rows
+    apart: Sequence[int]  # columns that split an account over several rows
     opening: dict[int, int]
     closing: dict[int, int]
     last: dict[int, int]
@@ -66,6 +67,7 @@ class Columns:
 
 
 def _columns(headings: Sequence[str]) -> Columns | None:
+    """Identify the columns from a row of headings; None if it is not a heading row."""
     words = [_words(heading) for heading in headings]
     kinds: dict[str, list[int]] = {}
     for place, heading in enumerate(words):
@@ -107,7 +109,7 @@ def _columns(headings: Sequence[str]) -> Columns | None:
 
 
 def _joined(upper: Sequence[str], lower: Sequence[str]) -> list[str]:
-    """Return headings on two rows as one: "Utgående saldo" stands over both Debet and Kredit."""
+    """Merge two heading rows into one: "Utgående saldo" spans both Debet and Kredit."""
     found, over = [], ""
     for place in range(max(len(upper), len(lower))):
         own, under = get_cell(upper, place), get_cell(lower, place)
@@ -121,7 +123,7 @@ def get_cell(row: Sequence[str], place: int | None) -> str:
 
 
 def parse_amount(cell: str) -> int:
-    """Read "1 052 648,10-", "−1 052 648,10" and "(1 052 648,10)" alike."""
+    """Parse an amount to öre; "1 648,10-", "−1 648,10" and "(1 648,10)" are all negative."""
     text = " ".join(cleaning.fold_for_search(cell).lower().split()).removesuffix(" d")
     if text in ("", "-"):
         return 0
@@ -195,7 +197,7 @@ class Sheet:
 
 
 def read_sheet(rows: Rows) -> Sheet | None:
-    """Return None for a sheet without headings."""
+    """Classify a sheet's rows as accounts or other rows; None if it has no headings."""
     if sheet := _sort_rows(rows, rows):
         return sheet
     # A printed report has no heading over its account numbers.
@@ -210,7 +212,7 @@ def _sort_rows(rows: Rows, written: Rows) -> Sheet | None:
             sheet.entries.append(entry)
             before = []
         elif any(row):
-            # Headings come again on every page, and may be others over the result accounts.
+            # Headings repeat on every page, and may differ above the result accounts.
             sides = any(_words(cell) == "debet" for cell in row)
             both = _joined(before, row)
             tried = (both, row) if sides else (row, both) if columns is None else (row,)

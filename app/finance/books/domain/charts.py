@@ -1,4 +1,4 @@
-"""Where an account or an object probably belongs: a start that somebody looks through. Pure."""
+"""Suggest the report line of an account or object, for a person to review. Pure."""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -19,7 +19,7 @@ from app.finance.books.domain.lines import (
 from app.finance.books.domain.parsed import ParsedFile, dimension_of, is_balance
 
 K = TypeVar("K")
-# How an account's number begins, by line; the longest beginning wins.
+# Account number prefixes by line. The longest matching prefix wins.
 _BOTH = {
     "acquisition": "10 11 12",
     "financial_assets": "13",
@@ -149,7 +149,7 @@ _TELLING_BALANCES = {
 
 
 def chart_of(parsed: ParsedFile) -> AccountChart:
-    """Return the chart that most of the telling accounts follow, and BAS when none tells.
+    """Detect the chart of accounts by majority vote of the accounts, defaulting to BAS.
 
     SIE has no name for Kommun-Bas, so programs write a BAS name whatever the accounts are.
     """
@@ -160,6 +160,7 @@ def chart_of(parsed: ParsedFile) -> AccountChart:
 
 
 def _vote_for_kommun_bas(parsed: ParsedFile, account: str) -> int:
+    """Score an account: positive if it suggests Kommun-Bas, negative if it suggests BAS."""
     name, sign = parsed.names.get(account, "").lower(), 1 if _balance(parsed, account) > 0 else -1
     return _TELLING_BALANCES.get((account[:2], sign), 0) + sum(
         account.startswith(kommun_bas) - account.startswith(bas)
@@ -189,7 +190,7 @@ def share_accounts(parsed: ParsedFile, other: ParsedFile) -> bool:
 
 
 def section_of(parsed: ParsedFile, chart: AccountChart, key: str) -> StatementSection | None:
-    """Return the section that an account's number points at, or an object's accounts."""
+    """Guess the statement section from an account's number, or from an object's accounts."""
     if dimension_of(key):
         accounts = [one for year in parsed.years.values() for one in year.parts.get(key, ())]
         sections = {section_of(parsed, chart, account) for account in accounts}
@@ -209,7 +210,7 @@ def _by_number(chart: AccountChart, account: str) -> BookLine | None:
 
 
 def fitting(parsed: ParsedFile, key: str, lines: Mapping[str, BookLine]) -> list[BookLine]:
-    """Return the lines that an account or an object can stand on (rule PLACE)."""
+    """Return the lines that an account or an object may be placed on (rule PLACE)."""
     if dimension_of(key):
         return [
             line
@@ -225,7 +226,7 @@ def fitting(parsed: ParsedFile, key: str, lines: Mapping[str, BookLine]) -> list
 def suggested_line(
     parsed: ParsedFile, chart: AccountChart, key: str, lines: Mapping[str, BookLine]
 ) -> str | None:
-    """Return the key of a line; an object gets one by its name only."""
+    """Suggest the line key for an account or object; objects are matched by name only."""
     section, name = section_of(parsed, chart, key), parsed.names.get(key, "").lower()
     if section in CURRENT_ASSETS and "koncernkonto" in name:  # a kommun is the bank
         return StatementSection.CASH.value
@@ -236,7 +237,7 @@ def suggested_line(
 
 
 def _line_by_number(parsed: ParsedFile, chart: AccountChart, account: str) -> str | None:
-    """Return the line of an account whose name points at none."""
+    """Suggest a line key from the account number, for when the name gives no hint."""
     line = _by_number(chart, account)
     if line is None:
         return None
@@ -248,7 +249,7 @@ def _line_by_number(parsed: ParsedFile, chart: AccountChart, account: str) -> st
 
 
 class BetterPlace(NamedTuple):
-    """An account that stands on one line, while a line of ``DETAIL_KEYS`` is suggested."""
+    """A suggestion to move an account from its current line to one of ``DETAIL_KEYS``."""
 
     account: str
     label: str
@@ -257,7 +258,7 @@ class BetterPlace(NamedTuple):
 
     @property
     def words(self) -> str:
-        """Return it as a sentence."""
+        """The suggestion as a Swedish sentence."""
         return (
             f"{self.label} är kopplat till ”{self.current.name}”. Förslag: ”{self.suggested.name}”."
         )
@@ -269,7 +270,7 @@ def find_better_places(
     placed: Mapping[str, str],
     lines: Mapping[str, BookLine],
 ) -> Iterator[BetterPlace]:
-    """Yield the accounts that seem to belong on a detail line; ``placed`` is line by account."""
+    """Yield a suggestion for each account that seems to belong on a detail line."""
     for account, line in sorted(placed.items()):
         if line not in DETAIL_KEYS and not dimension_of(account):
             suggested = suggested_line(parsed, chart, account, lines)
@@ -280,7 +281,7 @@ def find_better_places(
 def line_by_name(
     name: str, section: StatementSection | None, lines: Mapping[str, BookLine]
 ) -> str | None:
-    """Return the line of a section that a name in lower case points at."""
+    """Return the key of the line in a section that matches a lower-case name."""
     among = _among(section, lines)
     keys = {line.key for line in among}
     worded = (one for one, words in _WORDS.items() if one in keys and re.search(words, name))
@@ -298,7 +299,7 @@ def _named(name: str, among: list[BookLine]) -> str | None:
 
 
 def _members(name: str, among: list[BookLine]) -> list[str]:
-    """Return the members that a name points at: by their own names, or else by their kind."""
+    """Return the keys of the member lines that match a name, by member name or else kind."""
     members = {line.key: _stems(line.name) for line in among if is_member(line.key)}
     said = _stems(name)
     found = [key for key, stems in members.items() if (stems - _COMMON) & said]
@@ -313,13 +314,13 @@ def _stems(name: str) -> set[str]:
 
 
 def names_direction(parsed: ParsedFile, key: str) -> bool:
-    """Say whether the books themselves call a cost individinriktad or strukturell."""
+    """Return whether the name of a cost in the books says individinriktad or strukturell."""
     accounts = [key, *(one for year in parsed.years.values() for one in year.parts.get(key, ()))]
     return any(re.search("(?i)individ|struktur", parsed.names.get(one, "")) for one in accounts)
 
 
 def suggested_initiative(name: str, initiatives: Mapping[K, str]) -> K | None:
-    """Return the one initiative that is called as the account or object is, wholly or in part."""
+    """Return the only initiative whose name matches the given name, wholly or in part."""
     said = _stems(name)
     stems = {key: _stems(one) for key, one in initiatives.items()}
     found = [key for key, own in stems.items() if own == said]

@@ -1,4 +1,4 @@
-"""Whether books balance, and begin where the last ones ended (rule BOOKS). Pure."""
+"""Check that books balance and open where the previous year closed (rule BOOKS). Pure."""
 
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, replace
@@ -40,7 +40,7 @@ STANDING_WORDS = {
 
 
 def standing(year: Balances) -> YearBalance:
-    """Return how the year adds up; that everything sums to nothing is only one of the ways."""
+    """Classify how a year's books balance; summing to zero is only one of the valid ways."""
     opening, closing, results = year.sums
     if closing == results == 0:
         return YearBalance.CLOSED
@@ -69,13 +69,13 @@ def _fault(year: Balances) -> DomainError | None:
 
 
 def is_comparable(year: Balances) -> bool:
-    """Say whether an earlier year of a file is whole and sound enough to stand beside its own."""
+    """Return whether an earlier year is complete and balanced, so usable for comparison."""
     whole = year.ends_on is None or is_year_end(year.ends_on)
     return whole and any(year.results.values()) and _fault(year) is None
 
 
 def checked(parsed: ParsedFile) -> ParsedFile:
-    """Return the file with remarks on what it lacks; raises DomainError if it cannot be used."""
+    """Return the file with remarks on what it lacks; raise DomainError if it is unusable."""
     own = parsed.years.get(0, Balances())
     if parsed.vouchers and not (own.closing or own.results):
         raise DomainError("books.only_vouchers")
@@ -102,7 +102,7 @@ def _remarks(own: Balances, before: Balances | None) -> Iterator[str]:
 
 
 def to_keep(parsed: ParsedFile) -> ParsedFile:
-    """Return what a book holds of a file: its year, a sound year before, and their names.
+    """Reduce a file to its own year, a comparable previous year, and the names they use.
 
     Raises:
         DomainError: its year is no calendar year.
@@ -118,7 +118,7 @@ def to_keep(parsed: ParsedFile) -> ParsedFile:
 
 
 def describe_odd_start(starts_on: date | None, ends_on: date) -> str:
-    """Say so when books do not begin on 1 January of the year that they end in."""
+    """Return a warning if the books do not start on 1 January of their last year, else ""."""
     if starts_on in {None, date(ends_on.year, 1, 1)}:
         return ""
     return (
@@ -128,7 +128,7 @@ def describe_odd_start(starts_on: date | None, ends_on: date) -> str:
 
 
 def list_period_doubts(parsed: ParsedFile, year_index: int, ends_on: date) -> Iterator[str]:
-    """Yield what in a file speaks against the period that somebody has stated."""
+    """Yield warnings where the file contradicts the period that the user stated."""
     if odd_start := describe_odd_start(parsed.years[year_index].starts_on, ends_on):
         yield f"{odd_start} Det behöver förklaras i årsredovisningen."
     signs = {
@@ -143,7 +143,7 @@ def list_period_doubts(parsed: ParsedFile, year_index: int, ends_on: date) -> It
 
 
 def likely_end(parsed: ParsedFile) -> date | None:
-    """Return the day that the books seem to reach; somebody is always asked."""
+    """Estimate the last date that the books cover. The user always confirms it."""
     own, voucher = parsed.years[0], parsed.last_voucher_on
     if own.ends_on is None:
         return parsed.covers_to_on
@@ -155,18 +155,18 @@ def likely_end(parsed: ParsedFile) -> date | None:
 
 
 def _is_made_after_closing(parsed: ParsedFile, year: int) -> bool:
-    """Say whether the file dates from when the årsredovisning of a year was due, or later."""
+    """Return whether the file dates from the due date of a year's årsredovisning or later."""
     day = parsed.made_on or parsed.last_voucher_on or parsed.covers_to_on
     return day is not None and day >= date(year + 1, _CLOSED_BY_MONTH, 1)
 
 
 def shows_end(parsed: ParsedFile) -> bool:
-    """Say whether anything in the file tells how far it is booked."""
+    """Return whether the file indicates how far the bookkeeping has come."""
     return bool(parsed.covers_to_on or parsed.last_voucher_on)
 
 
 def propose_end(parsed: ParsedFile) -> date | None:
-    """Return the day to fill in: none for a file from just after New Year that does not tell."""
+    """Return the end date to prefill; None if a file made soon after New Year has no hint."""
     day = likely_end(parsed)
     if day and is_year_end(day) and parsed.made_on and not shows_end(parsed):
         return day if _is_made_after_closing(parsed, day.year) else None
@@ -174,13 +174,13 @@ def propose_end(parsed: ParsedFile) -> date | None:
 
 
 def propose_previous_year(parsed: ParsedFile) -> bool:
-    """Say whether the file is late enough to propose that the year before was wholly booked."""
+    """Return whether the file is late enough to assume that last year is fully booked."""
     day = likely_end(parsed)
     return bool(day and _is_made_after_closing(parsed, day.year - 1))
 
 
 def check_end(year: Balances, day: date, today: date) -> None:
-    """Refuse a last day that the file cannot reach."""
+    """Raise DomainError if the end date is outside the file's year, too early or in future."""
     if year.ends_on:
         first = max(year.starts_on or date.min, date(year.ends_on.year, 1, 1))
         if not first <= day <= year.ends_on:
@@ -194,7 +194,10 @@ def check_end(year: Balances, day: date, today: date) -> None:
 
 
 def check_typed(typed: KeyFigures) -> None:
-    """Refuse key figures that cannot all be right; printed reports often have a sign wrong."""
+    """Reject hand-entered key figures that are inconsistent.
+
+    Printed reports often have a wrong sign.
+    """
     if typed.equity is not None and typed.assets is not None and typed.equity > typed.assets:
         over = format_kronor(typed.equity - typed.assets)
         raise DomainError("books.equity_over_assets", field="equity", difference=over)
@@ -216,7 +219,7 @@ def check_typed(typed: KeyFigures) -> None:
 
 @dataclass(frozen=True, slots=True)
 class OpeningGap:
-    """An account that opens a year with something else than it closed the last one with."""
+    """An account whose opening balance differs from last year's closing balance."""
 
     account: str
     name: str
@@ -225,7 +228,7 @@ class OpeningGap:
 
     @property
     def words(self) -> str:
-        """Return both amounts and the difference in a sentence."""
+        """Both amounts and their difference, as a Swedish sentence."""
         return (
             f"{f'{self.account} {self.name}'.strip()} slutade förra "
             f"året på {format_kronor(self.closed)} "
@@ -237,7 +240,10 @@ class OpeningGap:
 def breaks(
     closed: dict[str, int], opened: dict[str, int], names: dict[str, str], equity: Collection[str]
 ) -> list[OpeningGap]:
-    """Compare account by account, but for ``equity``, where the result moves between the years."""
+    """List the accounts whose opening balance differs from last year's closing balance.
+
+    Equity accounts are skipped, since the result is moved there between the years.
+    """
     return [
         OpeningGap(key, names.get(key, ""), closed.get(key, 0), opened.get(key, 0))
         for key in sorted(closed.keys() | opened.keys())
@@ -246,7 +252,7 @@ def breaks(
 
 
 def breaks_by_section(closed: BookOutcome, opened: BookOutcome) -> list[OpeningGap]:
-    """Compare the rows of the balansräkning, where the accounts are not the same."""
+    """List opening gaps per balance sheet section, for books whose accounts differ."""
     return [
         OpeningGap("", SECTION_WORDS[one], closed.total(one), opened.total(one))
         for one in (*ASSETS, *DEBTS)

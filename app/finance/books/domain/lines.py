@@ -1,4 +1,4 @@
-"""The lines of the årsredovisning: where every krona of the books and of a budget stands. Pure."""
+"""The lines of the årsredovisning, on which booked and budgeted amounts are placed. Pure."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass
@@ -28,12 +28,12 @@ class StatementSection(StrEnum):
 
     @property
     def is_balance(self) -> bool:
-        """Say whether it stands in the balansräkning."""
+        """Whether the section belongs to the balance sheet (balansräkning)."""
         return self in ASSETS or self in DEBTS or self is StatementSection.EQUITY
 
     @property
     def sign(self) -> int:
-        """Return what turns a booked amount (credit negative) into the one of a note."""
+        """The factor that turns a booked amount (credit negative) into a note's amount."""
         return 1 if self in ASSETS or self in _COSTS else -1
 
 
@@ -84,7 +84,7 @@ NOTE_SECTIONS = tuple(
 
 @dataclass(frozen=True, slots=True)
 class BookLine:
-    """One line; its key is stored, and never changes."""
+    """A report line. Its key is stored in the database and never changes."""
 
     key: str
     name: str
@@ -179,7 +179,7 @@ UNBUDGETED_KEYS = DETAIL_KEYS - {FINANCIAL_AUDIT}
 
 
 def line_address(key: str) -> str:
-    """Return the last part of the path to a line's accounts.
+    """Return the last URL segment of the page that lists a line's accounts.
 
     A section's general line has the section's key, and that path shows the whole section.
     """
@@ -197,12 +197,14 @@ def member_key(member_id: int) -> str:
 
 
 def is_member(key: str) -> bool:
-    """Say whether a key is such a one."""
     return key.startswith(MEMBER_PREFIX)
 
 
 def member_line(member_id: int, name: str) -> BookLine:
-    """Return that line; the state's two members share ``STATE``."""
+    """Build the income line for a member's contribution.
+
+    The state's two members share ``STATE``.
+    """
     return BookLine(member_key(member_id), f"Driftbidrag från {name}", StatementSection.INCOME)
 
 
@@ -212,7 +214,7 @@ def own_key(line_id: int) -> str:
 
 
 def all_lines(added: Iterable[BookLine] = ()) -> dict[str, BookLine]:
-    """Return the lines that everybody has and those added, by key, in the order of print."""
+    """Return the standard lines and the added ones, by key, in print order."""
     order = list(StatementSection)
     found = sorted(
         [*_FIRST, *added, *_DETAIL_LINES, *_LAST], key=lambda line: order.index(line.section)
@@ -221,5 +223,5 @@ def all_lines(added: Iterable[BookLine] = ()) -> dict[str, BookLine]:
 
 
 def as_read(name: str) -> str:
-    """Return a name without what no reader tells apart: case, and kinds of spaces and hyphens."""
+    """Normalize a name for comparison: fold case and variants of spaces and hyphens."""
     return " ".join(fold_for_search(name).casefold().split())

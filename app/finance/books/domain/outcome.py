@@ -1,4 +1,4 @@
-"""A year's öre on the lines of the årsredovisning, from balances and their places. Pure.
+"""Compute a year's amounts per line of the årsredovisning from placed balances. Pure.
 
 Every amount has the sign that a note prints: income, costs, assets and debts are all positive.
 Nothing is rounded here; a sum is rounded from its öre by ``whole_kronor``.
@@ -27,17 +27,17 @@ from app.kernel.text.swedish import format_day
 
 
 def whole_kronor(ore: int) -> int:
-    """Return the kronor that are printed: half a krona goes away from nothing."""
+    """Round öre to whole kronor, half away from zero."""
     return (abs(ore) + 50) // 100 * (-1 if ore < 0 else 1)
 
 
 def rounded(ore: int) -> str:
-    """Write öre as the whole kronor of a sentence."""
+    """Format öre as whole kronor for running text."""
     return format_kronor(whole_kronor(ore) * 100)
 
 
 def is_year_end(day: date) -> bool:
-    """Say whether books that end on the day are a whole year's."""
+    """Return whether the date is 31 December."""
     return (day.month, day.day) == (12, 31)
 
 
@@ -49,7 +49,10 @@ def period_words(ends_on: date) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Belonging:
-    """Where an account or an object belongs; an object without a line follows its accounts."""
+    """The line and activity of an account or object.
+
+    An object without a line follows its accounts.
+    """
 
     line: str | None = None
     activity: Activity | None = None
@@ -61,7 +64,7 @@ _NOWHERE = Belonging()
 def find_purpose(line: BookLine, activity: Activity | None) -> Activity | None:
     """Return the activity that an amount on a line is a cost of, in the books and in a budget.
 
-    Income and financial items are nobody's cost.
+    Income and financial items are not a cost of any activity.
     """
     if line.section is StatementSection.COST:
         return activity or (UNALLOCATED if line.is_for_initiatives else ADMINISTRATION)
@@ -69,7 +72,7 @@ def find_purpose(line: BookLine, activity: Activity | None) -> Activity | None:
 
 
 class AccountPost(NamedTuple):
-    """What an account has on one object, or on none."""
+    """An account's amount on one object, or the part without an object."""
 
     account: str
     name: str
@@ -84,12 +87,12 @@ class AccountPost(NamedTuple):
 
     @property
     def account_words(self) -> str:
-        """Return "4010 Insatser"."""
+        """The account number and name, such as "4010 Insatser"."""
         return f"{self.account} {self.name}".strip()
 
     @property
     def called(self) -> str:
-        """Return the same with its object."""
+        """The account label followed by the object's name, if any."""
         return ", ".join(filter(None, (self.account_words, self.object_name)))
 
 
@@ -107,18 +110,18 @@ class BookOutcome:
 
     @property
     def whole_year(self) -> bool:
-        """Say whether it runs to the end of the year."""
+        """Whether the books run to the end of the year."""
         return is_year_end(self.ends_on)
 
     @cached_property
     def lines(self) -> dict[str, int]:
-        """Return öre by the key of the line; those of equity are without the year's result."""
+        """Öre by line key. The equity lines exclude the year's result."""
         booked = ((one.line.key, one.ore) for one in self.posts)
         return dict(sum_by_key([*booked, (EQUITY_BROUGHT, self.unmoved)]))
 
     @property
     def unmoved(self) -> int:
-        """Return what balanserat resultat has beyond its accounts.
+        """The part of retained earnings (balanserat resultat) not booked on equity accounts.
 
         Programs move a result to equity at once, next year or never; assets less debts is certain.
         """
@@ -134,23 +137,26 @@ class BookOutcome:
 
     @property
     def result(self) -> int:
-        """Return årets resultat: less than nothing for a loss."""
+        """The year's result in öre, negative for a loss."""
         return -sum(section.sign * self._booked[section] for section in RESULTS)
 
     @property
     def assets(self) -> int:
-        """Return summa tillgångar."""
+        """Total assets (summa tillgångar) in öre."""
         return sum(self._booked[one] for one in ASSETS)
 
     @property
     def equity(self) -> int:
-        """Return eget kapital, with the year's result."""
+        """Equity (eget kapital) in öre, including the year's result."""
         return self.assets - sum(self._booked[one] for one in DEBTS)
 
 
 @dataclass(frozen=True, slots=True)
 class Placing:
-    """How one book is read. One dimension only: each of them parts the same kronor."""
+    """The mapping of one book's accounts and objects to report lines.
+
+    It uses one dimension only, since every dimension splits the same amounts.
+    """
 
     places: Mapping[str, Belonging]
     lines: Mapping[str, BookLine]
@@ -159,7 +165,7 @@ class Placing:
     line_activities: Mapping[str, Activity] = field(default_factory=dict)  # of own lines
 
     def posts(self, balances: Balances) -> tuple[AccountPost, ...]:
-        """Return every öre of a year once, on one line; what has no place is left out."""
+        """Distribute a year's balances over the report lines, omitting unplaced accounts."""
         objects = {
             key: amounts
             for key, amounts in balances.parts.items()
@@ -174,6 +180,7 @@ class Placing:
     def _parted(
         self, account: str, ore: int, objects: Mapping[str, Mapping[str, int]]
     ) -> Iterator[AccountPost]:
+        """Yield a post for each object's share of an account, then one for the remainder."""
         place, name = self.places.get(account, _NOWHERE), self.names.get(account, "")
         line = self.lines.get(place.line or "")
         if line is None:
@@ -193,7 +200,7 @@ class Placing:
         )
 
     def _line_of_object(self, place: Belonging, account_line: BookLine) -> BookLine:
-        """Return where an object's part of an account stands.
+        """Choose the line for an object's share of an account.
 
         A project's salaries stay staff costs: its line takes only costs that have no other kind.
         """
@@ -210,7 +217,7 @@ class Placing:
 
 @dataclass(frozen=True, slots=True)
 class KeyFigures:
-    """A year in the five-year overview; what nobody has said is None."""
+    """A year in the five-year overview. Unknown figures are None."""
 
     year: int
     income: int | None = None
@@ -219,7 +226,7 @@ class KeyFigures:
     equity: int | None = None
     assets: int | None = None
     staff: int | None = None
-    booked: bool = False  # the amounts come from the books, not from somebody's typing
+    booked: bool = False  # the amounts come from the books, not from manual entry
 
     @property
     def solidity(self) -> int | None:

@@ -1,4 +1,4 @@
-"""What a file of the books says, whatever its form: öre by account, credit negative. Pure."""
+"""A parsed bookkeeping file in any format: öre by account, credit negative. Pure."""
 
 from dataclasses import asdict, dataclass, field
 from datetime import date
@@ -8,17 +8,17 @@ _RESERVED = {"1": "Kostnadsställe", "2": "Kostnadsbärare", "6": "Projekt"}
 
 
 def object_key(dimension: str, code: str) -> str:
-    """Return "6:101"; the key of an account is its number, which has no colon."""
+    """Build an object's key, such as "6:101". An account's key is its number, with no colon."""
     return f"{dimension}:{code}"
 
 
 def is_balance(account: str) -> bool:
-    """Say whether the number is one of the balansräkning, in BAS and Kommun-Bas alike."""
+    """Return whether an account is a balance sheet account, in both BAS and Kommun-Bas."""
     return account.startswith(("1", "2"))
 
 
 def dimension_of(key: str) -> str:
-    """Return the dimension of an object's key, and nothing for an account's."""
+    """Return the dimension of an object's key, or "" for an account's key."""
     dimension, colon, _ = key.partition(":")
     return dimension if colon else ""
 
@@ -42,7 +42,7 @@ class Balances:
 
     @property
     def amounts(self) -> dict[str, int]:
-        """Return what every account ends with; also 0 for one whose objects cancel out."""
+        """The final balance by account, including 0 for those whose objects cancel out."""
         parted = {account: 0 for amounts in self.parts.values() for account in amounts}
         return parted | {key: ore for key, ore in (self.closing | self.results).items() if ore}
 
@@ -87,7 +87,7 @@ class ParsedFile:
         return {one: self.dimensions.get(one) or _RESERVED.get(one, one) for one in order}
 
     def facts(self) -> list[tuple[str, object]]:
-        """Return what the file says of itself, as term and value; a value may be empty."""
+        """List the file's metadata as (label, value) pairs; a value may be empty."""
         return [
             ("Företag", self.company),
             ("Organisationsnummer", self.organisation_number),
@@ -103,17 +103,17 @@ class ParsedFile:
         ]
 
     def called(self, key: str) -> str:
-        """Return "4010 Insatser" of an account, and "101 Orangeriet" of an object."""
+        """Return "4010 Insatser" for an account, or "101 Orangeriet" for an object."""
         return f"{key.split(':', 1)[-1]} {self.names.get(key, '')}".strip()
 
     def stored(self) -> dict[str, Any]:
-        """Return it as JSON holds it."""
+        """Serialize to a JSON-compatible dict."""
         years = {str(index): _with_days_written(asdict(one)) for index, one in self.years.items()}
         return _with_days_written(asdict(self)) | {"years": years}
 
     @classmethod
     def restored(cls, stored: dict[str, Any]) -> Self:
-        """Return what ``stored`` was made of."""
+        """Deserialize the output of ``to_json``."""
         years = {
             int(index): Balances(**_with_days_read(one)) for index, one in stored["years"].items()
         }

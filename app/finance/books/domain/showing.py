@@ -1,4 +1,4 @@
-"""The tables about the books: lines in kronor, and accounts to the öre. Pure."""
+"""Build the tables of the books: lines in whole kronor, and accounts to the öre. Pure."""
 
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -27,17 +27,17 @@ _RESULT = "Årets resultat"
 
 
 def printed(ore: int | None, href: str = "") -> Cell:
-    """Return öre as a table prints them: whole kronor, and a dash for what is not known."""
+    """Build a table cell showing öre as whole kronor, or a dash for None."""
     return Cell("–") if ore is None else Cell(number(whole_kronor(ore)), ore, Unit.ORE, href)
 
 
 def exact(ore: int) -> str:
-    """Write öre with both decimals, so that a column can be added up."""
+    """Format öre as kronor with two decimals, so that a column can be added up."""
     return format_kronor(ore, unit=False) + ("" if ore % 100 else ",00")
 
 
 def to_the_ore(ore: int | None, href: str = "") -> Cell:
-    """Return öre as whoever checks the accounts wants them."""
+    """Build a table cell showing kronor with two decimals, or a dash for None."""
     return Cell("–") if ore is None else Cell(exact(ore), ore, Unit.ORE, href if ore else "")
 
 
@@ -46,7 +46,7 @@ def _columns(first: str, years: Sequence[BookOutcome]) -> tuple[str, ...]:
 
 
 def by_line(years: Sequence[BookOutcome], lines: Mapping[str, BookLine], way: Way) -> list[Table]:
-    """Return resultat and balans line by line, a column for each outcome."""
+    """Build the income statement and balance sheet tables, with a column per outcome."""
     amounts = [one.lines for one in years]
 
     def total(label: str, ore: Callable[[BookOutcome], int]) -> Row:
@@ -101,7 +101,10 @@ def accounts(
     *,
     equity: bool = False,
 ) -> Table:
-    """Return the accounts behind an amount; ``equity`` adds what no account of equity shows."""
+    """Build the table of the accounts that make up an amount.
+
+    ``equity`` adds a row for the equity that no equity account shows.
+    """
     amounts: list[Counter[str]] = [Counter() for _ in years]
     names: dict[str, str] = {}
     for year, found in zip(years, amounts, strict=True):
@@ -126,7 +129,7 @@ def accounts(
 
 
 def every_account(year: BookOutcome) -> Table:
-    """Return every post with its place, signed as in the books: for whoever checks in Excel."""
+    """Build a table of all posts and their placement, signed as booked, for Excel export."""
     rows = (
         Row(
             post.account,
@@ -147,7 +150,7 @@ _Key = tuple[str, str]  # an account, and the key of a line that it stands on
 
 
 def _booked(outcome: BookOutcome | None) -> Counter[_Key]:
-    """Return öre as they are booked: credit has a minus."""
+    """Sum öre by account and line, with the booked sign (credit negative)."""
     posts = outcome.posts if outcome else ()
     return sum_by_key(
         ((one.account, one.line.key), one.line.section.sign * one.ore) for one in posts
@@ -155,7 +158,7 @@ def _booked(outcome: BookOutcome | None) -> Counter[_Key]:
 
 
 def balances(outcome: BookOutcome) -> Table:
-    """Return every account with the line that it is printed on, to the öre."""
+    """Build the table of each account's line, opening balance and balance, to the öre."""
     opening, closing = _booked(outcome.opening), _booked(outcome)
     began = outcome.opening.posts if outcome.opening else ()
     posts = {(one.account, one.line.key): one for one in (*began, *outcome.posts)}

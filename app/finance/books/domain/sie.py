@@ -1,4 +1,4 @@
-"""SIE 1–4 as programs really write it: balances and objects are read, vouchers counted. Pure."""
+"""Parse SIE 1–4 as programs really write it: read balances and objects, count vouchers."""
 
 import re
 import zlib
@@ -37,13 +37,16 @@ _SHOWN = 60  # characters of a faulty line
 
 
 def is_sie(content: bytes) -> bool:
-    """Say whether a file begins as SIE does, whatever it is called."""
+    """Return whether the content starts like a SIE file."""
     start = decoded(content[:4096])[0].removeprefix("∩╗┐").removeprefix("ï»¿")
     return bool(_BEGINS.match(start) and _SURELY.search(start))
 
 
 def decoded(content: bytes) -> tuple[str, str]:
-    """Return the text and its encoding. Every file says PC8, so the letters have to tell."""
+    """Decode a SIE file and return the text and the detected encoding.
+
+    Every file declares PC8, so the encoding is guessed from the Swedish letters.
+    """
     if b"\0" in content[:4]:
         return table_reader.decode_text(content[: len(content) // 2 * 2]), "utf-16"
     if not content.isascii():
@@ -65,23 +68,27 @@ class _Record:
     summed: str  # what the checksum counts of it
 
     def at(self, place: int) -> str:
+        """Return the stripped field at a position, or "" if there is none."""
         return self.fields[place].strip() if place < len(self.fields) else ""
 
     def name(self, place: int) -> str:
-        """Return a name; without quotation marks it is the rest of the line."""
+        """Return a name field; without quotation marks it runs to the end of the line."""
         return self.at(place) if self.quoted == place else " ".join(self.fields[place:]).strip()
 
     def day(self, place: int) -> date | None:
+        """Parse the field at a position as a date; None if it is not one."""
         with suppress(ValueError):
             return date.fromisoformat(self.at(place))
         return None
 
     def index(self) -> int:
+        """Parse the first field as a year index (0, -1, ...); raises DomainError."""
         if not re.fullmatch(r"[-+]?\d{1,2}", self.at(0), re.ASCII):
             raise self.fault()
         return int(self.at(0))
 
     def ore(self, place: int) -> int:
+        """Parse the field at a position as an amount in öre; raises DomainError."""
         found = _AMOUNT.fullmatch(self.at(place))
         if found is None:
             raise self.fault()
@@ -91,6 +98,7 @@ class _Record:
         return int(f"{found[1]}{found[2]}{part:0<2}")
 
     def marked(self) -> list[str]:
+        """List the keys of the record's objects, skipping dimensions that identify people."""
         pairs = zip(self.objects[::2], self.objects[1::2], strict=False)
         return [object_key(dim, code) for dim, code in pairs if code and dim not in _PEOPLE]
 
@@ -116,7 +124,7 @@ def _record(row: int, line: str) -> _Record:
 
 
 def read(content: bytes) -> ParsedFile:
-    """Return what a file says, before anybody has asked whether it balances.
+    """Parse a SIE file without checking that it balances.
 
     Raises:
         DomainError: a line cannot be read, the file is cut off, or its checksum is wrong.
@@ -146,7 +154,7 @@ _Parts = defaultdict[str, Counter[str]]  # by object, then by account
 
 
 class _Reader:
-    """Takes a file line by line."""
+    """Parses a SIE file line by line."""
 
     def __init__(self, parsed: ParsedFile, *, destroyed: bool) -> None:
         self.parsed, self.destroyed = parsed, destroyed
@@ -215,6 +223,7 @@ class _Reader:
             self.parsed.dimensions[record.at(0)] = name
 
     def year(self, record: _Record) -> None:
+        """Read a #RAR record: the first and last day of a financial year."""
         if record.fields:
             year = self.years[record.index()]
             year.starts_on, year.ends_on = record.day(1), record.day(2)
@@ -252,6 +261,7 @@ class _Reader:
             self.parts["#TRANS", self.voucher_year][key][record.at(0)] += ore
 
     def checksum(self, record: _Record) -> None:
+        """Start the checksum at the first #KSUMMA, and verify it at the second."""
         if not record.at(0):
             self.summed = []
         elif self.summed is not None:
@@ -268,12 +278,14 @@ class _Reader:
                 raise DomainError("books.checksum", stated=stated, computed=sums[0])
 
     def finished(self) -> ParsedFile:
+        """Check that the file was complete, and return the parsed result."""
         if self.in_voucher:
             raise DomainError("books.cut_off", where="mitt i en verifikation")
         if self.summed is not None:
             raise DomainError("books.cut_off", where="före sin kontrollsumma")
         for index, year in self.years.items():
-            for account in year.closing.keys() & year.results.keys():  # said twice
+            # listed as both a balance and a result
+            for account in year.closing.keys() & year.results.keys():
                 (year.results if is_balance(account) else year.closing).pop(account)
             year.parts = self._choose_parts(index, year)
         parsed = self.parsed
@@ -299,7 +311,7 @@ class _Reader:
         return chosen
 
     def _sources(self, index: int, year: Balances) -> Iterator[dict[str, dict[str, int]]]:
-        """Yield the objects' parts of the results as each kind of record has them."""
+        """Yield the result amounts by object and account, once per kind of record."""
         for source in ("#PSALDO", "#OUB", "#TRANS", "several"):
             found = {
                 key: {

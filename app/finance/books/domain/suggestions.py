@@ -1,4 +1,4 @@
-"""The place that is suggested for a new account or object. A person confirms it."""
+"""Suggest a placement for a new account or object. A person confirms it."""
 
 from collections.abc import Mapping, Sequence
 
@@ -25,6 +25,7 @@ def suggest_place(
     lines: Mapping[str, BookLine],
     activities: Sequence[Activity],
 ) -> Belonging:
+    """Suggest a report line and, for a cost, an activity for an account or object."""
     line = charts.suggested_line(parsed, chart, key, lines)
     if charts.section_of(parsed, chart, key) is not StatementSection.COST:
         return Belonging(line)
@@ -41,7 +42,7 @@ def suggest_place(
 
 
 def _find_namesake(name: str, activities: Sequence[Activity]) -> Activity | None:
-    """Return the activity with the likest name. A granted one goes before an own project."""
+    """Return the activity with the closest name, preferring grants to own projects."""
     granted = {activity: activity.name for activity in activities if activity.is_funded}
     taken = set(granted.values())
     projects = {activity: activity.name for activity in activities if activity.name not in taken}
@@ -49,7 +50,7 @@ def _find_namesake(name: str, activities: Sequence[Activity]) -> Activity | None
 
 
 def name_project(parsed: ParsedFile, key: str) -> str:
-    """Return what an own project would be called if it were made of an account or an object."""
+    """Return the name for an own project created from an account or an object."""
     return parsed.names.get(key) or key.split(":", 1)[-1]
 
 

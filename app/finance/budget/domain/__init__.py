@@ -1,4 +1,4 @@
-"""What the parts of the budget have in common, who may do what, and the refusals. Pure."""
+"""Permissions, constants and error messages shared by the budget modules. Pure."""
 
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
 

@@ -1,4 +1,4 @@
-"""Medlemssamråd: what each member thinks of the proposal, gathered for the board. Pure."""
+"""Medlemssamråd: the members' views on the budget proposal, compiled for the board. Pure."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -44,13 +44,13 @@ class Answer:
 
     @property
     def words(self) -> str:
-        """Return it as the register keeps it."""
+        """The answer as text for the case register."""
         head = f"{STANCE_WORDS[self.stance]}. Lämnat {self.answered_on} av {self.answered_by}."
         return f"{head}\n\n{self.text}".strip()
 
 
 def summary(answers: Sequence[Answer | None]) -> str:
-    """Say how many have answered, and what."""
+    """Describe in Swedish how many members have answered, and with which stances."""
     given = [one.stance for one in answers if one]
     said = ", ".join(
         f"{given.count(stance)} {words.lower()}"
@@ -61,7 +61,7 @@ def summary(answers: Sequence[Answer | None]) -> str:
 
 
 def changes(sent: BudgetPlan, now: BudgetPlan) -> str:
-    """Say that the answers are about other amounts than the version now has, or nothing."""
+    """Return a notice if the budget has changed since it was sent out, otherwise ""."""
     then, since = ({item[:2]: ore for item, ore in one.amounts.items()} for one in (sent, now))
     if then == since:
         return ""
@@ -81,7 +81,7 @@ def changes(sent: BudgetPlan, now: BudgetPlan) -> str:
 def chapters(
     year: int, sent_on: date, views: Sequence[tuple[str, Answer | None]], changed: str = ""
 ) -> list[Chapter]:
-    """Return the annex: who said what, and every member's own words."""
+    """Build the annex chapters: a table of the answers, then each member's own text."""
     rows = tuple(
         Row(
             f"view-{at}",

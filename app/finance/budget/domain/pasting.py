@@ -1,4 +1,4 @@
-"""A budget as it is copied from a spreadsheet: names first, then a column for each year. Pure."""
+"""Parse a budget pasted from a spreadsheet: names first, then a column per year. Pure."""
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -23,7 +23,7 @@ from app.kernel.core.money import format_kronor
 from app.kernel.text import parsing, unread
 
 _YEAR = re.compile(r"(?i)[^\d]*20(\d\d)[^\d]*|(?:budget|plan|prognos|utfall) ?[-–’']?(\d\d)")
-_PAST = re.compile("(?i)utfall|prognos|bokslut")  # a heading over what is no budget
+_PAST = re.compile("(?i)utfall|prognos|bokslut")  # a heading over columns that are not budget
 _UNITS = {"tkr": r"\b(?:tkr|ksek|tsek|tusental?)\b", "mkr": r"\b(?:mn?kr|msek|miljoner)\b"}
 _ROUNDING = 500  # a sum of rounded rows may differ by this part of itself
 _MOST_LINES = 2 * MOST_ROWS  # with headings and sums
@@ -49,7 +49,7 @@ _ALSO_CALLED = {
 
 
 def _years(cells: Sequence[str]) -> dict[int, int]:
-    """Return the column of each year if the row is a heading; of two, a budget's goes first."""
+    """Map each year to its column if the row is a header; a budget column wins a tie."""
     found = {at: _YEAR.fullmatch(cell) for at, cell in enumerate(cells) if at and cell}
     if any(not said and re.search(r"\d", cells[at]) for at, said in found.items()):
         return {}
@@ -58,7 +58,7 @@ def _years(cells: Sequence[str]) -> dict[int, int]:
 
 
 def _ore(label: str, text: str, unit: str) -> int:
-    """Read a cell as whole kronor."""
+    """Parse a cell to öre, rounded to whole kronor."""
     if _NOTHING.fullmatch(text):
         return 0
     text = _MINUS_AFTER.sub(r"-\1", text)
@@ -71,7 +71,7 @@ def _ore(label: str, text: str, unit: str) -> int:
 
 @dataclass(slots=True)
 class PastedRow:
-    """A row with its signs; ``odd`` when its sign is another than its neighbours'."""
+    """A pasted row with its signs; ``odd`` means that its sign differs from its neighbours'."""
 
     label: str
     under: str  # the nearest heading
@@ -81,13 +81,13 @@ class PastedRow:
 
     @property
     def negative(self) -> bool:
-        """Say whether it is written with a minus."""
+        """Whether the row's amounts add up to less than zero."""
         return sum(self.amounts.values()) < 0
 
 
 @dataclass(frozen=True, slots=True)
 class Pasted:
-    """A table's rows, the result that it states for the first year, and what to look at."""
+    """A pasted table's rows, its stated result for the first year, and remarks to review."""
 
     rows: Sequence[PastedRow]
     result: int | None
@@ -98,7 +98,7 @@ class Pasted:
 
 
 def read(rows: Sequence[Sequence[str]], year: int) -> Pasted:
-    """Return a table's rows, and name everything else that it holds.
+    """Parse a pasted table into budget rows, listing all content that was not used.
 
     Raises:
         DomainError: on ``pasted``, with the row and the cause.
@@ -122,7 +122,7 @@ def read(rows: Sequence[Sequence[str]], year: int) -> Pasted:
 
 @dataclass(slots=True)
 class _Table:
-    """A table while it is read. ``blocks`` are the rows between headings and sums."""
+    """The parser's state. ``blocks`` are the rows between headings and sums."""
 
     year: int
     unit: str
@@ -163,7 +163,10 @@ class _Table:
         self.columns = {at: years[self.year + at] for at in YEARS if self.year + at in years}
 
     def _is_heading(self, cells: Sequence[str]) -> bool:
-        """Below the first amounts, words beside a name may stand for an amount."""
+        """Return whether a row is a heading.
+
+        Below the first amounts, words beside a name may be meant as an amount.
+        """
         texts = [cell for cell in cells if _LETTER.search(cell) and not _NOTHING.fullmatch(cell)]
         return not unread.mentions_amount(cells) and not (texts[1:] and any(self.blocks))
 
@@ -187,7 +190,7 @@ class _Table:
                 self.spare.setdefault((at, _get_cell(self.header, at)), []).append(cell)
 
     def _read_unnamed(self, number: int, cells: Sequence[str]) -> None:
-        """Amounts without a name cannot be placed, but may be the sum of the rows above."""
+        """Skip a row without a label if it is a sum of the rows above; else report it unread."""
         with suppress(DomainError):
             row = PastedRow("summa", self.under, _amounts(cells, 0, self.columns, self.unit))
             if any(row.amounts.values()) and _is_total(row, [*chain(*self.blocks)]):
@@ -211,7 +214,7 @@ def _describe(cells: Sequence[str], named: int) -> str:
 
 
 def _is_total(row: PastedRow, above: Sequence[PastedRow]) -> bool:
-    """Say whether a row is called a sum, and the rows above add up to it."""
+    """Return whether a row is labelled as a sum and the rows above add up to it."""
     if not (row.unsure or _SUM.match(folded(row.label))):
         return False
     if not any(row.amounts.values()):
@@ -224,7 +227,7 @@ def _is_total(row: PastedRow, above: Sequence[PastedRow]) -> bool:
 def _is_net(
     row: PastedRow, blocks: Sequence[Sequence[PastedRow]], sums: Sequence[PastedRow]
 ) -> bool:
-    """Say whether a row is what the nearest sums, rows or groups give with some signs."""
+    """Return whether a row equals a signed combination of nearby sums, rows or groups."""
     ordinary = [[part for part in block if not part.unsure] for block in blocks]
     unsure = [part for block in blocks for part in block if part.unsure]
     last = next(filter(None, reversed(ordinary)), [])
@@ -285,6 +288,7 @@ def _amounts(
 
 
 def _checked(blocks: list[list[PastedRow]], result: int | None, unit: str) -> Pasted:
+    """Validate the parsed rows, drop subtotals, and return the table with remarks."""
     if not any(blocks):
         raise DomainError("budget.paste_nothing", field="pasted")
     if sum(map(len, blocks)) > MOST_ROWS:
@@ -306,7 +310,7 @@ def _checked(blocks: list[list[PastedRow]], result: int | None, unit: str) -> Pa
 
 
 def _drop_subtotals(block: list[PastedRow]) -> Iterator[str]:
-    """Take away a group's own row, which has the sum of the rows below it; yield what was seen."""
+    """Remove group rows that sum the rows below them; yield a remark on each suspected sum."""
     for row in reversed([*block]):
         at, name = next(n for n, one in enumerate(block) if one is row), folded(row.label)
         parts, is_group = _parts(row, block[at + 1 :]), _GROUP.search(name)
@@ -325,7 +329,7 @@ def _drop_subtotals(block: list[PastedRow]) -> Iterator[str]:
 
 
 def _parts(row: PastedRow, below: Sequence[PastedRow]) -> Sequence[PastedRow]:
-    """Return the first rows below one, if they add up to it in every year."""
+    """Return the leading candidates that add up to the row in every year, if any do."""
     for parts in (below[:count] for count in range(1, len(below) + 1) if any(row.amounts.values())):
         if all(
             sum(one.amounts.get(at, 0) for one in parts) == ore for at, ore in row.amounts.items()
@@ -383,7 +387,7 @@ def likely(
 
 
 def apart(stated: str, budget: BudgetPlan) -> str:
-    """Say so when a budget has not the result that its pasted table stated, in either sign."""
+    """Return a warning if the budget's result differs from the pasted one, ignoring sign."""
     if not re.fullmatch(r"-?\d{1,15}", stated) or abs(int(stated)) == abs(budget.result()):
         return ""
     return (
@@ -394,7 +398,7 @@ def apart(stated: str, budget: BudgetPlan) -> str:
 
 
 def names(items: Iterable[BudgetItem], lines: Mapping[str, BookLine]) -> dict[str, BudgetItem]:
-    """Return the rows of a budget by what a spreadsheet may call them, folded."""
+    """Map every normalized name that a spreadsheet may use to its budget row."""
     found = {name: BudgetItem(line) for line, called in _ALSO_CALLED.items() for name in called}
     for item in items:
         whole = item.name or lines[item.line].name

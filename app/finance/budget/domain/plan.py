@@ -34,7 +34,7 @@ NOTHING: tuple[int, ...] = (0, 0, 0)
 
 
 class BudgetState(StrEnum):
-    """How far a version has come; of the adopted ones the latest holds."""
+    """The state of a budget version. The latest adopted version applies."""
 
     DRAFT = "draft"
     PROPOSED = "proposed"
@@ -66,24 +66,24 @@ GROUP_WORDS = {
 
 
 def group_of(line: BookLine) -> Group:
-    """Return where a line of the resultaträkning stands."""
+    """Return the budget group that a line of the income statement belongs to."""
     if line.section is StatementSection.COST:
         return Group.INITIATIVES if line.is_for_initiatives else Group.OWN
     return Group.INCOME if line.section is StatementSection.INCOME else Group.OTHER
 
 
 def shown_sign(line: BookLine) -> int:
-    """Return −1 for a cost that stands among incomes."""
+    """Return −1 for a cost in the group that mixes incomes and costs, otherwise 1."""
     return -line.section.sign if group_of(line) is Group.OTHER else 1
 
 
 def is_contribution(line: str) -> bool:
-    """Say whether members' contributions stand on a line."""
+    """Return whether a line holds members' contributions."""
     return line in {STATE, LUMP} or is_member(line)
 
 
 def budgeted(lines: Mapping[str, BookLine]) -> dict[str, BookLine]:
-    """Return the lines that a budget has; nobody plans what is extraordinary."""
+    """Return the lines that can be budgeted; extraordinary items cannot."""
     wanted = set(RESULTS) - {StatementSection.EXTRAORDINARY}
     return {
         key: one
@@ -93,7 +93,7 @@ def budgeted(lines: Mapping[str, BookLine]) -> dict[str, BookLine]:
 
 
 def folded(name: str) -> str:
-    """Return a name as it is compared."""
+    """Normalize case and whitespace in a name, for comparison."""
     return " ".join(name.casefold().split())
 
 
@@ -120,12 +120,12 @@ class BudgetItem(NamedTuple):
 
     @classmethod
     def of(cls, activity: Activity) -> BudgetItem:
-        """Return an activity's own row."""
+        """Build the budget row for an activity."""
         return cls(activity.direction.value, activity.name, activity)
 
     @property
     def key(self) -> str:
-        """Return its name in a form or an address, which no change of the other rows can shift."""
+        """The row's identifier in forms and URLs; changes to other rows do not affect it."""
         if not self.name:
             return self.line
         if self.activity and self.activity.is_funded and self.activity.name == self.name:
@@ -139,7 +139,7 @@ class BudgetItem(NamedTuple):
         return f"{self.key}-{at}"
 
     def label(self, lines: Mapping[str, BookLine]) -> str:
-        """Return what it is called."""
+        """Return the row's display name."""
         whole = lines[self.line].name
         return self.name or (f"{whole}, ej fördelat" if self.line in FRAME_LINES else whole)
 
@@ -153,7 +153,7 @@ class BudgetItem(NamedTuple):
         return self.is_initiative and not (self.counts_as and self.counts_as.is_funded)
 
     def is_same(self, other: BudgetItem) -> bool:
-        """Say whether two rows are for one activity."""
+        """Return whether two rows are for the same activity."""
         return self.counts_as is not None and self.counts_as == other.counts_as
 
 
@@ -161,7 +161,7 @@ Amounts = Mapping[BudgetItem, tuple[int, ...]]
 
 
 def in_order(items: Iterable[BudgetItem], lines: Mapping[str, BookLine]) -> list[BudgetItem]:
-    """Return rows as they are printed: by line, named parts before the rest of it."""
+    """Sort rows in print order: by line, with named parts before the line's remainder."""
     order = list(lines)
     return sorted(items, key=lambda one: (order.index(one.line), not one.name, folded(one.name)))
 
@@ -169,7 +169,7 @@ def in_order(items: Iterable[BudgetItem], lines: Mapping[str, BookLine]) -> list
 def grouped(
     items: Iterable[BudgetItem], lines: Mapping[str, BookLine]
 ) -> dict[Group, list[BudgetItem]]:
-    """Return the same under their headings."""
+    """Group rows by budget group, each in print order."""
     every = in_order(items, lines)
     return {one: [item for item in every if group_of(lines[item.line]) is one] for one in Group}
 
@@ -177,14 +177,14 @@ def grouped(
 def to_write(
     amounts: Amounts, granted: Iterable[BudgetItem], lines: Mapping[str, BookLine]
 ) -> Amounts:
-    """Return a draft with an empty row for every line, and for each initiative that it lacks."""
+    """Add an empty row to a draft for each line and granted initiative that it lacks."""
     found = dict.fromkeys(map(BudgetItem, lines), NOTHING) | dict(amounts)
     lacking = [item for item in granted if not any(one.is_same(item) for one in found)]
     return dict.fromkeys(lacking, NOTHING) | found
 
 
 def sums(lines: Mapping[str, BookLine]) -> dict[str, dict[str, int]]:
-    """Return the sums that are watched while a budget is written, each with its lines' signs."""
+    """Define the running sums in the budget form, each as {line key: sign}."""
     return {
         "Intäkter": {
             key: 1 for key, one in lines.items() if one.section is StatementSection.INCOME
@@ -196,7 +196,7 @@ def sums(lines: Mapping[str, BookLine]) -> dict[str, dict[str, int]]:
 
 
 def check(amounts: Amounts, lines: Mapping[str, BookLine]) -> None:
-    """Refuse amounts that no budget has."""
+    """Reject too many rows, unknown lines, negative amounts and fractions of a krona."""
     if len(amounts) > MOST_ROWS:
         raise DomainError("budget.many", most=MOST_ROWS)
     for item, years in amounts.items():
@@ -235,12 +235,12 @@ class BudgetPlan:
 
     @property
     def kind(self) -> str:
-        """Return what its document and its item on an agenda are called."""
+        """The title of its document and agenda item."""
         return "Reviderad budget" if self.number > 1 else "Budget"
 
     @property
     def words(self) -> str:
-        """Return "version 1, fastställd 2026-11-20, § 45"."""
+        """A status text such as "version 1, fastställd 2026-11-20, § 45"."""
         state = f"fastställd {self.decided_on}, {self.reference}" if self.adopted else "förslag"
         return f"version {self.number}, {state}"
 
@@ -262,30 +262,30 @@ class BudgetPlan:
         return self._summed(year, lambda item: self.lines[item.line].section).get(section, 0)
 
     def result(self, year: int | None = None) -> int:
-        """Return the budgeted result: less than nothing for a loss."""
+        """Return the budgeted result, negative for a loss."""
         return -sum(section.sign * self.total(section, year) for section in RESULTS)
 
     def for_initiatives(self, year: int | None = None) -> int:
-        """Return what all initiatives have together."""
+        """Return the total budgeted for initiatives."""
         return sum(ore for item, ore in self._of(year) if self.lines[item.line].is_for_initiatives)
 
     def frame(self, year: int | None = None) -> int:
-        """Return what of that can be granted to applications (rule FRAME)."""
+        """Return the initiative budget that can be granted to applications (rule FRAME)."""
         rows = ((item, ore) for item, ore in self._of(year) if item.line in FRAME_LINES)
         return sum(ore for item, ore in rows if item.name not in self.reserved)
 
     def contributions(self, year: int | None = None) -> int:
-        """Return what it expects of the members."""
+        """Return the total of the members' budgeted contributions."""
         return sum(ore for item, ore in self._of(year) if is_contribution(item.line))
 
     @property
     def years(self) -> list[int]:
-        """Return its three years."""
+        """The budget year and the two plan years."""
         return [self.year + at for at in YEARS]
 
     @property
     def planned_years(self) -> list[int]:
-        """Return those that somebody has filled in: grants and contributions come by themselves."""
+        """The years filled in by hand; grants and contributions are added automatically."""
         own = [one for one in self.amounts if group_of(self.lines[one.line]) is Group.OWN]
         rows = [self.amounts[one] for one in own or self.amounts]
         return [self.year + at for at in YEARS if not at or any(one[at] for one in rows)]
@@ -304,14 +304,14 @@ class BudgetPlan:
 
     @property
     def in_short(self) -> str:
-        """Return its sums as a table in running text."""
+        """The budget's sums as a plain-text table."""
         rows = [row for row in self.table.rows if row.weight is RowWeight.SUM]
         cells = [self.table.columns, *((r.label, *(c.text for c in r.cells)) for r in rows)]
         return "\n".join(" | ".join(one) for one in cells).replace("Post", "Kronor", 1)
 
     @property
     def table(self) -> Table:
-        """Return it as it is printed."""
+        """The budget as a printable table."""
         rows: list[Row] = []
         for group, items in grouped(self.amounts, self.lines).items():
             heading = GROUP_WORDS[group]
@@ -338,9 +338,9 @@ def _row(key: str, label: str, years: Iterable[int], weight: RowWeight = RowWeig
 
 
 def rolled(before: BudgetPlan, year: int) -> dict[BudgetItem, tuple[int, ...]]:
-    """Return an earlier budget moved on to a year; where its plan ends, its last year goes on.
+    """Roll an earlier budget forward to a year, repeating its last planned year as needed.
 
-    An initiative ends with the plan, and leaves its money to the rest of its line.
+    An initiative ends with the plan, and its money goes to the unallocated part of its line.
     """
     last = before.planned_years[-1] - before.year
     found: dict[BudgetItem, list[int]] = {}
@@ -354,7 +354,7 @@ def rolled(before: BudgetPlan, year: int) -> dict[BudgetItem, tuple[int, ...]]:
 
 
 def with_granted(amounts: Amounts, granted: Amounts) -> dict[BudgetItem, tuple[int, ...]]:
-    """Give each initiative what it is granted, out of what its line has not shared out."""
+    """Set each initiative's row to its grant, taking increases from the unallocated funds."""
     found = dict(amounts)
     for item, years in granted.items():
         had = found.pop(next((one for one in found if one.is_same(item)), item), NOTHING)

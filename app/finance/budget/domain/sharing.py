@@ -1,4 +1,4 @@
-"""What each member pays: the key, and how far the money has come. Pure, in öre."""
+"""Split the contributions between members, and track requests and payments. Pure, in öre."""
 
 import re
 from collections.abc import Mapping, Sequence
@@ -52,12 +52,12 @@ class Member:
 
     @property
     def line(self) -> str:
-        """Return the line of the books that its contribution stands on."""
+        """The key of the report line for the member's contribution."""
         return STATE if self.party_type in _STATE else member_key(self.id)
 
 
 def payers(members: Sequence[Member]) -> list[tuple[int, list[Member]]]:
-    """Return each part in fourths, with its payers; Försäkringskassan pays for the state.
+    """List each share in fourths with its payers; Försäkringskassan pays for the state.
 
     A kommun outside the regions also counts as a region (5 a §). No other kommun may take part
     without a region, so a sole kommun without one pays both parts.
@@ -81,7 +81,7 @@ def keyed(members: Sequence[Member]) -> list[Member]:
 
 
 def by_largest_remainder(whole: int, weights: Sequence[int]) -> list[int]:
-    """Share a whole number out so that nothing is lost; of equal remainders the first wins."""
+    """Split an integer by weights without loss; among equal remainders the first wins."""
     parts = [divmod(whole * weight, sum(weights)) for weight in weights]
     left = whole - sum(got for got, _ in parts)
     raised = sorted(range(len(parts)), key=lambda at: -parts[at][1])[:left]
@@ -138,7 +138,7 @@ def read_key(text: str, basis: Basis) -> int:
 
 
 def key_words(key: int, basis: Basis, *, unit: bool = True) -> str:
-    """Write "16,75 %" or "74 402 invånare"."""
+    """Format a distribution key as "16,75 %" or "74 402 invånare"."""
     if basis is Basis.INHABITANTS:
         return number(key) + (" invånare" if unit else "")
     text = f"{(Decimal(key) * 100 / WHOLE).normalize():f}".replace(".", ",")
@@ -146,7 +146,7 @@ def key_words(key: int, basis: Basis, *, unit: bool = True) -> str:
 
 
 def share_words(member: Member, key: int, basis: Basis, members: Sequence[Member] = ()) -> str:
-    """Say which part a member pays, among the ``members`` who share the year's total."""
+    """Describe in Swedish which share of the year's total a member pays."""
     if member.party_type in _STATE:
         return "Statens hälft"
     fourths = [part for part, group in payers(members) if member in group]
@@ -176,25 +176,25 @@ class MemberShare:
 
     @property
     def requested(self) -> int:
-        """Return what has been asked for."""
+        """The total requested, in öre."""
         return sum(ore for _, ore in self.requests)
 
     @property
     def to_request(self) -> int:
-        """Return what is neither asked for nor has come unasked."""
+        """The öre that is neither requested nor already received."""
         return max(self.decided - max(self.requested, self.received), 0)
 
     @property
     def to_receive(self) -> int:
-        """Return what has yet to come."""
+        """The öre that remains to be received."""
         return max(self.decided - self.received, 0)
 
     def overdue(self, today: date) -> int:
-        """Return what should have come before a day, and has not."""
+        """Return the öre that was due before a day and is still unpaid."""
         return max(sum(ore for due_on, ore in self.requests if due_on < today) - self.received, 0)
 
     def tag(self, today: date) -> tuple[str, str]:
-        """Return how far it has come, as a shape and a word."""
+        """Return the style and label of the payment status tag."""
         if not self.to_receive:
             return "done", "Betalt"
         if self.overdue(today):
@@ -204,14 +204,14 @@ class MemberShare:
         return ("current", "Delvis betalt") if self.received else ("coming", "Inte begärt")
 
     def part(self, parts: int) -> int:
-        """Return the next of some equal parts in whole kronor; the last takes the odd ones."""
+        """Return the next equal instalment in whole kronor; the last takes the remainder."""
         ore = self.decided // parts // 100 * 100
         return self.to_request if self.to_request - ore < parts * 100 else ore
 
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """What is asked of the members at one time; ``asked`` is (öre, e-mail) by the member's id."""
+    """A payment request to the members; ``asked`` maps member id to (öre, e-mail address)."""
 
     asked: Mapping[int, tuple[int, str]]
     due_on: date
@@ -221,7 +221,7 @@ class Request:
 
 
 def check_entry(kind: EntryKind, ore: int, standing: MemberShare, field: str) -> None:
-    """Refuse to request or receive more than is left of what was decided."""
+    """Reject a request or payment that exceeds what remains of the decided amount."""
     requested = kind is EntryKind.REQUESTED
     left = standing.to_request if requested else standing.to_receive
     if ore <= 0:
@@ -232,7 +232,7 @@ def check_entry(kind: EntryKind, ore: int, standing: MemberShare, field: str) ->
 
 
 def table(year: int, standings: Sequence[MemberShare], *, money: bool = True) -> Table:
-    """Return the contributions of a year; without ``money`` only what is decided."""
+    """Build the table of a year's contributions; without ``money`` only decided amounts."""
     columns = ("Medlem", "Andel", "Beslutat", "Begärt", "Inbetalt", "Återstår")
     shown = len(columns) - 2 if money else 1
     values = [(one.decided, one.requested, one.received, one.to_receive) for one in standings]

@@ -1,4 +1,4 @@
-"""What the board should know of a version: what it changes, lacks and leaves. Pure, in öre."""
+"""What the board should know of a budget version: changes, shortfalls, equity. Pure."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
@@ -16,7 +16,7 @@ from app.kernel.text.swedish import join_words
 
 
 def shortfalls(plan: BudgetPlan, granted: Amounts) -> Iterator[tuple[int, str]]:
-    """Yield the years in which a version and the grants do not meet, each with a sentence."""
+    """Yield (year, warning) for each mismatch between a budget version and the grants."""
     for at, year in enumerate(plan.years):
         if (taken := sum(one[at] for one in granted.values())) > plan.frame(year):
             frame = f"men budgetens ram är {format_kronor(plan.frame(year))}"
@@ -38,7 +38,7 @@ def shortfalls(plan: BudgetPlan, granted: Amounts) -> Iterator[tuple[int, str]]:
 
 
 def overspent(rows: Iterable[LedgerRow]) -> Iterator[str]:
-    """Yield the costs of which more is booked than a budget has for them."""
+    """Yield a warning for each cost row where more is booked than budgeted."""
     for row in rows:
         budget, booked = row.budget or 0, whole_kronor(row.sum(Stage.BOOKED) or 0) * 100
         if row.line.section is StatementSection.COST and 0 < budget < booked:
@@ -47,7 +47,7 @@ def overspent(rows: Iterable[LedgerRow]) -> Iterator[str]:
 
 
 def changes(before: BudgetPlan, now: BudgetPlan) -> Table:
-    """Return the rows that a version changes in its own year, and what becomes of the result."""
+    """Build the table of changed rows and result between two versions, for the budget year."""
     rows = [
         Row(item.key, item.label(now.lines), tuple(map(printed, (old, new, new - old))))
         for item in in_order({*before.amounts, *now.amounts}, now.lines)
@@ -76,7 +76,7 @@ class Equity:
 
     @property
     def words(self) -> str:
-        """Return it in two sentences."""
+        """The opening and closing equity, as two Swedish sentences."""
         verb = "beräknas enligt prognosen vara" if self.expected else "är"
         after = join_words(
             f"{format_kronor(ore)} efter {year}" for year, ore in self._closing.items()
@@ -88,6 +88,6 @@ class Equity:
 
     @property
     def warning(self) -> str:
-        """Say in which year it is used up, if it is."""
+        """A warning that names the year when the equity runs out, or ""."""
         used_up = [year for year, ore in self._closing.items() if ore < 0]
         return f"Med den här budgeten tar det egna kapitalet slut {used_up[0]}." if used_up else ""

@@ -1,4 +1,4 @@
-"""Ekonomi: the table of a year and the posts behind its cells; what the year's pages share."""
+"""The Ekonomi pages: a year's table and its rows, and helpers shared by the year pages."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -25,7 +25,7 @@ from app.kernel.http.web import ViewResponse, download_xlsx, flash_and_redirect,
 
 
 def of_year(endpoint: str, year: int) -> dict[str, Any]:
-    """Return what every page of a year has: the other years, and whether the reader may act."""
+    """Build the template context of a year page: year tabs, and whether the user may edit."""
     years = queries.years(db.session(), queries.known_year(year))
     tabs = year_tabs(years, year, endpoint)
     return {"year": year, "years": tabs, "handles": require_actor().may(HANDLE_BUDGET)}
@@ -34,7 +34,7 @@ def of_year(endpoint: str, year: int) -> dict[str, Any]:
 def press(
     done: str, service: Callable[..., object], *, versioned: bool = True, **given: Any
 ) -> None:
-    """Do what a button asks for, and have the next page say how it went."""
+    """Run the service behind a button, and flash its success message or its errors."""
     form = VersionForm()
     version = {"version": form.expected_version} if versioned else {}
     if form.run_service(service, actor=require_actor(), **version, **given):
@@ -49,14 +49,14 @@ _ROW = "/<int:year>/rader/<key>"
 @pages.get("")
 @requires(SEE_BUDGET)
 def index() -> ViewResponse:
-    """Show this year."""
+    """Show the financial overview of the current year."""
     return year(clock.today().year)
 
 
 @pages.get("/<int:year>")
 @requires(SEE_BUDGET)
 def year(year: int) -> ViewResponse:
-    """Show a year's money in one table."""
+    """Show a year's budget, outcome and forecast in one table."""
     session, around = db.session(), of_year("outlook.year", year)
     money = Sources.read(session, year - 1, year)
     found, rows = money.outlook(year), url_for("outlook.row", year=year, key="-").removesuffix("-")
@@ -73,14 +73,14 @@ def year(year: int) -> ViewResponse:
 @pages.get(_ROW)
 @requires(SEE_BUDGET)
 def row(year: int, key: str) -> ViewResponse:
-    """Show what each cell of a row is made of."""
+    """Show the amounts that make up each cell of a row in the year's table."""
     return _Row(year, key).page()
 
 
 @pages.post(_ROW)
 @requires(HANDLE_BUDGET)
 def tie(year: int, key: str) -> ViewResponse:
-    """Join a row of the budget with the initiative that it is, or part them again."""
+    """Join a budget row to the initiative that it is the same as, or separate them."""
     shown = _Row(year, key)
     form, item = shown.tie_form(request.form), db.or_404(shown.budgeted)
     other = {activity.key: activity for activity in shown.others}.get(form.same_as.data)
@@ -96,7 +96,7 @@ def tie(year: int, key: str) -> ViewResponse:
 @pages.post(f"{_ROW}/prognos")
 @requires(HANDLE_BUDGET)
 def expect(year: int, key: str) -> ViewResponse:
-    """Give a row the office's own forecast, or take it away."""
+    """Save or clear the office's own forecast for a row."""
     shown = _Row(year, key)
     entry, form = db.or_404(shown.row.entry), shown.forecast_form(request.form)
     if form.run_on_submit(following_up.expect, year=year, row=entry):
@@ -105,7 +105,7 @@ def expect(year: int, key: str) -> ViewResponse:
 
 
 class _Row:
-    """One row of a year, and the two things that the office can say of it."""
+    """The page of one row in a year's table, with its join form and forecast form."""
 
     def __init__(self, year: int, key: str) -> None:
         self.whole = read_outlook(db.session(), queries.known_year(year))
@@ -147,9 +147,10 @@ class _Row:
     def page(
         self, tie: TieForm | None = None, forecast: ForecastForm | None = None
     ) -> ViewResponse:
+        """Render the row's page, showing the given forms with their errors."""
         entry, handles = self.row.entry, require_actor().may(HANDLE_BUDGET)
         ties, expects = tie or self.tie_form(), forecast or self.forecast_form()
-        expects.why.flags.optional = False  # but for when the forecast is taken away
+        expects.why.flags.optional = False  # required, except when the forecast is cleared
         return (tie or expects).render(
             "finance/budget/row.html",
             year=self.whole.year,
@@ -164,7 +165,7 @@ class _Row:
 @pages.get("/<int:year>/budgetuppfoljning.xlsx")
 @requires(SEE_BUDGET)
 def workbook(year: int) -> ViewResponse:
-    """Give the table, and on a second sheet all that it is made of."""
+    """Download the year's table as Excel, with the underlying amounts on a second sheet."""
     money = Sources.read(db.session(), year - 1, queries.known_year(year))
     found = money.outlook(year)
     title, table = f"Budgetuppföljning {year}", found.table()

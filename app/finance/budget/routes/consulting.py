@@ -39,7 +39,7 @@ def _found(year: int) -> Consultation:
 @pages.get("/<int:year>")
 @requires(SEE_BUDGET)
 def year(year: int) -> ViewResponse:
-    """Show what the members have answered, or how the proposal is sent to them."""
+    """Show the members' answers, or the form for sending the proposal if it is not sent."""
     session = db.session()
     found = queries.consultation(session, queries.known_year(year))
     if found is None:
@@ -81,7 +81,7 @@ def _send_page(year: int, form: forms.SendOutForm) -> ViewResponse:
 @pages.post("/<int:year>")
 @requires(HANDLE_BUDGET)
 def send_out(year: int) -> ViewResponse:
-    """Send the proposal to the members."""
+    """Send the budget proposal to the members for consultation."""
     form = _send_form(queries.known_year(year))
     if form.run_on_submit(consulting.send_out, year=year):
         mailed = (
@@ -104,7 +104,7 @@ _ACTS: dict[str, tuple[str, Callable[..., None]]] = {
 @pages.post("/<int:year>/andra")
 @requires(HANDLE_BUDGET)
 def act(year: int) -> ViewResponse:
-    """Close the samråd, open it again, or take it back."""
+    """Close, reopen or cancel the samråd, depending on the button pressed."""
     done, service = db.or_404(_ACTS.get(request.form.get("do", "")))
     routes.press(done, service, versioned=False, found=_found(year))
     return redirect_to(".year", year=year)
@@ -113,14 +113,14 @@ def act(year: int) -> ViewResponse:
 @pages.get("/<int:year>/forslag.docx")
 @requires(SEE_BUDGET)
 def proposal(year: int) -> ViewResponse:
-    """Give the proposal as it was sent."""
+    """Download the budget proposal as it was sent to the members."""
     return download_stored(_found(year).proposal)
 
 
 @pages.get("/<int:year>/svar.docx")
 @requires(SEE_BUDGET)
 def annex(year: int) -> ViewResponse:
-    """Give the answers: as they were registered, or as they stand while more may come."""
+    """Download the members' answers: the registered annex if closed, else the current ones."""
     found = _found(year)
     if found.closed_on and found.annex:
         return download_stored(found.annex)
@@ -129,7 +129,10 @@ def annex(year: int) -> ViewResponse:
 
 
 def _answers(form: forms.AnswerForm, view: MemberView, actor: Actor | None) -> bool:
-    """Keep what was sent; a form that was outdated has been told so, and can be sent again."""
+    """Save a submitted answer, and return whether it was saved.
+
+    The form gets the current version, so that it can be resubmitted after a conflict.
+    """
     kept = form.validate_on_submit() and form.run_service(
         consulting.answer, actor=actor, view=view, version=form.expected_version, said=form.answer
     )
@@ -140,7 +143,7 @@ def _answers(form: forms.AnswerForm, view: MemberView, actor: Actor | None) -> b
 @pages.route(_MEMBER, methods=GET_POST)
 @requires(HANDLE_BUDGET)
 def type_answer(year: int, member_id: int) -> ViewResponse:
-    """Enter an answer that came by letter, or at a meeting."""
+    """Enter a member's answer that came by post or at a meeting."""
     view = queries.view(_found(year), member_id)
     form = forms.TypedAnswerForm(
         obj=view.answer, version=view.version_id, answered_on=clock.today()
@@ -155,7 +158,7 @@ def type_answer(year: int, member_id: int) -> ViewResponse:
 @pages.route(f"{_MEMBER}/lank", methods=GET_POST)
 @requires(HANDLE_BUDGET)
 def send_again(year: int, member_id: int) -> ViewResponse:
-    """Mail one member a new link."""
+    """E-mail one member a new answer link."""
     view = queries.view(_found(year), member_id)
     form = forms.AddressForm(email=view.email, version=view.version_id)
     if form.run_on_submit(consulting.send_again, view=view):
@@ -191,5 +194,5 @@ def by_link(token: str) -> ViewResponse:
 @pages.get("/svar/<token>/forslag.docx")
 @requires(PUBLIC)
 def proposal_by_link(token: str) -> ViewResponse:
-    """Give a member the proposal."""
+    """Download the budget proposal through a member's link, without a login."""
     return download_stored(queries.view_by_link(db.session(), token).consultation.proposal)

@@ -1,4 +1,4 @@
-"""Pages of the members' contributions: the key, the requests, and what has come."""
+"""Pages for the members' contributions: the distribution key, requests and payments."""
 
 from datetime import timedelta
 
@@ -38,14 +38,14 @@ def _found(year: int) -> ContributionYear:
 @pages.get("")
 @requires(SEE_BUDGET)
 def index() -> ViewResponse:
-    """Show this year."""
+    """Show the current year's contributions."""
     return year(clock.today().year)
 
 
 @pages.get("/<int:year>")
 @requires(SEE_BUDGET)
 def year(year: int) -> ViewResponse:
-    """Show how far each member's contribution has come."""
+    """Show each member's decided, requested and received contribution for a year."""
     session, around = db.session(), routes.of_year("contributions.year", year)
     found = queries.contribution_year(session, year)
     return render_template(
@@ -61,7 +61,7 @@ def year(year: int) -> ViewResponse:
 @pages.get("/<int:year>/bidrag.xlsx")
 @requires(SEE_BUDGET)
 def workbook(year: int) -> ViewResponse:
-    """Give the same for Excel."""
+    """Download a year's contributions as an Excel file."""
     title, table = f"Medlemsbidrag {year}", sharing.table(year, queries.standings(_found(year)))
     return download_xlsx(as_workbook(title, [table]), title)
 
@@ -69,7 +69,7 @@ def workbook(year: int) -> ViewResponse:
 @pages.route("/<int:year>/nyckel", methods=GET_POST)
 @requires(HANDLE_BUDGET)
 def share_out(year: int) -> ViewResponse:
-    """Share a total out by the key, which begins as the nearest year's."""
+    """Split a year's total between the members, prefilling the nearest year's key."""
     session = db.session()
     members = sharing.keyed(queries.members(session, queries.known_year(year)))
     before, keys, known = queries.nearest_contributions(session, year), {}, {}
@@ -97,7 +97,7 @@ def share_out(year: int) -> ViewResponse:
 
 
 def _again(form: VersionForm, year: int, template: str, **values: object) -> ViewResponse:
-    """Show a form; one that was outdated has been told so, and can be sent again as it stands."""
+    """Render a form with the current version, so that it can be resubmitted after a conflict."""
     found = queries.contribution_year(db.session(), year)
     form.version.data = found.version_id if found else 0
     return form.render(template, year=year, **values)
@@ -106,7 +106,7 @@ def _again(form: VersionForm, year: int, template: str, **values: object) -> Vie
 @pages.route("/<int:year>/begar", methods=GET_POST)
 @requires(HANDLE_BUDGET)
 def ask(year: int) -> ViewResponse:
-    """Ask the members for their contributions, or for a part of them."""
+    """Request the members' contributions, in full or as an instalment."""
     found, parts = _found(year), request.args.get("delar", 1, type=int)
     standings = [one for one in queries.standings(found) if one.to_request]
     if not standings:
@@ -170,7 +170,7 @@ def _member_page(year: int, member_id: int, form: forms.ReceiveForm | None = Non
 @pages.post(_MEMBER)
 @requires(HANDLE_BUDGET)
 def receive(year: int, member_id: int) -> ViewResponse:
-    """Enter money that has come."""
+    """Record a payment received from a member."""
     form = forms.ReceiveForm()
     if form.run_on_submit(contributing.receive, year=year, member_id=member_id):
         return flash_and_redirect("Inbetalningen är registrerad.", ".year", year=year)
@@ -180,7 +180,7 @@ def receive(year: int, member_id: int) -> ViewResponse:
 @pages.route(f"{_MEMBER}/beslut", methods=GET_POST)
 @requires(HANDLE_BUDGET)
 def decide(year: int, member_id: int) -> ViewResponse:
-    """Note a member's own decision, and its amount."""
+    """Record the contribution that a member has decided on, and its reference."""
     found = _found(year)
     row = queries.contribution(found, member_id)
     form = forms.DecidedForm(decided=row.ore, reference=row.reference, version=found.version_id)
@@ -196,7 +196,7 @@ def decide(year: int, member_id: int) -> ViewResponse:
 @pages.route(f"{_MEMBER}/paminn", methods=GET_POST)
 @requires(HANDLE_BUDGET)
 def remind(year: int, member_id: int) -> ViewResponse:
-    """Remind a member of what is overdue."""
+    """E-mail a member a reminder of its overdue contribution."""
     found = _found(year)
     standing = queries.standing(found, queries.contribution(found, member_id))
     form = forms.AddressForm(email=queries.addresses(db.session(), money=True).get(member_id))
@@ -213,7 +213,7 @@ def remind(year: int, member_id: int) -> ViewResponse:
 @pages.post(f"{_MEMBER}/poster/<int:entry_id>")
 @requires(HANDLE_BUDGET)
 def strike(year: int, member_id: int, entry_id: int) -> ViewResponse:
-    """Strike a request or a payment."""
+    """Void a payment request or a recorded payment."""
     routes.press(
         "Posten är makulerad.",
         contributing.strike,
@@ -227,7 +227,7 @@ def strike(year: int, member_id: int, entry_id: int) -> ViewResponse:
 @pages.get(f"{_MEMBER}/poster/<int:entry_id>/begaran.docx")
 @requires(SEE_BUDGET)
 def letter(year: int, member_id: int, entry_id: int) -> ViewResponse:
-    """Give a request as it was sent."""
+    """Download a contribution request letter as it was sent."""
     entries = queries.contribution(_found(year), member_id).entries
     files = (one.file_version for one in entries if one.id == entry_id)
     return download_stored(db.or_404(next(files, None)))

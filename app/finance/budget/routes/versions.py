@@ -1,4 +1,4 @@
-"""Pages of a year's budget: its versions, writing one, and its way to a decision."""
+"""Pages for a year's budget: viewing, editing, proposing and adopting its versions."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ if TYPE_CHECKING:
 
 pages = Blueprint("budget", __name__, url_prefix="/budget")
 _ONE = "/<int:year>/<int:number>"
-_PLANNING_FROM = 9  # the month from which it is next year's budget that one comes for
+_PLANNING_FROM = 9  # from this month on, next year's budget is shown by default
 _MORE_ROWS = 3
 _TO_AND_FROM_THE_BOARD = {"budget.proposed", "budget.put_off"}
 
@@ -51,7 +51,7 @@ _TO_AND_FROM_THE_BOARD = {"budget.proposed", "budget.put_off"}
 @pages.get("")
 @requires(SEE_BUDGET)
 def index() -> ViewResponse:
-    """Show the budget that is in hand at this time of year."""
+    """Show this year's budget, or next year's from September on."""
     today = clock.today()
     return _page(today.year + (today.month >= _PLANNING_FROM))
 
@@ -66,7 +66,7 @@ def year(year: int) -> ViewResponse:
 @pages.get(_ONE)
 @requires(SEE_BUDGET)
 def show(year: int, number: int) -> ViewResponse:
-    """Show one version."""
+    """Show one version of a year's budget."""
     return _page(year, _version(year, number))
 
 
@@ -117,7 +117,7 @@ def _page(year: int, row: Budget | None = None) -> ViewResponse:
 
 
 def _weighed(session: Session, plan: rules.BudgetPlan) -> dict[str, Any]:
-    """Return what should be known of the latest version: its equity, and what speaks against it."""
+    """Build the template context with a version's projected equity and warnings."""
     equity = None if plan.adopted else ledger_queries.equity(session, plan)
     cautions = [
         {"text": text, "href": url_for(endpoint, year=year), "kind": "warning"}
@@ -129,7 +129,7 @@ def _weighed(session: Session, plan: rules.BudgetPlan) -> dict[str, Any]:
 
 
 def _cautions(session: Session, plan: rules.BudgetPlan) -> Iterator[tuple[str, str, int]]:
-    """Yield where a version differs from what is decided or booked, with the page that shows it."""
+    """Yield (text, endpoint, year) where a version conflicts with decided or booked amounts."""
     for year, text in weighing.shortfalls(
         plan, ledger_queries.committed_by_item(session, plan.year)
     ):
@@ -153,7 +153,7 @@ def _cautions(session: Session, plan: rules.BudgetPlan) -> Iterator[tuple[str, s
 @pages.post("/<int:year>")
 @requires(HANDLE_BUDGET)
 def begin(year: int) -> ViewResponse:
-    """Begin a version, and go on to write it."""
+    """Create a new draft of a year's budget, and redirect to its edit page."""
     done = "Utkastet är påbörjat med det som redan är känt. Ändra beloppen och spara."
     routes.press(done, services.begin, versioned=False, year=year)
     row = db.or_404(queries.open_version(db.session(), year))
@@ -168,7 +168,8 @@ def write(year: int, number: int) -> ViewResponse:
     posted, act = request.method == "POST", request.form.get("do", "save")
     if row.state is not rules.BudgetState.DRAFT and not posted:
         return redirect_to(".show", year=year, number=number)
-    if act == "save" and request.form.get("pasted", "").strip():  # to be seen before it is saved
+    # pasted rows are previewed before saving
+    if act == "save" and request.form.get("pasted", "").strip():
         act = "paste"
     plan, granted = queries.plan_of(session, row), ledger_queries.committed_by_item(session, year)
     lines = rules.budgeted(plan.lines)
@@ -252,7 +253,7 @@ def propose(year: int, number: int) -> ViewResponse:
 @pages.route(f"{_ONE}/beslut", methods=GET_POST)
 @requires(HANDLE_BUDGET)
 def enter(year: int, number: int) -> ViewResponse:
-    """Enter a decision that was taken outside Klubba."""
+    """Record that a budget was adopted by a decision taken outside Klubba."""
     row, form = _version(year, number), forms.DecisionForm(version=_seen(year))
     if form.run_on_submit(adopting.enter_decision, row=row):
         done = f"Budgeten är registrerad som fastställd, och ramen för {year} följer den."
@@ -273,7 +274,7 @@ _ACTS: dict[str, tuple[str, Callable[..., None]]] = {
 @pages.post(_ONE)
 @requires(HANDLE_BUDGET)
 def act(year: int, number: int) -> ViewResponse:
-    """Do what one of the buttons of a version says."""
+    """Unlock, revert or delete a budget version, depending on the button pressed."""
     if request.form.get("do") in {"faststall", "faststall-inte"}:  # buttons of releases 1 and 2
         case_id = db.or_404(queries.budget_year(db.session(), year)).case_id
         return redirect_to_paragraph(case_id, url_for(".year", year=year))
@@ -285,7 +286,7 @@ def act(year: int, number: int) -> ViewResponse:
 @pages.get(f"{_ONE}/budget.xlsx")
 @requires(SEE_BUDGET)
 def workbook(year: int, number: int) -> ViewResponse:
-    """Give a version for Excel; it can be pasted back."""
+    """Download a budget version as Excel, in a form that can be pasted back."""
     plan = queries.plan_of(db.session(), _version(year, number))
     title = f"Budget {year}, version {number}"
     return download_xlsx(as_workbook(title, [plan.table]), title)
@@ -294,13 +295,13 @@ def workbook(year: int, number: int) -> ViewResponse:
 @pages.get(f"{_ONE}/budget.docx")
 @requires(SEE_BUDGET)
 def word(year: int, number: int) -> ViewResponse:
-    """Give a version as a Word document."""
+    """Download a budget version as a Word document."""
     content = as_word(db.session(), documents.budget_paper(db.session(), _version(year, number)))
     return download(content, filename=f"Budget {year}, version {number}.docx", media_type=DOCX)
 
 
 def tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Tell the office of late contributions, and of a § in other words than the proposal."""
+    """List the office's tasks: overdue contributions, and § that need interpreting."""
     return [
         Task(
             f"Påminn {one.name} om bidraget för {one.year}, eller registrera att det har kommit",
@@ -316,7 +317,7 @@ def tasks(session: Session, actor: Actor, today: date) -> list[Task]:
 
 
 def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
-    """Return the way from a case to the budget that it is about."""
+    """Build the case page's panel with links to the budget versions of the case."""
     found = queries.year_of_case(session, case.id) if actor.may(SEE_BUDGET) else None
     links = [
         PanelLink(

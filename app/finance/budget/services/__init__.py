@@ -1,6 +1,6 @@
-"""What the office writes of a year's budget: its drafts.
+"""Create, edit and discard the drafts of a year's budget.
 
-Every act waits for whoever else is at the year, and names the version that its page showed.
+Every action takes the year's lock, and states the version that its page showed.
 """
 
 from collections.abc import Collection
@@ -31,13 +31,13 @@ _note = audit_log.Recorder("budget")
 
 
 def wait_for(session: Session, year: int) -> None:
-    """Wait for whoever else is at a year's budget or contributions, and forget what was read."""
+    """Take the lock on a year's budget and contributions, and expire loaded rows."""
     counters.lock(session, f"budget:{queries.known_year(year)}")
     session.expire_all()
 
 
 def locked(session: Session, year: int, version: int | None = None) -> BudgetYear:
-    """Return a year's row; raises DomainError unless it is as the person saw it."""
+    """Lock and return a year's row, creating it if needed; reject a stale ``version``."""
     wait_for(session, year)
     found = queries.budget_year(session, year) or BudgetYear(year=year, version_id=0)
     if version not in {None, found.version_id}:
@@ -50,7 +50,7 @@ def locked(session: Session, year: int, version: int | None = None) -> BudgetYea
 def log(
     session: Session, actor: Actor | None, year: BudgetYear, action: str, did: str, **details: str
 ) -> None:
-    """Note an act on one of a year's versions; pages from before it no longer hold."""
+    """Write an audit entry and bump the year's version, so that open pages become stale."""
     year.version_id += 1
     _note(session, actor, year, action, did, **details)
 
@@ -79,7 +79,7 @@ def _put(session: Session, row: Budget, amounts: Amounts) -> None:
 
 
 def _with_projects(session: Session, amounts: Amounts) -> Amounts:
-    """Make an own project of each initiative that has been typed in by name."""
+    """Create an own project for each initiative row that was entered by name only."""
 
     def resolve(item: BudgetItem) -> BudgetItem:
         if item.activity or not item.is_initiative:
@@ -92,7 +92,7 @@ def _with_projects(session: Session, amounts: Amounts) -> Amounts:
 
 
 def begin(session: Session, *, actor: Actor | None, year: int) -> Budget:
-    """Begin a year's next version: as the one that holds, or else from what is known of the year.
+    """Create a year's next draft, from its adopted version or else from known figures.
 
     Raises:
         DomainError: ``budget.open``.
@@ -116,7 +116,7 @@ def begin(session: Session, *, actor: Actor | None, year: int) -> Budget:
 
 
 def _first(session: Session, year: int) -> Amounts:
-    """Return what a first budget begins with: last year's books, and the frames that were typed."""
+    """Build the amounts of a first budget from last year's books and the entered frames."""
     booked = books.outcome(session, year - 1)
     lines = booked.lines if booked and booked.whole_year else {}
     found = {
@@ -131,7 +131,7 @@ def _first(session: Session, year: int) -> Amounts:
 
 
 def follow_contributions(session: Session, actor: Actor | None, year: int) -> None:
-    """Let a draft have the members' contributions as they are now shared out."""
+    """Update a year's draft, if any, with the members' current contributions."""
     row = queries.open_version(session, year)
     if row is None or row.state is not BudgetState.DRAFT:
         return
@@ -156,7 +156,7 @@ def write(
     comment: str = "",
     reserved: Collection[str] = (),
 ) -> None:
-    """Put amounts in the place of a draft's; ``reserved`` names what is outside the frame.
+    """Replace a draft's amounts; ``reserved`` names the initiatives outside the frame.
 
     Raises:
         DomainError: ``budget.locked``, or on an amount.
@@ -194,7 +194,7 @@ def write(
 
 
 def discard(session: Session, *, actor: Actor | None, row: Budget, version: int) -> None:
-    """Throw a draft away; raises DomainError when the members have got it."""
+    """Delete a draft; raises DomainError if it has been sent to the members."""
     year = locked(session, row.year, version)
     _draft(row)
     consulted = queries.consultation(session, row.year)

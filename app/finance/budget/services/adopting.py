@@ -1,4 +1,4 @@
-"""From a draft to the board's decision, and what follows from it: the frame, and the duty done."""
+"""Propose and adopt a budget, and update the grant frames and calendar duty to match."""
 
 from datetime import date
 
@@ -27,7 +27,7 @@ from app.meetings.calendar.domain import DutyKind
 
 
 def _open_plan(session: Session, row: Budget) -> BudgetPlan:
-    """Return a version that can be decided on."""
+    """Load a version's plan, rejecting one that is already adopted or is empty."""
     if row.state is BudgetState.ADOPTED:
         raise DomainError("budget.changed")
     plan = queries.plan_of(session, row)
@@ -80,7 +80,7 @@ def propose(session: Session, *, actor: Actor, row: Budget, version: int, meetin
 
 
 def withdraw(session: Session, *, actor: Actor, row: Budget, version: int) -> None:
-    """Make a proposal a draft again; it leaves the agendas that can still be written."""
+    """Turn a proposal back into a draft, and remove it from the agendas that are still open."""
     year = locked(session, row.year, version)
     if row.state is not BudgetState.PROPOSED:
         raise DomainError("budget.changed")
@@ -92,7 +92,7 @@ def withdraw(session: Session, *, actor: Actor, row: Budget, version: int) -> No
 
 
 def adopt(session: Session, actor: Actor | None, row: Budget, signed: DecisionRecorded) -> None:
-    """Adopt a version by an attested § (rule DEC); safe to run again."""
+    """Adopt a budget version by an attested § (rule DEC). Idempotent."""
     year = locked(session, row.year)
     if row.state is not BudgetState.ADOPTED:
         _adopt(
@@ -101,7 +101,7 @@ def adopt(session: Session, actor: Actor | None, row: Budget, signed: DecisionRe
 
 
 def revoke(session: Session, actor: Actor | None, row: Budget, sentence: str) -> None:
-    """Make a draft again of the latest adopted version; the frames follow."""
+    """Turn the latest adopted version back into a draft, and update the frames."""
     row.state, row.reference, row.decided_on = BudgetState.DRAFT, "", None
     row.adopted_by_id, row.clause = None, ""
     log(session, actor, locked(session, row.year), "taken_back", sentence)
@@ -135,7 +135,7 @@ def enter_decision(
 
 
 def take_back(session: Session, *, actor: Actor | None, row: Budget, version: int) -> None:
-    """Make a draft again of the latest version, when its decision was entered by the office."""
+    """Turn the latest version back into a draft, if the office entered its adoption by hand."""
     locked(session, row.year, version)
     latest = queries.versions(session, row.year)[0]
     if latest is not row or row.state is not BudgetState.ADOPTED or row.adopted_by_id:
@@ -156,6 +156,7 @@ def _adopt(
     day: date,
     record_id: int | None = None,
 ) -> None:
+    """Mark a version adopted, update the frames, close the samråd and mark the duty done."""
     row.state, row.reference, row.decided_on = BudgetState.ADOPTED, reference, day
     row.adopted_by_id, row.heard, row.held = record_id, {}, False
     did = f"registrerade att version {row.number} fastställdes {day}, {reference}"
@@ -177,9 +178,9 @@ def _adopt(
 
 
 def _set_frame(session: Session, actor: Actor | None, year: int, changed: int) -> None:
-    """Give a year the frame of its own budget, or else of the latest plan for it (rule FRAME).
+    """Set a year's frame from its own budget, or else the latest plan for it (rule FRAME).
 
-    ``changed`` is the year whose budget has just been adopted or taken back.
+    ``changed_year`` is the year whose budget has just been adopted or revoked.
     """
     row, had = queries.latest_until(session, year), frame_queries.frame_of(session, year)
     plan = queries.plan_of(session, row) if row else None
@@ -209,7 +210,7 @@ def freeze(session: Session, *, actor: Actor | None, year: int) -> int | None:
 
 
 def unlock(session: Session, *, actor: Actor | None, budget_id: int) -> None:
-    """Let a version be changed again, now that the verksamhetsplan can be."""
+    """Release a budget version that was held by a verksamhetsplan, now unlocked."""
     row = session.get_one(Budget, budget_id)
     year = locked(session, row.year)
     if row.held:

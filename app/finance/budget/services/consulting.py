@@ -32,11 +32,11 @@ plan_papers: Hook[[Session, int], WholeDocument | None] = Hook()
 """Answers with a year's whole verksamhetsplan och budget, when it is fit to leave the office."""
 
 _note = audit_log.Recorder("consultation")
-_SECRET = 32  # bytes, as the outbox knows a secret link
+_SECRET = 32  # the length by which the outbox recognizes a secret link
 
 
 def whole_plan(session: Session, year: int) -> WholeDocument | None:
-    """Return the document that can be sent in the place of the budget alone."""
+    """Return the full verksamhetsplan that can be sent instead of the budget alone."""
     return next(filter(None, plan_papers(session, year)), None)
 
 
@@ -50,7 +50,9 @@ def send_out(
     emails: Mapping[int, str],
     whole: bool = False,
 ) -> Consultation:
-    """Send the year's open version to every member; one without an address is asked otherwise.
+    """Start a samråd: register the open budget version and e-mail it to the members.
+
+    A member without an e-mail address must be asked some other way.
 
     Raises:
         DomainError: on ``due_on`` or ``message``; without a proposal, or when it has been sent.
@@ -104,6 +106,7 @@ def _invite(session: Session, view: MemberView, email: str) -> None:
 
 
 def _open(session: Session, found: Consultation, *, by_link: bool = False) -> BudgetYear:
+    """Lock and return the budget year; raise DomainError if the samråd is closed."""
     year = locked(session, found.year)
     if found.closed_on:
         raise DomainError("consultation.over" if by_link else "consultation.closed")
@@ -123,7 +126,7 @@ def _take_turn(view: MemberView, version: int) -> None:
 def send_again(
     session: Session, *, actor: Actor | None, view: MemberView, version: int, email: str
 ) -> None:
-    """Mail one member a new link, as a reminder or to another address; the old one stops."""
+    """E-mail one member a new answer link, which invalidates the old one."""
     _open(session, view.consultation)
     if has_link_expired(view.consultation):
         raise DomainError("consultation.too_late_for_link")
@@ -135,7 +138,9 @@ def send_again(
 def answer(
     session: Session, *, actor: Actor | None, view: MemberView, version: int, said: Answer
 ) -> None:
-    """Keep and register a member's view in the place of an earlier one; by link without ``actor``.
+    """Save and register a member's answer, replacing any earlier one.
+
+    ``actor`` is None when the member answers through its link.
 
     Raises:
         DomainError: on ``text`` or ``answered_on``; when the samråd is closed.
@@ -156,7 +161,7 @@ def answer(
     if actor is None:
         try:
             quotas.spend(session, consulting.ANSWERS_BY_LINK, view.token_hash)
-        except LimitReached:  # the link has usually ended before there is room again
+        except LimitReached:  # the link usually expires before the quota resets
             raise LimitReached("consultation.link_used_up") from None
     replaced = [(view.member.name, view.answer.words)] if view.answer else []
     view.stance, view.text, view.answered_on = said.stance, said.text, said.answered_on
@@ -180,7 +185,7 @@ def answer(
 
 
 def close(session: Session, *, actor: Actor | None, found: Consultation) -> None:
-    """End the samråd: the answers become a registered annex, and the duty is done (rule F18)."""
+    """Close the samråd, register the answers as an annex, and mark the duty done (rule F18)."""
     year = _open(session, found)
     paper = documents.views_paper(session, found.year)
     name = f"{paper.title}.docx"
@@ -206,7 +211,7 @@ def close(session: Session, *, actor: Actor | None, found: Consultation) -> None
 
 
 def reopen(session: Session, *, actor: Actor | None, found: Consultation) -> None:
-    """Let a late member answer, until the board has decided."""
+    """Reopen a closed samråd for late answers, unless the budget is already adopted."""
     locked(session, found.year)
     if not found.closed_on or queries.adopted(session, found.year):
         raise DomainError("budget.changed")
@@ -216,7 +221,7 @@ def reopen(session: Session, *, actor: Actor | None, found: Consultation) -> Non
 
 
 def call_off(session: Session, *, actor: Actor | None, found: Consultation) -> None:
-    """Take back a samråd that nobody has answered, so that another proposal can be sent."""
+    """Delete a samråd that nobody has answered, so that another proposal can be sent."""
     _open(session, found)
     if any(one.answer for one in found.views):
         raise DomainError("consultation.answered")

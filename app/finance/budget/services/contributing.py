@@ -1,4 +1,4 @@
-"""Members' contributions: shared out, requested and received."""
+"""Split, request and record the members' contributions."""
 
 from collections.abc import Mapping
 from datetime import date
@@ -23,6 +23,7 @@ _note = audit_log.Recorder("contribution")
 
 
 def _locked(session: Session, year: int, version: int) -> ContributionYear | None:
+    """Lock and return a year's contributions, if any; reject a stale ``version``."""
     services.wait_for(session, year)
     found = queries.contribution_year(session, year)
     if version != (found.version_id if found else 0):
@@ -38,6 +39,7 @@ def _log(
 
 
 def _check_covered(found: ContributionYear, row: Contribution, field: str) -> None:
+    """Reject a decided amount that is below what is already requested or received."""
     one = queries.standing(found, row)
     if (taken := max(one.requested, one.received)) > one.decided:
         raise DomainError(
@@ -55,7 +57,7 @@ def share_out(
     basis: Basis,
     keys: Mapping[int, int],
 ) -> ContributionYear:
-    """Share a year's total between the members (rule SPLIT); a draft of the budget follows.
+    """Split a year's total between the members (rule SPLIT), and update any budget draft.
 
     Raises:
         DomainError: on ``total`` or a key; when a member has been asked for more than its share.
@@ -88,7 +90,7 @@ def decide(
     decided: int,
     reference: str,
 ) -> None:
-    """Note what a member has decided itself; another amount than the key's needs its reference."""
+    """Record a member's own decision; an amount other than the key's needs a reference."""
     found = db.or_404(_locked(session, year, version))
     row = queries.contribution(found, member_id)
     if decided < 0 or decided % 100:
@@ -105,7 +107,7 @@ def decide(
 def request(
     session: Session, *, actor: Actor | None, year: int, version: int, asking: Request
 ) -> None:
-    """Make and register a letter to each member; those with an address get it by mail.
+    """Create and register a request letter per member, e-mailing those with an address.
 
     Raises:
         DomainError: on a member's amount, ``due_on``, ``giro`` or ``message``.
@@ -165,7 +167,7 @@ def _ask(
 def remind(
     session: Session, *, actor: Actor | None, year: int, version: int, member_id: int, email: str
 ) -> None:
-    """Mail a member what is overdue, with the latest request that has fallen due."""
+    """E-mail a member its overdue amount, attaching the latest request that is past due."""
     found = db.or_404(_locked(session, year, version))
     row = queries.contribution(found, member_id)
     today = clock.today()
@@ -192,7 +194,7 @@ def receive(
     ore: int,
     day: date,
 ) -> None:
-    """Enter money that has come, asked for or not; raises DomainError on ``ore`` or ``day``."""
+    """Record a payment, requested or not; raises DomainError on ``ore`` or ``day``."""
     found = db.or_404(_locked(session, year, version))
     row = queries.contribution(found, member_id)
     sharing.check_entry(EntryKind.RECEIVED, ore, queries.standing(found, row), "ore")
@@ -208,7 +210,7 @@ def receive(
 def strike(
     session: Session, *, actor: Actor | None, year: int, version: int, member_id: int, entry_id: int
 ) -> None:
-    """Strike a request or a payment; it stays to be read, and a member who was mailed is told."""
+    """Void a request or payment, keeping it visible; notify the member if it was e-mailed."""
     found = db.or_404(_locked(session, year, version))
     row = queries.contribution(found, member_id)
     entry = db.or_404(next((e for e in row.entries if e.id == entry_id and not e.struck_on), None))

@@ -1,4 +1,4 @@
-"""What the office says about a row during the year. It changes no budget, so it needs no §."""
+"""The office's forecasts and joins during the year. They change no budget, so need no §."""
 
 from sqlalchemy.orm import Session
 
@@ -22,7 +22,7 @@ from app.kernel.database import db
 def expect(
     session: Session, *, actor: Actor | None, year: int, row: LedgerRow, ore: int | None, why: str
 ) -> None:
-    """Give a row the office's own forecast for the whole year; None lets Klubba compute it again.
+    """Set the office's full-year forecast for a row; None restores the computed one.
 
     Raises:
         DomainError: on ``ore`` or ``why``.
@@ -60,7 +60,7 @@ def expect(
 def join(
     session: Session, *, actor: Actor | None, year: int, item: BudgetItem, other: Activity | None
 ) -> None:
-    """Say which other activity an own project in the budget is, from a year on; None: no other."""
+    """Join a budgeted own project to another activity from a year on; None separates them."""
     budget_year = locked(session, year)
     project_id = db.or_404(item.activity.project_id if item.activity else None)
     if read_activities(session).find_partner(project_id, year) != other:

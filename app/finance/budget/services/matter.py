@@ -28,7 +28,7 @@ def find_budget_matter(session: Session, case_id: int) -> Matter | None:
 
 
 def list_waiting(session: Session) -> tuple[AgendaMatter, ...]:
-    """List the proposed budgets that stand on no agenda, as one that was tabled."""
+    """List the proposed budgets that are on no agenda, such as one that was tabled."""
     candidates = (
         find_budget_matter(session, case_id) for case_id in queries.list_proposed_cases(session)
     )
@@ -44,7 +44,7 @@ def list_waiting(session: Session) -> tuple[AgendaMatter, ...]:
 
 
 class BudgetMatter(Matter):
-    """Whether a budget is on an agenda is not stored: the agendas tell."""
+    """A year's budget as a board matter. Its agenda status is derived from the agendas."""
 
     def __init__(self, session: Session, case_id: int, year: BudgetYear) -> None:
         super().__init__(session, case_id)
@@ -74,7 +74,7 @@ class BudgetMatter(Matter):
 
     @property
     def accepts_ruling(self) -> bool:
-        """A draft does too: the office enters what the board changed, then the § adopts that."""
+        """Always true, even for a draft: the office enters the board's changes first."""
         return True
 
     def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling:  # noqa: ARG002
@@ -104,7 +104,7 @@ class BudgetMatter(Matter):
         return self.build_ruling(Verdict.ADOPT, {}) if is_adopted else None
 
     def list_effects(self) -> list[Effect]:
-        """Earlier versions count too: money was granted within their frames."""
+        """List every adoption by a §, since money was granted within earlier frames too."""
         return [
             Effect(
                 row.adopted_by_id,

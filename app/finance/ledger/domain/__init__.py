@@ -18,7 +18,7 @@ from app.funding.ledger.domain.activities import UNALLOCATED, Activity, label_ac
 
 
 def budget_entries(plan: BudgetPlan, year: int) -> Iterator[Entry]:
-    """Yield a version's amounts for its own year or for one of its plan years."""
+    """Yield ledger entries for a budget version's own year or one of its plan years."""
     stage, href = (
         Stage.BUDGET if plan.adopted else Stage.PROPOSED,
         f"/budget/{plan.year}/{plan.number}",
@@ -31,7 +31,7 @@ def budget_entries(plan: BudgetPlan, year: int) -> Iterator[Entry]:
 
 
 def accounts_path(year: int, activity: Activity | None) -> str:
-    """Return the page with the accounts behind an initiative or a project, if it has one."""
+    """Return the URL path of an initiative's or project's accounts page, or ""."""
     if activity and activity.initiative_id:
         return f"/bokforing/{year}/insatser/{activity.initiative_id}"
     return (
@@ -42,7 +42,7 @@ def accounts_path(year: int, activity: Activity | None) -> str:
 
 
 def book_entries(books: BookOutcome) -> Iterator[Entry]:
-    """Yield the accounts of the resultaträkning."""
+    """Yield a ledger entry for each post of the income statement."""
     for post in books.posts:
         if post.line.section in RESULTS:
             purpose, line = post.purpose, post.line.key
@@ -78,12 +78,12 @@ class LedgerRow:
 
     @property
     def budget(self) -> int | None:
-        """Return what the adopted budget has, or else the draft."""
+        """The amount in the adopted budget, or else in the draft."""
         return self.sum(Stage.BUDGET, Stage.PROPOSED)
 
     @property
     def committed(self) -> int | None:
-        """Return what is granted and not returned."""
+        """The granted amount less what has been returned."""
         granted = self.sum(Stage.GRANTED)
         return None if granted is None else granted - (self.sum(Stage.RETURNED) or 0)
 
@@ -108,7 +108,7 @@ def group_rows(entries: Iterable[Entry], lines: Mapping[str, BookLine]) -> list[
 
 
 def names_initiatives(entries: Iterable[Entry]) -> bool:
-    """Say whether the books tell initiatives apart. If not, a missing amount is not nought."""
+    """Return whether the books separate initiatives; if not, a missing amount is not zero."""
     booked = {entry.activity for entry in entries if entry.stage is Stage.BOOKED}
     return UNALLOCATED not in booked or any(activity and activity.is_named for activity in booked)
 
@@ -123,7 +123,7 @@ def list_unbudgeted(rows: Iterable[LedgerRow]) -> list[Activity]:
 
 
 def find_doubles(rows: Sequence[LedgerRow]) -> list[tuple[LedgerRow, Activity]]:
-    """Return what to ask about: budgeted own projects with a name like an unbudgeted activity's."""
+    """Pair budgeted own projects with similarly named activities that have no budget row."""
     unbudgeted = list_unbudgeted(rows)
     return [
         (row, other)

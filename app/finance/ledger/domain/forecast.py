@@ -10,7 +10,7 @@ OVERLAP = "Bokfört utan insats, och antas gälla de insatser som saknar eget bo
 
 
 def _expect(row: LedgerRow) -> tuple[int, str]:
-    """Return what a row will come to before the books are considered, and why."""
+    """Return a row's expected full-year öre, ignoring the books, and the reason."""
     committed, by_owner = row.committed, row.of(Stage.OWNER_ESTIMATE)
     if by_office := row.of(Stage.OFFICE_ESTIMATE):
         return by_office[-1].ore, f"Kansliets bedömning {by_office[-1].day}: {by_office[-1].text}"
@@ -40,7 +40,7 @@ def _forecast(row: LedgerRow, *, is_closed: bool) -> tuple[int, str]:
 def find_overlaps(
     rows: Sequence[LedgerRow], amount_of: Callable[[LedgerRow], int | None]
 ) -> Iterator[tuple[LedgerRow, int]]:
-    """Yield what is booked on no initiative and is taken to be the cost of the unbooked ones.
+    """Yield unallocated booked amounts assumed to be costs of initiatives with no bookings.
 
     Those initiatives count with ``amount_of`` on rows of their own, and it is the same money.
     """

@@ -68,7 +68,7 @@ class Sum:
 
     @property
     def entry(self) -> LedgerRow | None:
-        """Return the one row that it is, unless it is a sum."""
+        """The single ledger row that this row shows, or None if it is a sum or heading."""
         return self.parts[0][0] if self.weight is RowWeight.PLAIN else None
 
 
@@ -84,12 +84,12 @@ class Outlook:
 
     @property
     def closed(self) -> bool:
-        """Say whether the whole year is booked."""
+        """Whether the whole year is booked."""
         return self.booked_to == date(self.year, 12, 31)
 
     @property
     def sources(self) -> str:
-        """Say which budget it is, and how far the books go."""
+        """A Swedish note on which budget version is used and how far the books go."""
         budget = f"Budgeten är {self.plan.words}." if self.plan else "Året har ingen budget."
         if self.booked_to is None:
             return f"{budget} Ingen bokföring är inläst."
@@ -109,7 +109,7 @@ class Outlook:
 
     @property
     def paid_unknown(self) -> list[Activity]:
-        """Return the initiatives whose payments from before a move or upgrade are not entered."""
+        """The initiatives whose payments from before an import or upgrade are not entered."""
         return [activity for activity in self.labels if activity.payments_missing]
 
     def _print(self, shown: Sum, column: OutlookColumn, href: str) -> Cell:
@@ -121,11 +121,11 @@ class Outlook:
         return printed(self.cell(shown, column), href)
 
     def total(self, section: StatementSection, stage: Stage = Stage.FORECAST) -> int:
-        """Return a row of the resultaträkning."""
+        """Return the total of an income statement section at a stage."""
         return sum(row.sum(stage) or 0 for row in self.rows if row.line.section is section)
 
     def result(self, stage: Stage = Stage.FORECAST) -> int:
-        """Return the year's result: less than nothing for a loss."""
+        """Return the year's result, negative for a loss."""
         return -sum(section.sign * self.total(section, stage) for section in RESULTS)
 
     @property
@@ -140,7 +140,7 @@ class Outlook:
 
     @cached_property
     def _remainders(self) -> dict[str, list[Entry]]:
-        """Return by row the budget, less what is spoken for."""
+        """The entries of the remaining budget by row key: the budget less what is used."""
         if self.plan is None:
             return {}
         has_receipts = any(
@@ -173,7 +173,7 @@ class Outlook:
         ]
 
     def cell(self, shown: Sum, column: OutlookColumn) -> int | None:
-        """Return a cell; None when nothing is known."""
+        """Return the öre in a cell, or None if it has no entries."""
         entries = self.list_behind(shown, column)
         return sum(ore for *_, ore in entries) if entries else None
 
@@ -205,7 +205,7 @@ class Outlook:
 
     @property
     def grounds(self) -> Table:
-        """Return every entry of the columns that are facts, for whoever checks the table."""
+        """A table of every entry behind the factual columns, for checking the main table."""
         computed = {OutlookColumn.FORECAST, OutlookColumn.LEFT}
         facts = {column: text for column, text in self.headings.items() if column not in computed}
         rows = tuple(
@@ -221,7 +221,7 @@ class Outlook:
         return Table("grounds", "Underlag", ("Post", "Kolumn", "Vad", "Datum", "Kronor"), rows)
 
     def table(self, href: Callable[[str, OutlookColumn], str] = lambda _row, _column: "") -> Table:
-        """Return the table; ``href`` gives the address of the entries behind a cell."""
+        """Build the year's table; ``href`` gives the URL of the entries behind a cell."""
         headings = self.headings
         rows = tuple(
             Row(
@@ -241,7 +241,10 @@ class Outlook:
 
 
 def _remainder(row: LedgerRow, *, has_receipts: bool) -> Iterator[tuple[str, int]]:
-    """Yield the budget and what is taken from it: granted, paid and booked are the same kronor."""
+    """Yield a row's budget, and the largest of its used amounts as a deduction.
+
+    Granted, paid and booked are the same money, so only one is deducted.
+    """
     taken = {"bokfört": row.sum(Stage.BOOKED)}
     if row.line.section.sign > 0:
         granted = "beviljat som inte är återfört" if row.of(Stage.RETURNED) else "beviljat"
@@ -276,9 +279,9 @@ def build_outlook(
 
 
 def hindsight(now: Outlook, then: Outlook) -> str:
-    """Say how wrong an earlier day's forecast of the costs was.
+    """Describe how far an earlier cost forecast was from the booked outcome.
 
-    Nothing is said until the whole year is booked: payments through Klubba may be a small part.
+    Returns "" until the whole year is booked: payments through Klubba may be a small part.
     """
     expected, outcome = (
         then.total(StatementSection.COST),

@@ -1,4 +1,4 @@
-"""What an initiative has cost by the ledger, held against the books (rule PAID)."""
+"""Reconcile each initiative's cost in the ledger against the books (rule PAID)."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
@@ -49,14 +49,14 @@ class Comparison:
 
     @property
     def basis(self) -> str:
-        """Return what the books are compared with, as a word in a sentence."""
+        """The Swedish term for the amount that the books are compared with."""
         if self.cost is None:
             return "utbetalt"
         return "förbrukat" if self.cost == self.used else "förbrukat inom det beviljade"
 
     @property
     def difference(self) -> int:
-        """Return how much more is booked than expected; nought for rounding and when unknown."""
+        """How much more is booked than expected; 0 if within rounding or unknown."""
         difference = (
             0 if self.expected is None or self.booked is None else self.booked - self.expected
         )
@@ -136,7 +136,7 @@ class Reconciliation:
 def reconcile(books: BookOutcome, entries: Sequence[Entry]) -> Reconciliation:
     """Compare books with the entries from grants and reports.
 
-    What is paid for a year after its end belongs to the books of the whole year all the same.
+    A payment for a year counts towards that whole year's books even if it is made later.
     """
     year = books.year
     ledger = Ledger.on(
@@ -173,7 +173,7 @@ class Accrual:
 
     @property
     def accrued(self) -> int | None:
-        """Return the cost that is not paid; less than nothing when more is paid than used."""
+        """The unpaid cost; negative when more has been paid than used."""
         return None if self.cost is None or self.paid is None else self.cost - self.paid
 
     @property
@@ -210,7 +210,7 @@ def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
 
 
 def accruals_table(year: int, accruals: Sequence[Accrual]) -> Table:
-    """Return the list for whoever keeps the books."""
+    """Build the table of accrued costs per initiative, for the bookkeeper."""
 
     def split(accrual: Accrual) -> tuple[int | None, ...]:
         accrued = accrual.accrued

@@ -1,4 +1,4 @@
-"""What is computed for a document of the year: tables, fields and failed checks. Pure."""
+"""Types for the computed parts of a year's documents: tables, fields, checks. Pure."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -62,13 +62,13 @@ class FailedCheck:
     key: str
     rule: str
     text: str
-    href: str = ""  # where it is mended
-    stops: bool = False  # until it is mended or explained; otherwise a warning
+    href: str = ""  # the page where it is fixed
+    stops: bool = False  # blocks until fixed or explained; otherwise only a warning
 
 
 @dataclass(frozen=True, slots=True)
 class MissingInput:
-    """Something that the tables are made of and that is not there."""
+    """An input that the tables need and that is missing."""
 
     text: str
     href: str
@@ -86,7 +86,7 @@ class Frozen:
 
 @dataclass(frozen=True, slots=True)
 class Statements:
-    """All that is computed for one document; ``exhibits`` has those of ``EXHIBITS`` that can be."""
+    """Everything computed for one document; ``exhibits`` omits those that lack data."""
 
     kind: PaperKind
     year: int
@@ -98,12 +98,12 @@ class Statements:
 
     @property
     def remarks(self) -> tuple[FailedCheck | MissingInput, ...]:
-        """Return all that is wrong or lacking."""
+        """All failed checks and missing inputs."""
         return (*self.faults, *self.lacks)
 
     @property
     def disagrees(self) -> bool:
-        """Say whether a check stops the tables."""
+        """Whether any failed check is blocking."""
         return any(one.stops for one in self.faults)
 
     @property
@@ -113,7 +113,7 @@ class Statements:
 
     @property
     def tables(self) -> tuple[Table, ...]:
-        """Return every table, also those of charts: what next year's rule LAST is given."""
+        """All tables, including those of charts. Next year's rule LAST compares with them."""
         return tuple(tables_in(self.chapters.values()))
 
 
@@ -123,19 +123,19 @@ UNKNOWN = printed(None)
 
 @dataclass(frozen=True, slots=True)
 class Column:
-    """Öre by the key of the row, and where the accounts behind them are; unknown is left out."""
+    """A table column: öre and account links by row key. Unknown amounts are omitted."""
 
     heading: str
     ore: Mapping[str, int] = field(default_factory=dict)
     links: Mapping[str, str] = field(default_factory=dict)
 
     def cell(self, key: str) -> Cell:
-        """Return what the column has on a row."""
+        """Return the column's cell for a row key."""
         ore = self.ore.get(key)
         return printed(ore, self.links.get(key, "") if ore else "")
 
     def less(self, other: "Column", heading: str) -> "Column":
-        """Return the difference, on the rows that both know."""
+        """Subtract another column, on the rows that both have."""
         both = self.ore.keys() & other.ore.keys()
         return Column(heading, {key: self.ore[key] - other.ore[key] for key in both})
 
@@ -151,19 +151,19 @@ class Item:
 
 
 def heading(key: str, label: str) -> Item:
-    """Return a row of words only."""
+    """Build a heading row without amounts."""
     return Item(key, label, RowWeight.HEADING)
 
 
 def total(key: str, label: str) -> Item:
-    """Return a row that sums others."""
+    """Build a sum row."""
     return Item(key, label, RowWeight.SUM)
 
 
 def table(
     key: str, caption: str, items: Iterable[Item], columns: Sequence[Column], remark: str = ""
 ) -> Table:
-    """Return the table; no cell is added up from rounded ones."""
+    """Build a table from rows and columns; sums are never added up from rounded cells."""
     rows = tuple(
         Row(
             item.key,

@@ -22,7 +22,8 @@ from app.funding.figures.domain.exhibits import Table
 from app.funding.ledger.domain.activities import Activity
 from app.kernel.text.swedish import format_day
 
-_OF_THE_YEAR = {"opening", "direct", "equity_brought", "result"}  # which no balances tell
+# cannot be derived from balances alone
+_OF_THE_YEAR = {"opening", "direct", "equity_brought", "result"}
 _PRINTED = tuple(one.value for one in StatementSection if one is not StatementSection.CLOSING)
 
 
@@ -62,10 +63,10 @@ class Books:
         on_day: bool = False,
         periods: bool = False,
     ) -> list[Column]:
-        """Return this year and last, headed by their periods or by their last days.
+        """Build this year's and last year's columns, headed by period or by end date.
 
-        ``behind`` says where the accounts are of a row that is no line or section. With
-        ``periods``, the same part of last year stands between the two, if it is known.
+        ``link_keys`` gives the accounts page of rows that are not a line or a section. With
+        ``periods``, the same part of last year is inserted between the two, if it is known.
         """
         last = self.now.year - 1
         if on_day:
@@ -86,7 +87,7 @@ class Books:
 
 
 def period(booked: BookOutcome) -> str:
-    """Write "2024", "jan–aug 2025" or "1 jan–20 dec 2025", as short as a column wants it."""
+    """Format a period for a column: "2024", "jan–aug 2025" or "1 jan–20 dec 2025"."""
     if booked.whole_year:
         return str(booked.year)
     month = format_day(booked.ends_on, "MMMM")[:3]
@@ -96,7 +97,7 @@ def period(booked: BookOutcome) -> str:
 
 
 def links(booked: BookOutcome, behind: Mapping[str, str]) -> dict[str, str]:
-    """Return where the accounts behind each line, section and initiative are."""
+    """Map each line, section and initiative to the URL of its accounts."""
     start = f"/bokforing/{booked.year}"
     addresses = (*booked.lines, *map(line_address, booked.lines), *_PRINTED)
     found = {key: f"{start}/rader/{key}" for key in addresses}
@@ -114,7 +115,7 @@ def links(booked: BookOutcome, behind: Mapping[str, str]) -> dict[str, str]:
 
 
 def row_key(activity: Activity) -> str:
-    """Return the key of an activity's row. Frozen documents are compared by it, so it stays."""
+    """Return an activity's row key. It must not change: frozen documents are compared by it."""
     is_plain = activity.initiative_id or not activity.is_named
     return activity.key if is_plain else f"named-{folded(activity.name)}"
 
@@ -124,7 +125,7 @@ def _section(section: StatementSection, *, rare: bool = False) -> Item:
 
 
 def results(sums: Mapping[StatementSection, int]) -> dict[str, int]:
-    """Return the rows of a resultaträkning from its sections; what is spent has a minus."""
+    """Compute the income statement's rows from section totals, with costs negative."""
     ore: dict[str, int] = {one: -one.sign * sums.get(one, 0) for one in RESULTS}
     operating = (
         ore[StatementSection.INCOME]
@@ -141,7 +142,7 @@ def result_word(booked: BookOutcome) -> str:
 
 
 def income_statement(books: Books) -> Table:
-    """Return the resultaträkning."""
+    """Build the income statement (resultaträkning) table."""
     items = (
         *map(
             _section,
@@ -172,7 +173,7 @@ def _balances(booked: BookOutcome) -> dict[str, int]:
 
 
 def balance_sheet(books: Books) -> Table:
-    """Return the balansräkning."""
+    """Build the balance sheet (balansräkning) table."""
 
     def optional(section: StatementSection) -> Item:
         return _section(section, rare=not books.has_amounts(section))
@@ -200,7 +201,7 @@ def balance_sheet(books: Books) -> Table:
 
 
 def without_second_sum(one: Table) -> Table:
-    """Return a table as it is printed: without anläggningstillgångar the assets have one sum."""
+    """Remove the current assets heading and sum from a table that has no fixed assets."""
     if any(row.key == StatementSection.FIXED_ASSETS for row in one.rows):
         return one
     return replace(
@@ -245,7 +246,7 @@ DIRECT = Item("direct", "Förändringar direkt i eget kapital", rare=True)
 
 
 def cash_flow(books: Books) -> Table:
-    """Return the kassaflödesanalys, by the indirect method."""
+    """Build the cash flow statement (kassaflödesanalys), by the indirect method."""
     columns = books.columns(lambda one: _flows(one, books.opening(one)), _BEHIND_FLOWS)
     investing_parts = (
         Item("equipment", "varav inventarier med mera", rare=True),
@@ -277,7 +278,7 @@ def cash_flow(books: Books) -> Table:
 
 
 def investments(books: Books) -> Exhibit:
-    """Return the investeringsredovisning: one sentence when nothing is owned or bought."""
+    """Build the investeringsredovisning; only a sentence when nothing is owned or bought."""
 
     def amounts(booked: BookOutcome) -> dict[str, int]:
         ore = {

@@ -30,5 +30,5 @@ def _amounts(booked: BookOutcome) -> dict[str, int]:
 
 
 def build_table(books: Books) -> Table:
-    """Return the table for this year and last."""
+    """Build the balanskravsutredning table for this year and last."""
     return table(KEY, HEADINGS[KEY], _ITEMS, books.columns(_amounts))

@@ -1,4 +1,4 @@
-"""Stämmer det? The checks read the cells of the tables, so any figure in them is tried. Pure."""
+"""The "Stämmer det?" checks. They read table cells, so every printed figure is tested."""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -22,7 +22,7 @@ from app.kernel.text.swedish import join_words
 _HALF_A_KRONA = 50
 OVERTAKEN = "LAST:frozen"
 ROUNDED = "Beloppen är avrundade från ören, så en summa kan skilja någon krona från sina delar."
-LAST_YEAR = -1  # the place of its column, but in the overview
+LAST_YEAR = -1  # last year's column index, except in the overview
 
 _MOVING = ("placements", "provisions", "long_debt")  # whose notes go from opening to closing
 # The notes that rule LAST compares line by line, by the row of the statement that they explain.
@@ -116,17 +116,17 @@ class Spot(NamedTuple):
 
     @property
     def key(self) -> str:
-        """Return what names it from one day to the next."""
+        """A stable identifier of the cell."""
         return f"{self.table.key}.{self.row}.{self.place}"
 
     @property
     def where(self) -> str:
-        """Write "Balansräkning, 2024-12-31"."""
+        """The table and column, such as "Balansräkning, 2024-12-31"."""
         return f"{self.table.caption}, {self.table.columns[self.place + 1]}"
 
 
 class Cells:
-    """The cells of some tables, by "table.row" and the place of the column."""
+    """An index of table cells by "table.row" name and column index."""
 
     def __init__(self, tables: Iterable[Table]) -> None:
         self.tables = {one.key: one for one in tables}
@@ -135,7 +135,7 @@ class Cells:
         }
 
     def at(self, name: str, place: int = 0) -> Spot | None:
-        """Return a cell; None when its row or its column is not printed."""
+        """Return a cell, or None if its row or column is not printed."""
         sign = -1 if name[0] == "-" else 1
         if (found := self._rows.get(name.removeprefix("-"))) is None:
             return None
@@ -153,13 +153,13 @@ class Cells:
         return spot.value if spot else None
 
     def column(self, table: str, word: str) -> int | None:
-        """Return the place of the first column whose heading begins with a word."""
+        """Return the index of the first column whose heading starts with a prefix."""
         headings = self.tables[table].columns[1:] if table in self.tables else ()
         return next((at for at, one in enumerate(headings) if one.startswith(word)), None)
 
 
 def _compared(whole: Spot | None, *terms: Spot | None) -> Iterator[FailedCheck]:
-    """Yield the fault when a cell is not the sum of others; a row that is not printed is nought."""
+    """Yield a failure if a cell is not the sum of others; an unprinted row counts as zero."""
     parts = [one for one in terms if one]
     values = [one.sign * one.value for one in parts if one.value is not None]
     if whole is None or whole.value is None or not parts or len(values) < len(parts):
@@ -181,7 +181,7 @@ def _compared(whole: Spot | None, *terms: Spot | None) -> Iterator[FailedCheck]:
 
 
 def _terms(whole: Spot, parts: Sequence[Spot]) -> str:
-    """Write the terms of a sum; where they stand is said once when they all stand together."""
+    """Describe the terms of a sum in Swedish, naming a shared location only once."""
     places = {one.where for one in parts}
     words = [
         f"{'plus' if one.sign > 0 else 'minus'} ”{one.label}”"
@@ -219,7 +219,7 @@ def differs_when_rounded(table: Table, round_ore: Callable[[int], int]) -> bool:
 
 
 def with_rounding(table: Table) -> Table:
-    """Return the table, which says so when a sum in kronor is not that of the kronor above it."""
+    """Add a rounding note to a table if its rounded amounts do not add up to its sums."""
     if differs_when_rounded(table, whole_kronor):
         return replace(table, remark=f"{table.remark} {ROUNDED}".strip())
     return table
@@ -238,7 +238,7 @@ def _deviations(cells: Cells, table: Table) -> Iterator[FailedCheck]:
 
 
 def _fees(cells: Cells, table: str, place: int) -> list[Spot | None]:
-    """Return the members' rows of a table; in a budget their keys go on after the line's."""
+    """Return a table's member contribution cells; a budget's row keys may have a suffix."""
     rows = cells.tables[table].rows if table in cells.tables else ()
     own = (row.key for row in rows if any(map(is_contribution, (row.key, row.key.split("-")[0]))))
     return [cells.at(f"{table}.{key}", place) for key in own]
@@ -297,7 +297,7 @@ def _solidity(cells: Cells) -> Iterator[FailedCheck]:
 
 
 def _typed_years(cells: Cells, href: str) -> Iterator[FailedCheck]:
-    """Yield where equity in the overview does not follow from the year before, beyond the notes."""
+    """Warn where hand-entered equity in the overview does not follow from the year before."""
     width = len(cells.tables["overview"].columns) - 1 if "overview" in cells.tables else 0
     for place in range(width - 1):
         equity, earlier = (cells.at("overview.equity", at) for at in (place, place + 1))
@@ -307,9 +307,9 @@ def _typed_years(cells: Cells, href: str) -> Iterator[FailedCheck]:
 
 
 def added(tables: Iterable[Table]) -> list[FailedCheck]:
-    """Return where totals are not their parts, or one thing has two values (rule ADD).
+    """Check that totals equal their parts and that tables agree with each other (rule ADD).
 
-    Half a krona for each term is rounding, and is passed in silence.
+    Half a krona per term is tolerated as rounding.
     """
     cells = Cells(tables)
     within = [
@@ -322,7 +322,7 @@ def added(tables: Iterable[Table]) -> list[FailedCheck]:
 
 
 def _own_rows(cells: Cells) -> Iterator[str]:
-    """Yield the rows that follow from no others, so that one change is told once."""
+    """Yield the rows not derived from others, so that a change is reported only once."""
     follow = {"result", "equity_brought", *_BY_LINE}
     for key, table in cells.tables.items():
         if key in {"income_statement", "balance_sheet", "balance_requirement", *_BY_LINE.values()}:
@@ -332,7 +332,7 @@ def _own_rows(cells: Cells) -> Iterator[str]:
 
 
 def changed(tables: Iterable[Table], signed: Iterable[Table], year: int) -> Iterator[FailedCheck]:
-    """Yield where last year's column is not what was signed for that year (rule LAST)."""
+    """Yield a failure where last year's column differs from the signed report (rule LAST)."""
     now, then = Cells(tables), Cells(signed)
     if not then.tables or now.value("income_statement.result", LAST_YEAR) is None:
         return
@@ -352,7 +352,7 @@ def changed(tables: Iterable[Table], signed: Iterable[Table], year: int) -> Iter
 
 
 def moved(frozen: Iterable[Table], today: Iterable[Table]) -> Iterator[str]:
-    """Yield the chief amounts that are no longer those of a frozen document."""
+    """Yield a sentence for each key amount that differs from a frozen document's."""
     then, now = Cells(frozen), Cells(today)
     for name in _CHIEF:
         was, ore = then.at(name), now.value(name)
@@ -373,7 +373,7 @@ def overtaken(frozen: Frozen, tables: Sequence[Table]) -> Iterator[FailedCheck]:
 
 
 def drop_newer_tables(today: Iterable[Table], frozen: Iterable[Table]) -> list[Table]:
-    """Return today's tables without the later kinds of table that a frozen document lacks.
+    """Drop from today's tables the newer kinds of table that a frozen document lacks.
 
     It may have been frozen before they were computed. Had the books changed, so would its
     statements.
@@ -394,7 +394,7 @@ def without_books(frozen: Frozen) -> FailedCheck:
 
 
 def unbooked(compared: Reconciliation) -> Iterator[FailedCheck]:
-    """Yield where the books do not have what an initiative has used or been paid (rule PAID)."""
+    """Yield a failure where an initiative's booked cost differs from used or paid (PAID)."""
     year, rows = compared.books.year, compared.comparisons
     expected = sum(row.expected or 0 for row in rows)
     if expected and not any(row.booked for row in rows if row.activity.is_funded):
@@ -421,7 +421,7 @@ def unbooked(compared: Reconciliation) -> Iterator[FailedCheck]:
 
 
 def unreceived(booked: BookOutcome, decided: Iterable[MemberShare]) -> Iterator[FailedCheck]:
-    """Yield where a member's contribution is booked otherwise than it is decided (rule PAID)."""
+    """Yield a failure where a booked contribution differs from the decided one (rule PAID)."""
     ore, href = booked.lines, f"/bidrag/{booked.year}"
     every = [(one.line, one.name, one.decided, ore.get(one.line, 0)) for one in decided]
     if every and ore.get(LUMP):  # the books do not say who paid
@@ -437,7 +437,7 @@ def unreceived(booked: BookOutcome, decided: Iterable[MemberShare]) -> Iterator[
 
 
 def unsplit(tables: Iterable[Table], year: int) -> Iterator[FailedCheck]:
-    """Yield a warning when costs stand on no initiative, while one that is budgeted has none."""
+    """Warn if some costs are on no initiative while a budgeted initiative has none booked."""
     cells = Cells(tables)
     rest, budget = cells.value("costs.unnamed"), cells.column("costs", "Budget")
     if not (rest and budget):
@@ -452,14 +452,14 @@ def unsplit(tables: Iterable[Table], year: int) -> Iterator[FailedCheck]:
 
 
 def broken(year: int, breaks: Iterable[OpeningGap]) -> Iterator[FailedCheck]:
-    """Yield the accounts that begin the year otherwise than they ended the last (rule BOOKS)."""
+    """Yield a warning per account that opens differently than it closed (rule BOOKS)."""
     for one in breaks:
         key = f"BOOKS:{one.account or one.name}:{one.opened - one.closed}"
         yield FailedCheck(key, "BOOKS", one.words, f"/bokforing/{year}")
 
 
 def odd_year(booked: BookOutcome) -> Iterator[FailedCheck]:
-    """Yield that the books are of a shortened or extended year, as a first one may be (BOOKS)."""
+    """Yield a failure if the financial year is shortened or extended (rule BOOKS)."""
     if text := describe_odd_start(booked.starts_on, booked.ends_on):
         key, href = f"BOOKS:start:{booked.starts_on}", f"/bokforing/{booked.year}"
         yield FailedCheck(key, "BOOKS", text, href, stops=True)
@@ -478,7 +478,7 @@ def wrong_side(booked: BookOutcome) -> Iterator[FailedCheck]:
 
 
 def unplaced(accounts: Sequence[str], href: str) -> FailedCheck:
-    """Return that a newer file waits, with the accounts that have no line (rule PLACE)."""
+    """Report that a newer file is not in use, listing its unplaced accounts (rule PLACE)."""
     text = "En nyare bokföringsfil är inläst men används inte, så tabellerna visar den förra."
     if accounts:
         named = [*accounts[:5], f"{len(accounts) - 5} till"] if accounts[6:] else accounts

@@ -12,7 +12,7 @@ from app.funding.figures.domain.prose import ProseField
 from app.funding.figures.domain.showing import number, percent, share
 from app.kernel.core.money import NBSP
 
-# Name, cell and explanation; each has a twin for last year. A cost is told without its minus.
+# Name, cell and description; each has a twin for last year. Costs are shown as positive.
 _BOOKED = (
     ("intakter", "income_statement.income", "Verksamhetens intäkter"),
     ("kostnader", "-income_statement.cost", "Verksamhetens kostnader"),
@@ -64,7 +64,7 @@ def _share(part: int | None, whole: int | None, of: str = "") -> str | None:
 
 
 def of_books(tables: Iterable[Table]) -> Iterator[ProseField]:
-    """Yield the amounts of the year and of the year before."""
+    """Yield the prose fields for the booked amounts of the year and the year before."""
     cells = Cells(tables)
     for name, cell, words in _BOOKED:
         yield ProseField(name, words, _money(_ore(cells, cell, 0)))
@@ -97,7 +97,7 @@ def expected(word: str, ore: Mapping[str, int]) -> Iterator[ProseField]:
 
 
 def of_reports(found: Participation | None) -> Iterator[ProseField]:
-    """Yield the participants; a hidden group has no value, so no text can hold it (rule SMALL)."""
+    """Yield the participant fields; a hidden small group has no value (rule SMALL)."""
     whole = found.results.whole if found and found.results.lines else {}
     for name, key, words in _COUNTED:
         value = whole.get(key)
@@ -115,7 +115,7 @@ def of_reports(found: Participation | None) -> Iterator[ProseField]:
 
 
 def of_whole_year(tables: Iterable[Table]) -> Iterator[ProseField]:
-    """Yield what only an årsredovisning knows."""
+    """Yield the prose fields that only an årsredovisning has."""
     cells = Cells(tables)
     staff = cells.value("overview.staff")
     source = "Antal anställda registreras under Ekonomi, Bokföring, Nyckeltal."
@@ -132,7 +132,7 @@ def of_whole_year(tables: Iterable[Table]) -> Iterator[ProseField]:
 
 
 def of_year(year: int) -> Iterator[ProseField]:
-    """Yield the years, so that a text can be used again."""
+    """Yield the fields for this, last and next year, so that texts can be reused."""
     yield ProseField("ar", "Året som dokumentet gäller", str(year))
     yield ProseField("ar.i_fjol", "Året innan", str(year - 1))
     yield ProseField("ar.nasta", "Året efter", str(year + 1))

@@ -87,7 +87,7 @@ def _charts(results: ParticipantResults) -> Iterator[Chart]:
 
 
 def _result(goal: JudgedGoal, least: int, *, telling: bool) -> str:
-    """Write a result in numbers only, and none that is or gives away a small group (rule SMALL).
+    """Format a goal's result as numbers only, hiding what reveals a small group (rule SMALL).
 
     The annex may be published, so it never holds an owner's own words.
     """
@@ -131,7 +131,7 @@ def _goals(one: Reported, results: ParticipantResults) -> Table:
 
 
 def annex(found: Participation) -> tuple[Exhibit, ...]:
-    """Return participants, reasons and goals, and which initiatives the figures lack."""
+    """Build the initiatives annex: summary, participants, charts and goal tables."""
     silent: Mapping[str, Sequence[str]] = {
         "Utan rapport för året": [one.name for one in found.initiatives if not one.has_reported],
         "Rapporterat utanför Klubba": found.outside,

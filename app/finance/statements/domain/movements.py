@@ -45,7 +45,7 @@ class Movements:
 
     @property
     def non_cash(self) -> dict[str, int]:
-        """Return what takes the result to the cash that operations gave, part by part."""
+        """The non-cash adjustments from the result to operating cash flow, by kind."""
         return {
             "depreciation": self.closing.total(StatementSection.DEPRECIATION),
             "provisions": self.growth(StatementSection.PROVISIONS),

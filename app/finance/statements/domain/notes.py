@@ -189,7 +189,7 @@ def _fixed_assets_note(books: Books, section: StatementSection) -> Table:
 
 
 def _change(movements: Movements, section: StatementSection) -> dict[str, int]:
-    """Return a section's growth; that of placements as purchases and revaluation, if it is known.
+    """Compute a section's change, split into purchases and revaluation for placements.
 
     The lines for unrealised results do not tell placements from financial fixed assets.
     """
@@ -202,7 +202,7 @@ def _change(movements: Movements, section: StatementSection) -> dict[str, int]:
 
 
 def _movement_note(books: Books, section: StatementSection) -> Table:
-    """Return a balance from the start of the year to its end, and the named lines within it."""
+    """Build a note showing a balance from opening to closing, and its named lines."""
     named = [
         line for line in books.lines.values() if line.section is section and line.key != section
     ]

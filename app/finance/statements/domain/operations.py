@@ -1,4 +1,4 @@
-"""The books beside budget, forecast and earlier years, and the accounts behind the sums. Pure."""
+"""Tables comparing the books with budget, forecast and earlier years. Pure."""
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -44,7 +44,7 @@ class Expected:
     href: str = ""
 
     def operations(self, lines: Mapping[str, BookLine]) -> dict[str, int]:
-        """Return it on the rows of the driftredovisning."""
+        """Return the amounts by row of the driftredovisning."""
         return _operations(lines, self.entries)
 
 
@@ -60,7 +60,7 @@ def _key_column(year: KeyFigures) -> Column:
 
 
 def overview(years: Sequence[KeyFigures]) -> Table:
-    """Return five years, the newest first; the oldest are left out when nothing is known."""
+    """Build the five-year overview, newest first, dropping the oldest years without data."""
     shown = list(years)
     while len(shown) > 1 and shown[-1] == KeyFigures(shown[-1].year):
         shown.pop()
@@ -82,7 +82,6 @@ def overview(years: Sequence[KeyFigures]) -> Table:
 
 
 def per_cent(value: int | None) -> Cell:
-    """Return whole per cent."""
     return UNKNOWN if value is None else Cell(f"{number(value)}{NBSP}%", value, Unit.PER_CENT)
 
 
@@ -95,7 +94,7 @@ def _for_initiatives(entries: Iterable[Entry]) -> Counter[Activity]:
 
 
 def _operations(lines: Mapping[str, BookLine], entries: Sequence[Entry]) -> dict[str, int]:
-    """Return the rows of the driftredovisning; what is spent has a minus."""
+    """Compute the rows of the driftredovisning, with costs negative."""
     sums = sum_by_key((lines[entry.line].section, entry.ore) for entry in entries)
     fees = sum(entry.ore for entry in entries if plan.is_contribution(entry.line))
     initiatives = _for_initiatives(entries).total()
@@ -118,9 +117,9 @@ def _operations(lines: Mapping[str, BookLine], entries: Sequence[Entry]) -> dict
 def _beside(
     own: Sequence[Column], budget: Column | None, forecast: Column | None, books: Books, sign: int
 ) -> tuple[list[Column], str]:
-    """Return outcome, budget, forecast, deviation and last year, and how the deviation is read.
+    """Build the outcome, budget, forecast, deviation and last-year columns, and a remark.
 
-    ``sign`` is that of a cost in the table. A part of a year is not set against a whole budget.
+    ``sign`` is the sign of a cost in the table. A part-year is not compared with a whole budget.
     """
     now, before = own
     columns, remark = [replace(now, heading=f"Utfall {period(books.now)}")], ""
@@ -134,7 +133,7 @@ def _beside(
 
 
 def operating(books: Books, budget: Expected | None, forecast: Expected | None) -> Table:
-    """Return the driftredovisning."""
+    """Build the driftredovisning table: outcome against budget, forecast and last year."""
 
     def booked(one: BookOutcome) -> dict[str, int]:
         ore = _operations(books.lines, list(book_entries(one)))
@@ -165,7 +164,7 @@ def operating(books: Books, budget: Expected | None, forecast: Expected | None) 
 
 
 def _explain_unsplit(books: Books) -> str:
-    """Say so when only this year's books give the initiatives their salaries and rent."""
+    """Return a remark if only this year's books assign salaries and rent to initiatives."""
     has_other_kinds = any(
         _initiative(post) and not post.line.is_for_initiatives for post in books.now.posts
     )
@@ -190,14 +189,14 @@ def _initiative_items(columns: Iterable[Mapping[Activity, int]]) -> dict[Activit
 
 
 def _by_row(amounts: Counter[Activity], items: Mapping[Activity, Item]) -> dict[str, int]:
-    """Return a column's öre, with nought for each initiative that only other columns have."""
+    """Return a column's öre by row key, with 0 for initiatives that only other columns have."""
     return {item.key: amounts[activity] for activity, item in items.items()} | {
         "total": amounts.total()
     }
 
 
 def costs(books: Books, budget: Expected | None, forecast: Expected | None) -> Chart:
-    """Return what each initiative has cost, against its budget."""
+    """Build the chart and table of each initiative's cost against its budget."""
     spent = {
         booked.ends_on: _for_initiatives(book_entries(booked))
         for booked in (books.now, books.before)
@@ -250,7 +249,7 @@ def project_results(books: Books) -> Table | None:
 
 
 def initiative_amounts(ledger: Ledger, year: int, activity: Activity) -> Table:
-    """Return what an initiative's page says of its money. Its cost is in Kostnad per insats."""
+    """Build the table of an initiative's granted, returned and used amounts for a year."""
     measures = (Measure.GRANTED, Measure.RETURNED, Measure.USED)
     items = [
         Item(measure, measure.heading(year), rare=measure is Measure.RETURNED)
@@ -269,7 +268,7 @@ def initiative_amounts(ledger: Ledger, year: int, activity: Activity) -> Table:
 
 
 def planned(years: Sequence[Expected]) -> Chart:
-    """Return what a budget and its plan years set aside for each initiative."""
+    """Build the chart of what a budget and its plan years allocate to each initiative."""
     amounts = {year.heading: _for_initiatives(year.entries) for year in years}
     items = _initiative_items(amounts.values())
     columns = [Column(heading, _by_row(ore, items)) for heading, ore in amounts.items()]
@@ -335,7 +334,7 @@ def _by_account(booked: BookOutcome, amount: Amount, sign: int) -> Counter[str]:
 
 
 def accounts(books: Books, amount: Amount) -> Table:
-    """Return the accounts, whose sum is the very amount that the table prints."""
+    """Build the table of the accounts that add up to an amount in the statements."""
     now, opening = books.now, books.opening(books.now)
     if amount.is_change and opening:
         began, ended = (_by_account(one, amount, 1) for one in (opening, now))

@@ -18,7 +18,7 @@ def whole_thousands(ore: int) -> int:
 
 
 def convert_statements(statements: Statements) -> Statements:
-    """Return the same with every table and chart of money in tkr; prose keeps its kronor."""
+    """Convert every money table and chart to tkr; prose keeps its kronor."""
     exhibits = {key: tuple(map(convert, parts)) for key, parts in statements.exhibits.items()}
     return replace(statements, exhibits=exhibits)
 

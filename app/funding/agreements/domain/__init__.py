@@ -1,4 +1,4 @@
-"""The agreement with an initiative's owner: what has to add up before it is offered. Pure."""
+"""Pure rules for agreements: states, default terms and checks before an offer."""
 
 import re
 from collections import Counter, defaultdict
@@ -50,7 +50,7 @@ AGREEMENT_MACHINE: StateMachine[AgreementState, AgreementEvent, None] = StateMac
 
 
 class SignedBy(StrEnum):
-    """How an agreement was signed; only what is really so is said."""
+    """How an agreement was signed: on paper or in an external e-signing service."""
 
     ON_PAPER = "on_paper"
     ELSEWHERE = "elsewhere"
@@ -115,7 +115,7 @@ SENTENCES = {
 
 @dataclass(frozen=True, slots=True)
 class PlannedReport:
-    """A day when the owner reports."""
+    """A due date for a report from the owner."""
 
     due_on: date
     final: bool = False
@@ -131,7 +131,7 @@ class PlannedPayment:
 
 @dataclass(frozen=True, slots=True)
 class Terms:
-    """Everything that an agreement says beside who it is with."""
+    """The content of an agreement, apart from its parties."""
 
     budget: ApplicationBudget
     reports: tuple[PlannedReport, ...] = ()
@@ -143,7 +143,7 @@ class Terms:
 
 @dataclass(frozen=True, slots=True)
 class SignedAgreement:
-    """A signed agreement, as whoever keeps the initiatives needs it (rule AGR)."""
+    """The facts of a signed agreement that the initiatives package needs (rule AGR)."""
 
     agreement_id: int
     application_id: int
@@ -151,27 +151,27 @@ class SignedAgreement:
 
 
 class ReportDay(Protocol):
-    """A day when the owner reports, as an agreement states it."""
+    """A report due date as stated in an agreement."""
 
     @property
     def due_on(self) -> date:
-        """Return the last day for it."""
+        """The last day to submit the report."""
 
     @property
     def final(self) -> bool:
-        """Say whether it is the final report."""
+        """Whether this is the final report."""
 
 
 class Signed(Protocol):
-    """What decides how a signed agreement counts beside the others about the same initiative."""
+    """The fields that decide whether an agreement supersedes the initiative's earlier ones."""
 
     @property
     def restates(self) -> bool:
-        """Say whether it takes the place of all earlier ones in budget, reports and payments."""
+        """Whether it replaces the budget, reports and payments of all earlier agreements."""
 
     @property
     def signed_on(self) -> date | None:
-        """Return the day it was signed."""
+        """The date of signing."""
 
 
 A = TypeVar("A", bound=Signed)
@@ -179,14 +179,14 @@ R = TypeVar("R", bound=ReportDay)
 
 
 def counting(signed: Sequence[A]) -> Sequence[A]:
-    """Return the agreements that count, from all in the order they were signed."""
+    """Return the agreements from the last restating one onwards, given signing order."""
     return signed[max((at for at, one in enumerate(signed) if one.restates), default=0) :]
 
 
 def report_days(signed: Sequence[tuple[Signed, Sequence[R]]]) -> list[R]:
-    """Return the reports that are to be made, each day once, from agreements in their order.
+    """Merge the report due dates of agreements in signing order, one report per date.
 
-    A later final report takes the place of an earlier one that was still to come.
+    A later final report replaces an earlier one that was not yet due.
     """
     found: dict[date, R] = {}
     for agreement, reports in signed:
@@ -201,7 +201,7 @@ def report_days(signed: Sequence[tuple[Signed, Sequence[R]]]) -> list[R]:
 
 @dataclass(frozen=True, slots=True)
 class GrantedLine:
-    """What holds for one cost in one calendar year, in öre."""
+    """The amount granted for one cost in one calendar year, in öre."""
 
     text: str
     year: int
@@ -209,7 +209,7 @@ class GrantedLine:
 
 
 def granted_lines(budgets: Iterable[ApplicationBudget]) -> tuple[GrantedLine, ...]:
-    """Return what several budgets come to, cost by cost and year by year; nothing is left out."""
+    """Sum budgets into one line per cost and year, omitting zero amounts."""
     sums: defaultdict[str, Counter[int]] = defaultdict(Counter)
     for cost in (cost for budget in budgets for cost in budget.costs):
         sums[cost.words].update({int(year): ore for year, ore in cost.amounts.items()})
@@ -222,7 +222,7 @@ def granted_lines(budgets: Iterable[ApplicationBudget]) -> tuple[GrantedLine, ..
 
 
 def cut_lines(lines: Iterable[GrantedLine], cuts: Mapping[Line, int]) -> tuple[GrantedLine, ...]:
-    """Return the lines less what revised decisions have taken from them."""
+    """Subtract the cuts made by revised decisions from the granted lines."""
     amounts = Counter({(line.text, line.year): line.ore for line in lines})
     amounts.subtract(cuts)
     return tuple(GrantedLine(text, year, ore) for (text, year), ore in amounts.items() if ore)
@@ -231,7 +231,7 @@ def cut_lines(lines: Iterable[GrantedLine], cuts: Mapping[Line, int]) -> tuple[G
 def cut_payments(
     payments: Iterable[PlannedPayment], cuts: Mapping[int, int]
 ) -> list[PlannedPayment]:
-    """Return the plan less öre by year, taken from that year's own last payments first."""
+    """Deduct each year's cut (öre) from the plan, that year's last payments first."""
     plan = sorted(payments, key=lambda payment: payment.due_on)
     for year, cut in cuts.items():
         remaining = cut
@@ -246,9 +246,10 @@ def cut_payments(
 def shortcomings(
     terms: Terms, *, granted: Mapping[int, int], starts_on: date, goes_on: bool = False
 ) -> list[DomainError]:
-    """Return everything that keeps an agreement from being offered, each on its form field.
+    """Return the errors that keep an agreement from being offered, each with its field.
 
-    ``granted`` is öre by calendar year. One that ``goes_on`` from another may do with its reports.
+    ``granted`` is öre by calendar year. With ``continues_earlier``, the agreement needs no reports
+    of its own.
     """
     reports = _report_faults(terms.reports, starts_on) if terms.reports or not goes_on else []
     return [
@@ -318,9 +319,9 @@ _MONTHS = {
 def usual_reports(
     starts_on: date, ends_on: date, rhythm: Rhythm = Rhythm.HALF_YEAR
 ) -> tuple[PlannedReport, ...]:
-    """Return a report each half-year of the initiative, or as often as the call says.
+    """Plan interim reports at the call's rhythm, and a final report.
 
-    The final one comes two months after it.
+    The final report is due two months after the initiative ends.
     """
     days = [date(year, month, 15) for year in range(starts_on.year, ends_on.year + 2)
             for month in _MONTHS[rhythm]]  # fmt: skip
@@ -329,7 +330,7 @@ def usual_reports(
 
 
 def usual_payments(granted: Mapping[int, int], starts_on: date) -> tuple[PlannedPayment, ...]:
-    """Return one payment a year, early in it but not before the initiative starts."""
+    """Plan one payment a year, early in the year but not before the initiative starts."""
     return tuple(
         PlannedPayment(max(starts_on, date(year, 2, 15)), ore)
         for year, ore in sorted(granted.items())
@@ -337,7 +338,7 @@ def usual_payments(granted: Mapping[int, int], starts_on: date) -> tuple[Planned
 
 
 def changed_budget(budget: ApplicationBudget, after: Grant) -> ApplicationBudget:
-    """Return all that holds after a change as a budget; costs keep the kinds that they had."""
+    """Build the full budget after a change; existing costs keep their categories."""
     kinds = {cost.words: cost.category for cost in budget.costs}
     costs = (
         Cost(
@@ -358,9 +359,9 @@ _TIME_TO_REPORT = timedelta(days=30)
 def changed_reports(
     reports: Sequence[PlannedReport], before: Grant, after: Grant, *, today: date, rhythm: Rhythm
 ) -> tuple[PlannedReport, ...]:
-    """Return the days of report after a change: one final report, after the new end.
+    """Replan the report dates after a change, with one final report after the new end.
 
-    Days that have passed stay, since reports may have been made for them.
+    Past dates stay, since reports may have been made for them.
     """
     if (before.starts_on, before.ends_on) == (after.starts_on, after.ends_on):
         return tuple(reports)
@@ -379,9 +380,9 @@ def changed_reports(
 def changed_payments(
     payments: Sequence[PlannedPayment], before: Grant, after: Grant, *, today: date
 ) -> tuple[PlannedPayment, ...]:
-    """Return the plan of payments after a change; it adds up to what then holds.
+    """Replan the payments after a change, so that they add up to the new total.
 
-    What a year gives up is taken from its own last payments first; what it gets is a new payment.
+    A year's decrease comes off its own last payments first; an increase becomes a new payment.
     """
     moved = by_year(difference(before, after))
     kept = cut_payments(payments, {year: -ore for year, ore in moved.items() if ore < 0})

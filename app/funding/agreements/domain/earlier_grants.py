@@ -1,4 +1,4 @@
-"""A grant from before the move to Klubba, and what follows from the little that is known. Pure."""
+"""A grant imported from before Klubba, and the terms derived for it. Pure."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -11,7 +11,7 @@ from app.funding.rulings import domain as ruling_domain
 
 @dataclass(frozen=True, slots=True)
 class EarlierGrant:
-    """What an office's own list says of an initiative; ``ore`` is by calendar year."""
+    """An initiative as given in the office's own list; ``ore`` is by calendar year."""
 
     name: str
     owner: str
@@ -25,19 +25,19 @@ class EarlierGrant:
 
     @property
     def label(self) -> str:
-        """Return what stands where others have their §."""
+        """The decision's § label, or a substitute text when it has no §."""
         if self.paragraph is not None:
             return f"§ {self.paragraph}"
         return "Delegationsbeslut" if self.delegated else "Tidigare beslut"
 
     @property
     def paid_from(self) -> date:
-        """Return the first day that anything can have been paid for it."""
+        """The earliest date on which a payment can have been made."""
         return min(self.decided_on or date(self.starts_on.year - 1, 1, 1), self.starts_on)
 
     @property
     def terms(self) -> domain.Terms:
-        """Return the whole amount as one line, with the usual reports and payments."""
+        """Default terms, with the whole amount as a single budget line."""
         years = dict(sorted(self.ore.items()))
         amounts = {str(year): ore for year, ore in years.items()}
         cost = budget.Cost("other", ruling_domain.WHOLE_AMOUNT, budget.ASSOCIATION, amounts)
@@ -45,5 +45,6 @@ class EarlierGrant:
             budget=budget.ApplicationBudget(tuple(amounts), (cost,), applied=years),
             reports=domain.usual_reports(self.starts_on, self.ends_on),
             payments=domain.usual_payments(years, self.starts_on),
-            terms=domain.USUAL_TERMS,  # what the agreement about a change begins from
+            # The starting text for the agreement on a later change.
+            terms=domain.USUAL_TERMS,
         )

@@ -16,7 +16,7 @@ from app.kernel.database.audit_log import StateChange
 
 
 def last_signatory(session: Session) -> str:
-    """Return who signed the latest agreement for the association; empty before the first."""
+    """Return the association's signatory on the latest signed agreement, or ""."""
     signed = select(Agreement.our_signatory).where(
         Agreement.signed_on.is_not(None), Agreement.our_signatory != ""
     )
@@ -25,7 +25,7 @@ def last_signatory(session: Session) -> str:
 
 
 def agreement(session: Session, application_id: int) -> Agreement | None:
-    """Return the agreement that holds or is being written, or None."""
+    """Return the application's agreement, unless there is none or it was given up."""
     return session.scalar(
         select(Agreement)
         .where(
@@ -48,7 +48,7 @@ def last_agreement_number(session: Session, application_id: int) -> int:
 
 
 def last_report_before(session: Session, application: Application) -> date | None:
-    """Return the last day of report in the agreements that an application goes on from."""
+    """Return the last report due date in the agreements that an application continues."""
     earlier = []
     for one in chain(session, application)[1:]:
         earlier.append(one.id)
@@ -61,7 +61,7 @@ def last_report_before(session: Session, application: Application) -> date | Non
 def list_changes_under_way(
     session: Session, application_ids: Sequence[int]
 ) -> Sequence[Application]:
-    """Return the changes of these that have been sent and are neither signed nor at an end."""
+    """List the submitted changes to these applications that are undecided or unsigned."""
     unsigned = and_(
         Application.state == ApplicationState.DECIDED,
         Application.outcome.in_(application_domain.GRANTED),
@@ -77,7 +77,7 @@ def list_changes_under_way(
 
 
 def list_draft_changes(session: Session, application_ids: Sequence[int]) -> Sequence[Application]:
-    """Return the changes of these that are being written."""
+    """List the draft changes to these applications."""
     return session.scalars(
         select(Application)
         .where(

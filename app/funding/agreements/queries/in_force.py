@@ -1,4 +1,4 @@
-"""What holds of the initiative that an application would change, and what stands in its way."""
+"""An initiative's current terms, and what blocks an application to change them."""
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
@@ -26,10 +26,11 @@ from app.kernel.database import db
 
 @dataclass(frozen=True, slots=True)
 class InForce:
-    """An initiative after all its signed agreements; ``applications`` are theirs, in order.
+    """An initiative's state after all its signed agreements.
 
-    The amounts are öre by line: ``paid`` no change can take away, ``moved`` the office has moved
-    since the last agreement, ``used`` is from the last report, ``released`` is back in the frame.
+    ``applications`` are those of the agreements, in order. The amounts are öre by line: ``paid``
+    cannot be removed by a change, ``moved`` was moved by the office since the last agreement,
+    ``used`` is from the last report, and ``released`` has been returned to the frame.
     """
 
     grant: Grant
@@ -44,17 +45,18 @@ class InForce:
     over: bool
 
     def moved_since(self, change: Change) -> dict[Line, int]:
-        """Return what the office has moved since a change was begun."""
+        """Return the öre per line that the office has moved since the change was begun."""
         found = Counter(self.moved)
         found.subtract(dict(change.moved))
         return {line: ore for line, ore in found.items() if ore}
 
     def least(self, change: Change, after: Grant) -> dict[Line, int]:
-        """Return what each line must keep; moves made since the change was begun come on top."""
+        """Compute the least öre each line must keep, allowing for the office's later moves."""
         late = self.moved_since(change)
         advances = Counter(self.paid) - Counter(self.released)
         found = Counter(changes.following(advances, change.before.plus(late), after.plus(late)))
-        # What the frame has back is not moved; an end takes its place in a year without payments.
+        # Released money cannot be moved. Ending the initiative replaces a release on an unpaid
+        # line.
         ends = change.topic in {Topic.END, Topic.CANCEL}
         found.update(
             {line: ore for line, ore in self.released.items() if line in self.paid or not ends}
@@ -63,13 +65,13 @@ class InForce:
         return found
 
     def is_written_by(self, actor: Actor) -> bool:
-        """Say whether somebody writes for the owner."""
+        """Return whether the actor is one of the owner's writers, not just a commenter."""
         writing = (one for one in self.people if one.part is not WriterPart.COMMENT)
         return any(one.person_id == actor.person_id for one in writing)
 
 
 def in_force(session: Session, application: Application) -> InForce | None:
-    """Return the initiative that an application belongs to or goes on from, or None."""
+    """Return the current terms of the initiative an application belongs to or continues."""
     for earlier in queries.chain(session, application):
         if now := find_in_force(session, earlier.id):
             return now
@@ -77,7 +79,7 @@ def in_force(session: Session, application: Application) -> InForce | None:
 
 
 def find_in_force(session: Session, application_id: int) -> InForce | None:
-    """Return all that a change begins from, of the initiative that an application belongs to."""
+    """Return the current terms of the application's own initiative, or None. Memoized."""
     found = initiatives.initiative_of(session, application_id)
     if found is None:
         return None
@@ -127,16 +129,16 @@ def _without_zeros(amounts: Mapping[Line, int]) -> dict[Line, int]:
 
 
 def replaced_by(session: Session, application: Application) -> Application | None:
-    """Return the last change whose agreement has taken the place of this application's."""
+    """Return the latest change whose agreement has replaced this application's."""
     now = in_force(session, application)
     later = [one for one in (now.applications if now else ()) if one.id > application.id]
     return next((one for one in reversed(later) if one.topic), None)
 
 
 def obstacle(session: Session, earlier: Application, now: InForce | None) -> DomainError | None:
-    """Return why no change of what was granted can be begun or sent today, or None.
+    """Return the error that blocks beginning or submitting a change today, or None.
 
-    One is handled at a time, so that what it is compared with still holds when it is signed.
+    One change is handled at a time, so that its baseline is still valid when it is signed.
     """
     if now.over if now else earlier.declined_on:
         return DomainError("change.over")

@@ -1,4 +1,4 @@
-"""An application's kinds, states and words, its machine, and who has access. Pure."""
+"""An application's kinds, states, labels, state machine and access facts. Pure."""
 
 from __future__ import annotations
 
@@ -113,7 +113,7 @@ def _proposed(facts: ApplicationFacts) -> str | None:
 
 
 def _attested(facts: ApplicationFacts) -> str | None:
-    """Keep the outcome from being set by anything but an attested § (rule DEC)."""
+    """Refuse an outcome unless its § is attested (rule DEC)."""
     return None if facts.paragraph_attested else "application.not_attested"
 
 
@@ -222,7 +222,7 @@ def applicants_word(
     completion_open: bool = False,
     last_decision: DecisionKind | None = None,
 ) -> str:
-    """Return the word that the applicant sees; ``last_decision`` is an attested one (rule DEC)."""
+    """Return the status shown to the applicant; ``last_decision`` is attested (rule DEC)."""
     if completion_open and state in PENDING:
         return "Behöver kompletteras"
     if last_decision and state in PENDING:
@@ -307,7 +307,7 @@ class DecisionKind(StrEnum):
     TABLE = "table"
 
 
-# From the day that it stands on an agenda, the board reads it.
+# The board may read an application once it is on an agenda.
 BOARD_SEES = frozenset(
     {ApplicationState.ON_AGENDA, ApplicationState.DECIDED, ApplicationState.CLOSED}
 )
@@ -332,17 +332,17 @@ class Access:
 
     @property
     def handed_in(self) -> bool:
-        """Say whether it has been submitted: a draft is its writers' own."""
+        """Whether it has been submitted; a draft is private to its writers."""
         return self.state in AFTER_SUBMISSION
 
     @property
     def can_be_written(self) -> bool:
-        """Say whether the applicant's answers can change now."""
+        """Whether the applicant's answers can be edited now."""
         draft = self.state is ApplicationState.DRAFT
         return draft or (self.completion_open and self.state in PENDING)
 
     def opens(self, key: str) -> bool:
-        """Say whether this page of the form can be written now: all of a draft, then what is asked.
+        """Return whether a form page is editable: any in a draft, later only if asked for.
 
         The attachments are the page "files".
         """
@@ -369,5 +369,5 @@ WRITERS_ACTS = (*WRITING, "application.commented", "application.comment_settled"
 
 
 def cited(label: str, decided_on: date | None) -> str:
-    """Return "§ 5, 2025-02-14"; an earlier decision may have come without its day."""
+    """Format "§ 5, 2025-02-14"; an imported decision may lack its date."""
     return f"{label}, {decided_on}" if decided_on else label

@@ -1,10 +1,10 @@
-"""Reading answers: their usual form, what is kept, and what is wrong with the rest. Pure.
+"""Parse, normalise and validate the answers on a form page. Pure.
 
-Nothing is required here: partial answers may be saved.
-``applying.domain.checks`` asks for what is missing.
+Nothing is required here: partial answers may be saved. ``applying.domain.checks`` reports what is
+missing.
 
-Each function takes what somebody wrote, with or without spaces and hyphens, and returns the number
-as it is usually written.
+The number parsers accept input with or without spaces and hyphens, and return the number in its
+usual format.
 """
 
 import re
@@ -28,7 +28,7 @@ from app.kernel.text import cleaning, parsing, sensitive
 
 
 def check_organisation_number(text: str) -> str:
-    """Return the number as "894701-8480"; the third digit tells it from a personnummer.
+    """Normalise to "894701-8480"; the third digit distinguishes it from a personnummer.
 
     Raises:
         DomainError: ``application.bad_organisation_number``,
@@ -44,7 +44,7 @@ def check_organisation_number(text: str) -> str:
 
 
 def check_bankgiro(text: str) -> str:
-    """Return the number as "670-6600" or "5051-4900"; raises DomainError."""
+    """Normalise a bankgiro number to "670-6600" or "5051-4900"; raises DomainError."""
     digits = _digits(text)
     if not re.fullmatch(r"\d{7,8}", digits, re.ASCII) or not sensitive.is_luhn_valid(digits):
         raise DomainError("application.bad_bankgiro")
@@ -52,7 +52,7 @@ def check_bankgiro(text: str) -> str:
 
 
 def check_plusgiro(text: str) -> str:
-    """Return the number as "4 15 63-8"; raises DomainError."""
+    """Normalise a plusgiro number to "4 15 63-8"; raises DomainError."""
     digits = _digits(text)
     if not re.fullmatch(r"\d{2,8}", digits, re.ASCII) or not sensitive.is_luhn_valid(digits):
         raise DomainError("application.bad_plusgiro")
@@ -63,7 +63,7 @@ def check_plusgiro(text: str) -> str:
 
 
 def check_cfar(text: str) -> str:
-    """Return the eight digits of a workplace; raises DomainError."""
+    """Normalise a workplace's CFAR number to eight digits; raises DomainError."""
     digits = _digits(text)
     if not re.fullmatch(r"\d{8}", digits, re.ASCII) or not sensitive.is_luhn_valid(digits):
         raise DomainError("application.bad_cfar")
@@ -71,7 +71,7 @@ def check_cfar(text: str) -> str:
 
 
 def _digits(text: str) -> str:
-    """Take away what may stand between the digits, and "BG" or "Plusgiro" before them."""
+    """Remove separators between the digits, and a prefix such as "BG" or "Plusgiro"."""
     return re.sub(r"^[a-z\s.:]+|[\s-]|[.,;]+$", "", cleaning.fold_for_search(text).lower())
 
 
@@ -95,10 +95,10 @@ _NUMBERS: Mapping[Sort, Callable[[str], str]] = {
 
 
 def read_value(field: Field, value: Any, path: Path, found: Faults) -> Any:
-    """Return one answer as it is kept, or None when nothing is given; faults go to ``found``.
+    """Return one answer in its stored form, or None if empty; problems go to ``errors``.
 
-    A value that is wrong but can be shown again is returned too: ``found`` says that it is not
-    to be kept.
+    An invalid value that can be redisplayed is returned too: ``errors`` shows that it must not be
+    saved.
     """
     if value is None or value in ("", []):
         return None
@@ -107,7 +107,7 @@ def read_value(field: Field, value: Any, path: Path, found: Faults) -> Any:
 
 
 def read_text(field: Field, value: Any, path: Path, found: Faults) -> str | None:
-    """Return running text stripped; never longer than its limit, never with a personnummer."""
+    """Clean a text answer; add an error if it is too long or contains a personnummer."""
     if not isinstance(value, str):
         found.add(path, "application.not_text")
         return None
@@ -124,7 +124,7 @@ def read_text(field: Field, value: Any, path: Path, found: Faults) -> str | None
 
 
 def read_ore(value: Any, path: Path, found: Faults) -> int:
-    """Return whole öre, 0 when nothing is given."""
+    """Validate an amount in whole öre; return 0 when it is empty."""
     if value is None:
         return 0
     if not isinstance(value, int) or isinstance(value, bool):
@@ -230,10 +230,10 @@ _YEAR = re.compile(r"(19|20|21)\d{2}", re.ASCII)
 def read_budget(
     given: Mapping[str, Any], found: Faults, categories: Collection[str] = COST_CATEGORIES
 ) -> dict[str, Any]:
-    """Return the budget's answers as they are kept; faults go to ``found``.
+    """Return the budget answers in their stored form; problems go to ``errors``.
 
-    ``given["applied"]`` is öre by year, or rows of year and öre as the page has them. Amounts are
-    whole öre by the name of the period.
+    ``raw_answers["applied"]`` is öre by year, or rows of year and öre as on the page. Amounts are
+    whole öre by period name.
     """
     _refuse_unknown(given, (), set(_TABLES), found)
     tables = {
@@ -264,7 +264,7 @@ def _rows(given: Any, path: Path, found: Faults, limit: int | None) -> list[Mapp
 
 
 def _periods(given: Any, costs: Sequence[Mapping[str, Any]], found: Faults) -> list[str]:
-    """Return the names of the columns; one without a name may only be empty."""
+    """Return the period (column) names; an unnamed column must have no amounts."""
     if not isinstance(given, list):
         found.add(("periods",), "application.not_rows")
         return []
@@ -291,7 +291,7 @@ def _amounts(row: Mapping[str, Any]) -> Mapping[str, Any]:
 def _cost(
     row: Mapping[str, Any], path: Path, periods: Sequence[str], found: Faults
 ) -> dict[str, Any] | None:
-    """Return one row of costs, or None when nothing stands in it."""
+    """Parse one cost row; None when it is empty."""
     _refuse_unknown(row, path, {"category", "text", "financier", "amounts"}, found)
     texts = {
         field.name: read_text(field, row.get(field.name) or "", (*path, field.name), found) or ""
@@ -319,7 +319,7 @@ def _read_amounts(
 
 
 def _payer(row: Mapping[str, Any], path: Path, found: Faults) -> dict[str, Any] | None:
-    """Return one row of financing, or None when nothing stands in it."""
+    """Parse one financing row; None when it is empty."""
     _refuse_unknown(row, path, {"financier", "form", "ore"}, found)
     name = read_text(FINANCIER, row.get("financier") or "", (*path, "financier"), found) or ""
     form = row.get("form") or ""
@@ -334,7 +334,7 @@ def _payer(row: Mapping[str, Any], path: Path, found: Faults) -> dict[str, Any] 
 
 
 def _applied(given: Any, found: Faults) -> dict[str, int]:
-    """Return öre by calendar year."""
+    """Parse the amounts applied for into öre by calendar year."""
     if isinstance(given, Mapping):
         given = [{"year": year, "ore": ore} for year, ore in given.items()]
 
@@ -365,11 +365,11 @@ MAX_ROWS = 25
 def read_answers(
     section: Section, given: Answers, fine: Collection[str] = ()
 ) -> tuple[dict[str, Any], tuple[Fault, ...]]:
-    """Return the answers as they are kept, and what is wrong with them.
+    """Return a page's answers in their stored form, and their validation errors.
 
-    Text is stripped, numbers with check digits get their usual form, what is empty is left out,
-    and empty rows go away. The paths of faults count rows as they were given. ``fine`` are numbers
-    that somebody has said are no personnummer (rule F4).
+    Text is stripped, numbers with check digits are normalised, and empty values and rows are
+    dropped. Error paths count rows as they were submitted. ``approved_numbers`` have been confirmed
+    not to be personnummer (rule F4).
     """
     found = Faults(fine)
     if section.key == BUDGET:
@@ -414,7 +414,7 @@ def _check_ages(kept: Answers, found: Faults) -> None:
 
 
 def numbers_in(answers: Any) -> list[str]:
-    """Return what looks like a personnummer in the answers of a page, each once, as written."""
+    """List each personnummer-like number in a page's answers once, as it was written."""
     return list(dict.fromkeys(_numbers(answers)))
 
 

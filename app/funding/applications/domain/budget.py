@@ -47,7 +47,7 @@ class Cost:
 
     @property
     def words(self) -> str:
-        """Return what the cost is: its own text, or else its kind."""
+        """The cost's own text, or else its category label."""
         return self.text or category_words(self.category)
 
     @property
@@ -58,7 +58,7 @@ class Cost:
 
 @dataclass(frozen=True, slots=True)
 class Financing:
-    """What somebody else than the association pays, in öre."""
+    """A contribution from a financier other than the association, in öre."""
 
     financier: str
     form: str
@@ -86,12 +86,12 @@ class ApplicationBudget:
 
     @property
     def total_financing(self) -> int:
-        """Return what others pay and what is applied for, in öre."""
+        """The other financiers' contributions plus the amount applied for, in öre."""
         return sum(one.ore for one in self.financing) + self.total_applied
 
     @property
     def is_all_ours(self) -> bool:
-        """Say whether all costs are applied for, though no row says who pays."""
+        """Whether the whole cost is applied for and no row names a financier."""
         return self.total_cost == self.total_applied and not any(c.financier for c in self.costs)
 
     def by_period(self) -> dict[str, int]:
@@ -108,7 +108,7 @@ class ApplicationBudget:
 
 
 def budget_of(answers: Mapping[str, Any] | None) -> ApplicationBudget:
-    """Read the budget section's answers."""
+    """Convert the budget section's stored answers to an ApplicationBudget."""
     found = answers or {}
     return ApplicationBudget(
         periods=tuple(found.get("periods") or ()),
@@ -130,7 +130,7 @@ def budget_of(answers: Mapping[str, Any] | None) -> ApplicationBudget:
 
 
 def answers_of(budget: ApplicationBudget) -> dict[str, Any]:
-    """Return the budget as the section's answers; reading them again gives the same budget."""
+    """Convert a budget to the section's stored answers; the inverse of ``read_budget``."""
     return {
         "periods": list(budget.periods),
         "costs": [asdict(cost) for cost in budget.costs],
@@ -143,9 +143,9 @@ DISAGREES = "budget.disagrees"
 
 
 def lacks(answers: Answers | None, initiative: Answers) -> Iterator[Lack]:
-    """Return what the budget lacks; ``initiative`` gives the period that years must fall in.
+    """Yield the budget's errors and warnings; years must fall in the initiative's period.
 
-    What goes on from a granted initiative may ask for time or another content alone.
+    An extension or change may ask for only more time or other content, with no money.
     """
     budget = budget_of(answers)
     goes_on = initiative.get("kind") in INHERITING
@@ -174,7 +174,7 @@ def _new_money(budget: ApplicationBudget) -> Lack:
 
 
 def disagreement(budget: ApplicationBudget) -> str:
-    """Return by how much costs and financing differ, in words; nothing when they agree."""
+    """Describe by how much costs and financing differ; empty when they balance."""
     difference = budget.total_cost - budget.total_financing
     if not difference:
         return ""
@@ -200,7 +200,7 @@ FINANCIER_WORDS = {TOGETHER: "Gemensamt", ASSOCIATION: "Förbundet"}
 
 
 def shown(answers: Answers, *, costs_asked: bool = True) -> list[Shown]:
-    """Return the tables of the budget, and whether costs and financing agree."""
+    """Format the budget's tables for display, with a line on whether they balance."""
     budget = budget_of(answers)
     if not costs_asked:
         return [Shown("Söks av förbundet", table=_applied(budget))]
@@ -215,12 +215,12 @@ def shown(answers: Answers, *, costs_asked: bool = True) -> list[Shown]:
 
 
 def financier_words(financier: str) -> str:
-    """Return who pays for a cost, in words."""
+    """Return the display name of a cost's financier."""
     return FINANCIER_WORDS.get(financier, financier)
 
 
 def payer_words(financier: str) -> str:
-    """Return who pays for a cost as it is typed: nothing when everybody does."""
+    """Format a cost's financier for an input field; empty when everybody pays together."""
     return "" if financier == TOGETHER else financier_words(financier)
 
 
@@ -229,7 +229,7 @@ _TOGETHER = {"gemensamt", "alla", "tillsammans", "alla tillsammans"}
 
 
 def payer_of(typed: str) -> str:
-    """Return who is meant by what somebody typed: the association, everybody, or a name."""
+    """Parse typed text as ASSOCIATION, TOGETHER or another financier's name."""
     plain = fold_for_search(typed).casefold().rstrip(".")
     if _OURS.fullmatch(plain):
         return ASSOCIATION
@@ -237,12 +237,11 @@ def payer_of(typed: str) -> str:
 
 
 def category_words(category: str) -> str:
-    """Return what kind of cost it is, in words; an association's own kinds are kept as words."""
+    """Return a cost category's label; a custom category is its own label."""
     return COST_CATEGORIES.get(category, category)
 
 
 def form_words(form: str) -> str:
-    """Return how a financier contributes, in words."""
     return FINANCING_FORMS.get(form, form)
 
 

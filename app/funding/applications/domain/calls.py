@@ -1,4 +1,4 @@
-"""Where a call is on a day. Pure."""
+"""The state of a call on a given date. Pure."""
 
 from dataclasses import dataclass
 from datetime import date
@@ -6,7 +6,7 @@ from enum import StrEnum
 
 
 class CallState(StrEnum):
-    """Where a call is: being written, announced, open, over."""
+    """A call's state: draft, announced, open or closed."""
 
     DRAFT = "draft"
     COMING = "coming"
@@ -16,7 +16,7 @@ class CallState(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class CallDays:
-    """When a call takes applications; without a last day it does so all the time."""
+    """When a call accepts applications; without a closing date it stays open."""
 
     opens_on: date
     closes_on: date | None
@@ -24,7 +24,7 @@ class CallDays:
 
 
 def call_state(days: CallDays, today: date) -> CallState:
-    """Return where a call is on a day; the last day belongs to it."""
+    """Return a call's state on a date; it is still open on its closing date."""
     if not days.published:
         return CallState.DRAFT
     if today < days.opens_on:

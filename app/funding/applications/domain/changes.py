@@ -1,7 +1,7 @@
-"""A change to what was granted: what holds, what is asked instead, and the difference. Pure.
+"""Changes to a grant: its current terms, the requested terms and the difference. Pure.
 
-The owner writes what shall hold afterwards. Only the difference is applied for and decided, so that
-all decisions about an initiative add up to what holds (rule CHANGE).
+The owner writes the terms as they should be afterwards. Only the difference is applied for and
+decided, so that all decisions about an initiative add up to its current terms (rule CHANGE).
 """
 
 from collections.abc import Iterable, Iterator, Mapping
@@ -111,25 +111,25 @@ SENTENCES = {
 
 
 def about_words(topic: str | None) -> str:
-    """Return the word after "ansökan om"."""
+    """Return the Swedish word that follows "ansökan om" for a change topic."""
     if topic is None:
         return "medfinansiering"
     return "förlängning" if topic == Topic.TIME else "ändring"
 
 
 def title_of(name: str, topic: str | None) -> str:
-    """Return an initiative's name, and after it what a change is about."""
+    """Return an initiative's name, followed by the change's topic if there is one."""
     return f"{name}: {TOPIC_WORDS[Topic(topic)].lower()}" if topic else name
 
 
 def applied_words(ore: int) -> str:
-    """Return what is applied for in money; a change may ask for none, or give some back."""
+    """Format the amount applied for; "inga nya pengar" when it is zero or negative."""
     return format_kronor(ore) if ore > 0 else "inga nya medel"
 
 
 @dataclass(frozen=True, slots=True)
 class Grant:
-    """Who has been granted what, and for which time; amounts are öre."""
+    """A grant's owner, period and amounts by line, in öre."""
 
     owner: str
     owner_number: str
@@ -149,12 +149,12 @@ class Grant:
 
     @property
     def texts(self) -> list[str]:
-        """Return the costs in their order."""
+        """The cost names, in order."""
         return list(dict.fromkeys(text for text, _ in self.amounts))
 
     @property
     def years(self) -> range:
-        """Return the calendar years of its time."""
+        """The calendar years of the grant period."""
         return range(self.starts_on.year, self.ends_on.year + 1)
 
     @property
@@ -163,19 +163,19 @@ class Grant:
         return f"{self.owner} ({self.owner_number})" if self.owner_number else self.owner
 
     def plus(self, difference: Mapping[Line, int]) -> Self:
-        """Return it with amounts added; those below zero are taken away."""
+        """Return a copy with the amounts added per line; negative ones are subtracted."""
         sums = sum_by_key([*self.lines, *difference.items()])
         return replace(self, lines=tuple((line, ore) for line, ore in sums.items() if ore))
 
 
 def by_year(amounts: Mapping[Line, int]) -> dict[int, int]:
-    """Return öre by calendar year; years that come to nothing are left out."""
+    """Sum line amounts per calendar year, omitting years that total zero."""
     sums = sum_by_key((year, ore) for (_, year), ore in amounts.items())
     return {year: ore for year, ore in sorted(sums.items()) if ore}
 
 
 def difference(before: Grant, after: Grant) -> dict[Line, int]:
-    """Return what each line gets, or below zero gives up, cost by cost (rule CHANGE)."""
+    """Return each changed line's increase or decrease in öre, by cost (rule CHANGE)."""
     old, new, texts = before.amounts, after.amounts, [*before.texts, *after.texts]
     lines = sorted(old | new, key=lambda line: (texts.index(line[0]), line[1]))
     return {line: ore for line in lines if (ore := new.get(line, 0) - old.get(line, 0))}
@@ -183,16 +183,16 @@ def difference(before: Grant, after: Grant) -> dict[Line, int]:
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """What an application for a change is about, and what held when it was begun."""
+    """A change application's topic, and the grant as it was when the change was begun."""
 
     topic: Topic
     before: Grant
-    begun: bool = False  # then the first day stays
+    begun: bool = False  # The initiative has started, so its start date is fixed.
     moved: tuple[tuple[Line, int], ...] = ()  # by the office, and counted into ``before``
 
     @property
     def kind(self) -> ApplicationKind:
-        """Return the kind that lists count it as."""
+        """The application kind that the change counts as in lists."""
         return ApplicationKind.EXTENSION if self.topic is Topic.TIME else ApplicationKind.CHANGE
 
     @property
@@ -214,7 +214,7 @@ class Change:
 
 
 def stored(change: Change) -> dict[str, Any]:
-    """Return the change as it is kept with the application's form."""
+    """Serialize a change for storage with the application's form."""
     before = change.before
     return {
         "topic": str(change.topic),
@@ -237,7 +237,6 @@ def _read_lines(kept: Iterable[Mapping[str, Any]]) -> tuple[tuple[Line, int], ..
 
 
 def read(kept: Mapping[str, Any]) -> Change:
-    """Return the change that was kept."""
     before = Grant(
         kept["owner"],
         kept["owner_number"],
@@ -249,12 +248,11 @@ def read(kept: Mapping[str, Any]) -> Change:
 
 
 def amount_name(year: int, row: int) -> str:
-    """Return the name of the answer that holds one amount."""
     return f"ore_{year}_{row}"
 
 
 def pages(change: Change, whole: tuple[Section, ...]) -> tuple[Section, ...]:
-    """Return the few pages that a change asks; a new owner answers two of the ``whole`` form."""
+    """Build a change form's pages; a change of owner adds two from the full form."""
     lead = f"{TOPIC_WORDS[change.topic]}. {TOPIC_HELP[change.topic]}"
     found = [Section(CHANGE, TITLES[CHANGE], lead, tuple(_questions(change)))]
     if change.has_amounts:
@@ -289,7 +287,7 @@ def _amount_fields(change: Change) -> Iterator[Field]:
 
 
 def named_costs(page: Section, answers: Answers) -> Iterator[Field]:
-    """Yield the questions of a page, the amounts of a new cost by the name that it was given."""
+    """Yield a page's fields, labelling a new cost's amounts with the name it was given."""
     for field in page.fields:
         row = field.name.rpartition("_")[2]
         name = page.key == AMOUNTS and field.sort is Sort.MONEY and answers.get(f"text_{row}")
@@ -297,13 +295,13 @@ def named_costs(page: Section, answers: Answers) -> Iterator[Field]:
 
 
 def first_amounts(change: Change) -> dict[str, int]:
-    """Return the answers that change no amount."""
+    """Build the initial answers of the amounts page, equal to the current grant."""
     rows = {text: row for row, text in change.rows}
     return {amount_name(year, rows[text]): ore for (text, year), ore in change.before.lines}
 
 
 def _written(change: Change, answers: Answers) -> Iterator[tuple[int, Line, int]]:
-    """Yield row, line and öre of each amount; a new cost with a known name is that cost."""
+    """Yield row, line and öre per amount; a new cost named like an old one is merged."""
     known = {text.casefold(): text for text in change.before.texts}
     for row, text in change.rows:
         typed = answers.get(f"text_{row}") or ""
@@ -313,7 +311,7 @@ def _written(change: Change, answers: Answers) -> Iterator[tuple[int, Line, int]
 
 
 def asked_for(change: Change, content: Content) -> Grant:
-    """Return what would hold if the answers were granted; what is not answered stays."""
+    """Compute the grant that would result if the change were granted as applied for."""
     after, told = change.before, content.get(CHANGE) or {}
     if change.topic is Topic.OWNER:
         owner = content.get("organisation") or {}
@@ -330,12 +328,12 @@ def asked_for(change: Change, content: Content) -> Grant:
 
 
 def applied_by_year(change: Change, content: Content) -> dict[int, int]:
-    """Return what the answers ask more or, below zero, less of each year's frame."""
+    """Return the öre that a change asks for per year; negative when it gives money back."""
     return by_year(difference(change.before, asked_for(change, content)))
 
 
 def lacks(change: Change, content: Content, paid: Mapping[Line, int]) -> Iterator[Lack]:
-    """Return where the answers are not the change they are called, or cannot be carried out."""
+    """Yield the problems of a change that does not match its topic or cannot be made."""
     after = asked_for(change, content)
     if content.get(CHANGE, {}).keys() & {"starts_on", "ends_on"} and (
         text := _wrong_days(change, after)
@@ -352,7 +350,7 @@ def lacks(change: Change, content: Content, paid: Mapping[Line, int]) -> Iterato
 
 
 def remarks(change: Change, content: Content, used: Mapping[Line, int]) -> Iterator[Lack]:
-    """Return what may be sent but should be thought of; ``used`` is what reports say."""
+    """Yield warnings that do not block submission; ``used`` is the reported spending."""
     after = asked_for(change, content)
     for (cost, year), ore in difference(change.before, after).items():
         if ore < 0 and after.amounts.get((cost, year), 0) < (spent := used.get((cost, year), 0)):
@@ -370,9 +368,9 @@ def remarks(change: Change, content: Content, used: Mapping[Line, int]) -> Itera
 
 
 def whole_form_lacks(before: Grant, content: Content, *, starts_as: date | None) -> Iterator[Lack]:
-    """Return what the whole form cannot change, since it only adds to what holds.
+    """Yield errors for changes that the full form cannot make, since it only adds.
 
-    ``starts_as`` is the first day in the answers that it inherited.
+    ``inherited_starts_on`` is the start date in the answers that it inherited.
     """
     head = content.get("initiative") or {}
     number = (content.get("organisation") or {}).get("organisation_number")
@@ -390,7 +388,7 @@ def whole_form_lacks(before: Grant, content: Content, *, starts_as: date | None)
 
 
 def following(paid: Mapping[Line, int], before: Grant, after: Grant) -> dict[Line, int]:
-    """Return what is paid when advances have followed their money to other costs of the year."""
+    """Return öre paid per line once advances follow moved money within the same year."""
     found, new = dict(paid), after.amounts
     moves = difference(before, after)
     room = {line: ore for line, ore in moves.items() if ore > 0}
@@ -405,7 +403,7 @@ def following(paid: Mapping[Line, int], before: Grant, after: Grant) -> dict[Lin
 def below_paid(
     before: Mapping[Line, int], after: Mapping[Line, int], paid: Mapping[Line, int]
 ) -> Iterator[dict[str, Any]]:
-    """Yield what ``change.paid`` says of each line that is lowered below what has been paid."""
+    """Yield the ``change.paid`` details of each line lowered below its paid amount."""
     for (text, year), ore in before.items():
         least = min(ore, paid.get((text, year), 0))
         if after.get((text, year), 0) < least:
@@ -479,7 +477,7 @@ _COLUMNS = (Column("Uppgift"), Column("Före ändringen"), Column("Efter ändrin
 
 
 def side_by_side(change: Change, after: Grant) -> ShownTable:
-    """Return what changes beside what held; owner, time and sum also when they stay."""
+    """Build a before/after table of the changed lines, plus owner, period and total."""
     before = change.before
     old, new = before.amounts, after.amounts
     time = "Genomförs inte" if change.topic is Topic.CANCEL else _time(after)
@@ -520,7 +518,7 @@ def _time(grant: Grant) -> str:
 
 
 def declined(granted: Mapping[int, int]) -> ShownTable:
-    """Return what a decision gave each year, beside what it gives once it has been declined."""
+    """Build a before/after table of a decision's yearly amounts when it is declined."""
     sums = {f"för {year}": ore for year, ore in granted.items()}
     rows = (
         (
@@ -538,6 +536,6 @@ _NO_MARKS = str.maketrans("|[]*_\t\n", "/()×-  ")
 
 
 def as_text(table: ShownTable) -> str:
-    """Return a table as running text has it; no sign in a name marks anything up."""
+    """Format a table as pipe-separated text, neutralising markup characters in cells."""
     rows = [[column.label for column in table.columns], *table.rows]
     return "\n".join(f"| {' | '.join(one.translate(_NO_MARKS) for one in row)} |" for row in rows)

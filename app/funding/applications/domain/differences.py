@@ -1,4 +1,4 @@
-"""The answers in words, and what changed between versions. Pure."""
+"""Format answers for display, and compare versions of them. Pure."""
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
@@ -43,16 +43,17 @@ class SectionChange:
 
 
 def changed(form: TailoredForm, before: Content, after: Content) -> tuple[SectionChange, ...]:
-    """Return what differs, page by page in the form's order; pages without change are left out."""
+    """Return the changed answers per page in form order, omitting unchanged pages."""
     pairs = zip(shown(form, before, empty=True), shown(form, after, empty=True), strict=True)
     found = [SectionChange(old.key, old.title, _changes(old, new)) for old, new in pairs]
     return tuple(change for change in found if change.fields)
 
 
 def asked_otherwise(form: TailoredForm, before: Content, after: Content) -> tuple[FieldChange, ...]:
-    """Return what an extension or a change would change in what was granted.
+    """Return the answers in which an extension or change differs from what was granted.
 
-    Its budget is new money and no other budget, and that it is another kind is known.
+    The budget is skipped, since it is new money and not a replacement; so is the kind, which always
+    differs.
     """
     old, new = (
         {key: {**part, "kind": None} for key, part in one.items() if key != BUDGET}
@@ -72,9 +73,9 @@ def _changes(old: ShownSection, new: ShownSection) -> tuple[FieldChange, ...]:
 
 
 def shown(form: TailoredForm, content: Content, *, empty: bool = False) -> tuple[ShownSection, ...]:
-    """Return every page with its answers in words, as label and text or table.
+    """Format every page's answers for display, as label and text or table.
 
-    ``empty`` also shows what has not been answered, as an empty text.
+    ``include_empty`` also gives unanswered questions, with an empty text.
     """
     return tuple(
         ShownSection(page.key, page.title, shown_section(page, content.get(page.key), empty=empty))
@@ -85,7 +86,7 @@ def shown(form: TailoredForm, content: Content, *, empty: bool = False) -> tuple
 def shown_section(
     section: Section, answers: Answers | None, *, empty: bool = False
 ) -> tuple[Shown, ...]:
-    """Return the answers of one page in words."""
+    """Format one page's answers for display."""
     given = answers or {}
     if section.key == BUDGET:
         found: Sequence[Shown] = budget.shown(
@@ -116,7 +117,7 @@ _NUMERIC = {Sort.WHOLE, Sort.EURO}
 
 
 def words(field: Field, value: Any) -> str:
-    """Return one answer as a person reads it; nothing for no answer."""
+    """Format one answer as readable text; empty when there is no answer."""
     if value is None:
         return ""
     return _WORDS[field.sort](field, value) if field.sort in _WORDS else str(value)

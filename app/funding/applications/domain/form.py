@@ -26,7 +26,7 @@ class Column:
 
 @dataclass(frozen=True, slots=True)
 class ShownTable:
-    """Rows as words; ``foot`` is the row of sums, if any."""
+    """A table of formatted cells; ``foot`` is the totals row, if any."""
 
     columns: tuple[Column, ...]
     rows: tuple[tuple[str, ...], ...]
@@ -35,7 +35,7 @@ class ShownTable:
 
 @dataclass(frozen=True, slots=True)
 class Shown:
-    """One answer: its question, and a text or a table."""
+    """One answer formatted for display: its question, and a text or a table."""
 
     label: str
     text: str = ""
@@ -60,7 +60,7 @@ class ShownSection:
 
 
 class Sort(StrEnum):
-    """What sort of answer a field takes."""
+    """The type of answer that a field takes."""
 
     LINE = "line"
     TEXT = "text"
@@ -100,7 +100,7 @@ class Field:
 
 @dataclass(frozen=True, slots=True)
 class Section:
-    """One page of the form. The fields of the budget are its tables, which are a kind apart."""
+    """One page of the form. The budget page is special: its fields are its tables."""
 
     key: str
     title: str
@@ -517,6 +517,6 @@ BUDGET = "budget"
 
 
 def cost_kinds(page: Section | None) -> Mapping[str, str]:
-    """Return the kinds of costs that can be chosen on the page of a budget."""
+    """Return the cost categories that can be chosen on a budget page."""
     own = (one.choices for one in (page.fields if page else ()) if one.name == "costs")
     return next(own, None) or COST_CATEGORIES

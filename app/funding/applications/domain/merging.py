@@ -1,4 +1,4 @@
-"""Two people who write on one page: their answers merged, or side by side. Pure."""
+"""Merge two people's concurrent edits of a form page, or show the conflict. Pure."""
 
 import hashlib
 import json
@@ -18,7 +18,7 @@ Both = tuple[str, str, str, str]
 
 @dataclass(frozen=True, slots=True)
 class Merge:
-    """The answers put together, and the fields that both have changed."""
+    """Merged answers, with the fields that conflict and those taken from the other side."""
 
     answers: dict[str, Any]
     disputed: tuple[str, ...]
@@ -40,7 +40,7 @@ _LINKED_SORTS = {Sort.ROWS, Sort.WHOLE, Sort.EURO, Sort.MONEY}
 
 
 def _linked_names(section: Section, *sides: Answers) -> list[str]:
-    """Return the answers that are one value: a whole budget, or a page's tables and numbers."""
+    """List the answers that merge as one unit: a budget, or a page's tables and numbers."""
     if section.key == BUDGET:
         return list(dict.fromkeys(name for side in sides for name in side))
     return [field.name for field in section.fields if field.sort in _LINKED_SORTS]
@@ -49,10 +49,10 @@ def _linked_names(section: Section, *sides: Answers) -> list[str]:
 def merge(
     section: Section, mine: Answers, theirs: Answers, seen: Mapping[str, str] | None
 ) -> Merge:
-    """Put my answers together with those that somebody else has saved meanwhile (ADR 50).
+    """Three-way merge my answers with those that someone else saved meanwhile (ADR 50).
 
-    ``seen`` holds the fingerprints of what I began from; without it everything that differs is
-    disputed.
+    ``base_fingerprints`` describe the answers I began from; without them every difference is a
+    conflict.
     """
 
     def list_changes(side: Answers, names: Iterable[str]) -> list[str]:
@@ -81,10 +81,10 @@ def merge(
 def both_texts(
     section: Section, merged: Merge, given: Answers, theirs: Answers
 ) -> tuple[Both, ...]:
-    """Return what the conflict page shows; a field that was taken over is theirs twice.
+    """Build the conflict page's rows; a field taken from them has their text on both sides.
 
-    ``given`` are my answers as they were typed, so that a row keeps the number that it had there.
-    Tables and numbers are shown as two whole versions, one of which is chosen.
+    ``raw_answers`` are my answers as typed, so that a row keeps its number. Tables and numbers are
+    shown as two whole versions, one of which is chosen.
     """
     texts: list[Both] = []
     linked = _linked_names(section, merged.answers, theirs)
@@ -102,7 +102,7 @@ def both_texts(
 
 
 def _instead(typed: list[Both], merged: list[Both]) -> tuple[Both, ...]:
-    """Return what was put together, and emptied the cells that only the typed rows had."""
+    """Return the merged rows, plus blanks for cells that only the typed rows had."""
     emptied = {name: (name, label, "", "") for name, label, *_ in typed}
     return tuple((emptied | {one[0]: one for one in merged}).values())
 
@@ -123,7 +123,7 @@ def _field_texts(field: Field, mine: Any, theirs: Any) -> list[Both]:
 
 
 def _typed(field: Field, value: Any) -> str:
-    """Return an answer as it can be typed again: dates as ISO, choices in words."""
+    """Format an answer so that it can be typed again: ISO dates, choices as labels."""
     if field.sort is Sort.DAY:
         return value or ""
     if field.sort is Sort.MUNICIPALITIES:

@@ -1,4 +1,4 @@
-"""The opinions of a round counted, and the group's position in words. Pure."""
+"""Count a round's opinions and describe the group's position. Pure."""
 
 from collections import Counter
 from collections.abc import Iterable
@@ -12,7 +12,7 @@ from app.kernel.text.swedish import format_day
 
 
 class Unity(StrEnum):
-    """How far the member organisations are of one mind (rule PREP)."""
+    """Whether the member organisations agree (rule PREP)."""
 
     AGREED = "agreed"
     DIVIDED = "divided"
@@ -26,7 +26,7 @@ UNITY_WORDS = {
 
 
 class Channel(StrEnum):
-    """How an opinion that the office has entered reached it."""
+    """How the office received an opinion that it entered itself."""
 
     EMAIL = "email"
     TELEPHONE = "telephone"
@@ -51,7 +51,7 @@ def format_receipt(channel: Channel, day: date, given_by: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Voice:
-    """One member organisation's opinion as it counts; ``ore`` only with a grant in part."""
+    """A member organisation's opinion for the tally; ``ore`` only for a partial grant."""
 
     state: OpinionState
     stance: Stance | None = None
@@ -60,7 +60,7 @@ class Voice:
 
 @dataclass(frozen=True, slots=True)
 class Tally:
-    """Opinions counted; the recused stand apart and are not waited for (rule PREP)."""
+    """Opinion counts; the recused are counted separately and not waited for (rule PREP)."""
 
     asked: int
     answered: int
@@ -69,13 +69,13 @@ class Tally:
 
     @property
     def progress(self) -> str:
-        """Return how many have answered and nothing of what they said: "5 av 7 har svarat"."""
+        """The response count without the stances: "5 av 7 har svarat"."""
         recused = f", {self.recused} med jäv" if self.recused else ""
         return f"{self.answered} av {self.asked} har svarat{recused}"
 
     @property
     def summary(self) -> str:
-        """Return the whole in words: "5 av 7 har svarat, delade meningar", the recused apart."""
+        """The response count and unity: "5 av 7 har svarat, delade meningar"."""
         recused = f", {self.recused} med jäv" if self.recused else ""
         unity = f", {UNITY_WORDS[self.unity]}" if self.unity in UNITY_WORDS else ""
         return f"{self.answered} av {self.asked} har svarat{unity}{recused}"
@@ -120,7 +120,7 @@ def proposed_position(voices: Iterable[Voice]) -> tuple[Stance | None, int | Non
 
 
 def position_sentence(group: str, stance: Stance | None, ore: int | None = None) -> str:
-    """Return where a group stands in a sentence, or that it has not said; ``ore`` in öre."""
+    """Describe a group's stance in a Swedish sentence, or say that it has none yet."""
     if stance is None:
         return f"{group} har inte tagit ställning."
     return {

@@ -1,4 +1,4 @@
-"""What the program says no with about an application, and what is wrong with an answer. Pure."""
+"""Error messages about applications, and the types for answer problems. Pure."""
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
@@ -128,7 +128,7 @@ Path = tuple[str | int, ...]
 
 @dataclass(frozen=True, slots=True)
 class Fault:
-    """One thing that is wrong with an answer, in a Swedish sentence."""
+    """A validation error on one answer, with its Swedish message."""
 
     path: Path
     code: str
@@ -136,7 +136,7 @@ class Fault:
 
 
 class AnswersRefused(DomainError):  # noqa: N818 -- an answer, like EditConflict
-    """The answers of a page cannot be kept; ``faults`` says why, place by place."""
+    """A page's answers cannot be saved; ``faults`` holds the errors by field."""
 
     def __init__(self, faults: Sequence[Fault]) -> None:
         super().__init__("application.answers_refused", reasons=[fault.text for fault in faults])
@@ -144,14 +144,14 @@ class AnswersRefused(DomainError):  # noqa: N818 -- an answer, like EditConflict
 
 
 class Faults(list[Fault]):
-    """What is found wrong along the way; ``fine`` are numbers that somebody has vouched for."""
+    """Collects validation errors; ``fine`` are numbers confirmed not to be personnummer."""
 
     def __init__(self, fine: Collection[str] = ()) -> None:
         super().__init__()
         self.fine = fine
 
     def add(self, path: Path, code: str, **details: object) -> None:
-        """Add one fault with the sentence of its code."""
+        """Add an error with the message for its code."""
         self.append(Fault(path, code, SENTENCES[code].format_map(details)))
 
 
@@ -160,10 +160,10 @@ Level = Literal["error", "warning"]
 
 @dataclass(frozen=True, slots=True)
 class Lack:
-    """What is missing: page, place on it, a stable code and a Swedish sentence.
+    """Something missing or wrong in an application: page, field, code and message.
 
-    ``field`` is the id of the field on the page: "name", "people-0-email". An error keeps the
-    application from being sent; a warning is only pointed out.
+    ``field`` is the id of the field on the page: "name", "people-0-email". An error blocks
+    submission; a warning does not.
     """
 
     section: str
@@ -174,12 +174,12 @@ class Lack:
 
 
 def error(section: str, field: str, code: str, text: str) -> Lack:
-    """Return a lack that keeps the application from being sent."""
+    """Build a problem that blocks submission."""
     return Lack(section, field, code, text)
 
 
 def warning(section: str, field: str, code: str, text: str) -> Lack:
-    """Return something that is only pointed out."""
+    """Build a problem that is shown but does not block submission."""
     return Lack(section, field, code, text, "warning")
 
 

@@ -1,7 +1,7 @@
-"""The form that a call asks: the whole form with what the association has changed in it. Pure.
+"""A call's form: the full form with the association's customisations. Pure.
 
-A call keeps its changes as JSON, and so does each application from the day it is begun: what has
-been answered keeps the questions that were asked.
+A call stores its customisations as JSON, and each application copies them when it is begun, so that
+answers keep the questions that were asked.
 """
 
 import hashlib
@@ -26,7 +26,7 @@ OWN_NAME = "own_[0-9a-f]{8}"
 
 
 class Start(StrEnum):
-    """Which of the ready forms a call began from."""
+    """The preset form that a call began from."""
 
     WHOLE = "whole"
     SHORT = "short"
@@ -53,7 +53,7 @@ class Rhythm(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class OwnQuestion:
-    """A question of the association's own; one about an attachment has the sort ``LINE``."""
+    """A question added by the association; one about an attachment has the sort ``LINE``."""
 
     label: str
     sort: Sort = Sort.LINE
@@ -63,13 +63,13 @@ class OwnQuestion:
 
     @property
     def name(self) -> str:
-        """Return the name of its answer: the same question has the same in every form."""
+        """The answer's field name, a hash that is the same for this question in every form."""
         told = "\n".join((self.sort, self.label, *self.choices))
         return f"own_{hashlib.sha256(told.encode()).hexdigest()[:8]}"
 
     @property
     def field(self) -> Field:
-        """Return it as the form has its questions."""
+        """The question as a form Field."""
         choices = {words: words for words in self.choices} or None
         limit = 10_000 if self.sort is Sort.TEXT else 300
         return Field(
@@ -83,7 +83,7 @@ Place = tuple[str, str]
 
 @dataclass(frozen=True, slots=True)
 class TailoredForm:
-    """A version of the whole form, and what is changed in it; also what the money comes with."""
+    """A version of the full form with its customisations and default agreement terms."""
 
     version: int = whole.LATEST_FORM
     start: Start = Start.WHOLE
@@ -97,28 +97,26 @@ class TailoredForm:
     change: changes.Change | None = None  # then only what changes is asked
 
     def ask(self, page: str, name: str) -> Ask | None:
-        """Return what the association has said of a question, None when it is as it was."""
+        """Return the association's setting for a question; None when it is unchanged."""
         return dict(self.asks).get((page, name))
 
     def own_of(self, page: str) -> tuple[OwnQuestion, ...]:
-        """Return the association's own questions on a page."""
         return tuple(question for key, question in self.own if key == page)
 
 
 def section(form: TailoredForm, key: str) -> Section | None:
-    """Return one page of a form by its key, or None."""
     return next((one for one in sections(form) if one.key == key), None)
 
 
 def as_answered(form: TailoredForm, content: Content) -> TailoredForm:
-    """Return the form without the questions that other answers have made pointless."""
+    """Return the form without participant questions if the initiative is structural."""
     if (content.get("initiative") or {}).get("direction") != InitiativeDirection.STRUCTURAL:
         return form
     return replace(form, has_participants=False)
 
 
 def every_section(version: int) -> tuple[Section, ...]:
-    """Return the pages that an association can choose among."""
+    """List the pages that an association can choose among."""
     pages = list(whole.FORMS[version])
     at = next(place for place, page in enumerate(pages) if page.key == whole.BUDGET)
     return (*pages[:at], _MORE, *pages[at:])
@@ -160,17 +158,16 @@ def _fields(form: TailoredForm, page: Section) -> Iterator[Field]:
 
 
 def attachments(form: TailoredForm) -> tuple[OwnQuestion, ...]:
-    """Return the attachments that are asked for by name."""
     return () if form.change else form.own_of(FILES)
 
 
 def attachments_missing(form: TailoredForm, attached: Collection[str]) -> list[OwnQuestion]:
-    """Return the attachments that have to be there and are not; ``attached`` are titles."""
+    """List the required attachments whose titles are not among those attached."""
     return [one for one in attachments(form) if one.required and one.label not in attached]
 
 
 def cost_categories(form: TailoredForm) -> Mapping[str, str]:
-    """Return the kinds of costs that can be chosen."""
+    """Return the cost categories that can be chosen in a form."""
     return whole.cost_kinds(section(replace(form, change=None), whole.BUDGET))
 
 
@@ -185,11 +182,14 @@ _FOR_THE_BOARD = _NAMES | {
 
 
 def always_asked(start: Start) -> frozenset[Place]:
-    """Return what lists, decisions and agreements are made of; an idea comes to no decision."""
+    """Return the questions that cannot be turned off; an idea form has fewer.
+
+    Lists, decisions and agreements need them; an idea never reaches a decision.
+    """
     return _NAMES if start is Start.IDEA else _FOR_THE_BOARD
 
 
-# What the ready forms ask; "?" after what may be left unanswered.
+# The questions of each preset; "?" marks an optional one.
 _READY: Mapping[Start, Mapping[str, str]] = {
     Start.SHORT: {
         "organisation": "name organisation_number telephone email bankgiro plusgiro",
@@ -225,7 +225,6 @@ _THE_FILE = OwnQuestion("Ansökan", help="Er ansökan så som ni själva har skr
 
 
 def ready(start: Start, version: int = whole.LATEST_FORM) -> TailoredForm:
-    """Return one of the ready forms."""
     if start is Start.WHOLE:
         return TailoredForm(version)
     asked, asks = _READY[start], {}
@@ -242,7 +241,7 @@ def ready(start: Start, version: int = whole.LATEST_FORM) -> TailoredForm:
 
 
 def stored(form: TailoredForm) -> dict[str, Any] | None:
-    """Return the changes as they are kept; None when there are none."""
+    """Serialize a form's customisations for storage; None when there are none."""
     if form == TailoredForm(form.version):
         return None
     asks: dict[str, dict[str, str]] = {}
@@ -265,7 +264,7 @@ def stored(form: TailoredForm) -> dict[str, Any] | None:
 
 
 def read(version: int, kept: Mapping[str, Any] | None) -> TailoredForm:
-    """Return the form that was kept.
+    """Rebuild a form from its version and stored customisations.
 
     Raises:
         ValueError: when it is no such thing, which only a file from elsewhere can hold.

@@ -1,4 +1,4 @@
-"""Forms of applications; here, those that others build on."""
+"""Base forms that the other application forms build on."""
 
 from collections.abc import Callable
 from typing import Any, Concatenate, ParamSpec, TypeVar
@@ -20,7 +20,7 @@ T = TypeVar("T")
 
 
 class NamedForm(Form):
-    """Somebody by name and e-mail address."""
+    """A person's name and e-mail address."""
 
     given_name = TextField("Förnamn", "Fyll i förnamnet.", limit=100)
     family_name = TextField("Efternamn", "Fyll i efternamnet.", limit=100)
@@ -28,7 +28,7 @@ class NamedForm(Form):
 
     @property
     def who(self) -> tuple[str, str, str]:
-        """Return what was typed."""
+        """The given name, family name and e-mail address."""
         return self.given_name.data or "", self.family_name.data or "", self.email.data or ""
 
     @property
@@ -39,7 +39,7 @@ class NamedForm(Form):
 
     @property
     def mailed(self) -> str:
-        """Return what is said once the person has been mailed."""
+        """The flash message to show once the person has been e-mailed."""
         return f"{self.given_name.data} {self.family_name.data} får ett e-postmeddelande nu."
 
 
@@ -47,7 +47,7 @@ _TECHNICAL = ("csrf_token", "version", "what_number")
 
 
 class NumbersForm(Form):
-    """A form that asks what a number is when its text has been refused for it.
+    """A form that asks for an explanation when its text seems to contain a personnummer.
 
     ``form_for`` shows the question inside the form.
     """
@@ -69,18 +69,18 @@ class NumbersForm(Form):
 
     @property
     def asks_what_number(self) -> bool:
-        """Say whether the page has to ask."""
+        """Whether the page must show the question about the number."""
         return self._refused or bool(self.what_number.data)
 
     def add_domain_error(self, error: DomainError) -> None:
-        """Put the error's sentences on the form, and remember what to ask."""
+        """Add the error to the form, and note if it concerns a personnummer."""
         self._refused = self._refused or error.code.endswith(".personal_number")
         super().add_domain_error(error)
 
     def explaining(
         self, place: str, act: Callable[Concatenate[Session, P], T]
     ) -> Callable[Concatenate[Session, P], T]:
-        """Return the act with what was answered kept before it, in the same transaction."""
+        """Wrap a service so that the number's explanation is saved first, in its transaction."""
 
         def explained(session: Session, /, *args: P.args, **given: P.kwargs) -> T:
             reason = self.what_number.data or ""
@@ -97,7 +97,7 @@ class NumbersForm(Form):
         return explained
 
     def saves(self, act: Callable[..., T], application: Application, /, **more: Any) -> T | None:
-        """Return what a service makes of a text about an application, once it is sent and right."""
+        """On a valid submit, run the service for the application and return its result."""
         if not self.validate_on_submit():
             return None
         explained = self.explaining(get_screening_place(application), act)
@@ -110,11 +110,11 @@ class NumbersForm(Form):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what is filled in by name, without the answer about a number."""
+        """The field values by name, without the explanation of the number."""
         return {
             name: value for name, value in super().service_kwargs.items() if name != "what_number"
         }
 
     def texts(self) -> dict[str, Any]:
-        """Return what may hold a number."""
+        """Return the field values that may contain a personnummer."""
         return {name: value for name, value in self.data.items() if name not in _TECHNICAL}

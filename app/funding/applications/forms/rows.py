@@ -1,4 +1,4 @@
-"""Rows of a form's tables that are added, taken away and moved."""
+"""Add, remove and reorder the rows of a form's tables in posted data."""
 
 from collections.abc import Callable, Sequence
 
@@ -11,9 +11,9 @@ _STEPS = {"up": -1, "down": 1}
 
 
 def act_on_rows(posted: Posted, act: str, tables: Sequence[str]) -> Posted | None:
-    """Do what a button asks ("goals:add", "goals:remove:3", "goals:up:3"); None for other acts.
+    """Apply a row button ("goals:add", "goals:up:3") to posted data; None for others.
 
-    ``tables`` are the names of the lists that the page has; rows count from 0.
+    ``tables`` are the names of the page's row lists; rows count from 0.
     """
     name, _, rest = act.partition(":")
     what, _, number = rest.partition(":")
@@ -26,13 +26,13 @@ def act_on_rows(posted: Posted, act: str, tables: Sequence[str]) -> Posted | Non
     numbers = {indices[old]: new for new, old in enumerate(order) if old < len(indices)}
     moved = renumbered(posted, name, numbers.get)
     if what == "add":
-        # Only that the row is there is said; its columns are empty.
+        # A marker key creates the row; its columns are empty.
         moved.add(f"{name}-{len(indices)}-new", "")
     return moved
 
 
 def _order(what: str, count: int, at: int) -> list[int] | None:
-    """Return the old places in their new order; None when there is nothing to do."""
+    """Return the old row indices in their new order; None for an invalid action."""
     order = list(range(count))
     if what == "add":
         return order
@@ -45,14 +45,14 @@ def _order(what: str, count: int, at: int) -> list[int] | None:
 
 
 def row_numbers(posted: Posted, name: str) -> list[int]:
-    """Return the numbers of the rows of a list that were posted, in order."""
+    """List the posted row numbers of a table, in order."""
     prefix = f"{name}-"
     heads = {key[len(prefix) :].split("-")[0] for key in posted if key.startswith(prefix)}
     return sorted(int(head) for head in heads if head.isdecimal())
 
 
 def renumbered(posted: Posted, name: str, number_of: Callable[[int], int | None]) -> Posted:
-    """Return what was posted with other row numbers in one list; None takes a row away."""
+    """Return posted data with one table's rows renumbered; a None number drops the row."""
     prefix = f"{name}-"
     found: Posted = MultiDict()
     for key, value in posted.items(multi=True):
@@ -65,7 +65,7 @@ def renumbered(posted: Posted, name: str, number_of: Callable[[int], int | None]
 
 
 def moved_form(form: SectionForm, posted: Posted, act: str) -> SectionForm | None:
-    """Return the form with a row or a period added, taken away or moved; None for other acts."""
+    """Return the form with a row or period added, removed or moved; None for other actions."""
     moved = act_on_rows(posted, act, form.tables())
     if moved is None:
         return None
@@ -77,7 +77,7 @@ def moved_form(form: SectionForm, posted: Posted, act: str) -> SectionForm | Non
 
 
 def _without_amounts(posted: Posted, at: int) -> Posted:
-    """Take away the amounts of a period in every row of costs."""
+    """Remove one period's amounts from every posted cost row."""
 
     def number_of(number: int) -> int | None:
         return None if number == at else number - (number > at)

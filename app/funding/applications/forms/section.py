@@ -1,7 +1,7 @@
-"""The form of one page, built from the table of questions.
+"""The WTForms form of one page, built from the table of questions.
 
-A choice can be typed in words as well: the page that shows two people's answers side by side sends
-words back. What may be chosen is said by the domain, so that there is one sentence for it.
+A choice may also be posted as its label, because the conflict page sends labels back. The domain
+validates the choices, so that there is a single error message.
 """
 
 import json
@@ -35,7 +35,7 @@ from app.kernel.text import parsing
 
 
 def _by_words(field: Any, text: str) -> str:
-    """Return the value of a choice, given as its value or its words."""
+    """Return the value of a choice that was posted as either its value or its label."""
     values = {label: value for value, label, *_ in field.iter_choices()}
     return str(values.get(text, text))
 
@@ -44,15 +44,14 @@ class Euro(WholeNumberField):
     """An amount in whole euro."""
 
     def parse(self, text: str) -> int:
-        """Read the amount, or say what to write."""
         return parsing.parse_euro(text)
 
 
 class WholeAmount(MoneyField):
-    """An amount that takes the place of another: "+200 000" would be misread."""
+    """An amount that replaces another; "+200 000" is refused, since it would be misread."""
 
     def parse(self, text: str) -> int:
-        """Read the amount, or say what to write."""
+        """Parse the amount, refusing a leading plus sign."""
         if text.lstrip().startswith("+"):
             sentence = "Skriv hela det nya beloppet, inte ökningen."
             raise parsing.ParseError(sentence)
@@ -72,7 +71,7 @@ class ListChoice(SelectField):
 
 
 class Radios(RadioField):
-    """One choice with every alternative in sight."""
+    """One choice, as radio buttons."""
 
     def __init__(self, label: str, choices: Mapping[str, str], **kwargs: Any) -> None:
         super().__init__(label, choices=dict(choices), validate_choice=False, **kwargs)
@@ -89,7 +88,7 @@ class SomeOf(MultiCheckboxField):
         super().__init__(label, choices=dict(choices), validate_choice=False, **kwargs)
 
     def process_formdata(self, valuelist: list[Any]) -> None:
-        """Read the choices, one a line when they come as words; earlier ones keep their order."""
+        """Read choices, as values or one label per line; earlier ones keep their order."""
         lines = [line.strip() for value in valuelist for line in str(value).splitlines()]
         chosen = dict.fromkeys(_by_words(self, line) for line in lines if line)
         earlier = [value for value in self.object_data or () if value in chosen]
@@ -97,20 +96,20 @@ class SomeOf(MultiCheckboxField):
 
 
 class Lines(TextAreaField):
-    """A list of short texts, one a line."""
+    """A list of short texts, one per line."""
 
     def process_formdata(self, valuelist: list[Any]) -> None:
-        """Read the lines that hold something."""
+        """Read the non-empty lines."""
         lines = [line.strip() for value in valuelist for line in str(value).splitlines()]
         self.data: Any = [line for line in lines if line]
 
     def _value(self) -> str:
-        """Write one a line."""
+        """Render one entry per line."""
         return "\n".join(self.data or ())
 
 
 _PLACES = "municipalities"
-_MANY = 6  # choices; more are a list, fewer stand in sight
+_MANY = 6  # More choices than this are shown as a dropdown.
 
 
 def pack_fingerprints(fingerprints: Mapping[str, str]) -> str:
@@ -136,10 +135,11 @@ class SectionForm(Form):
     seen = StringField(widget=HiddenInput())
     no_personal_numbers = SomeOf("Det här är inget personnummer", {})
     what_number = TextField("Typ av nummer", limit=200, description="Står i loggen.")
-    vouched: tuple[str, ...] = ()  # what stands in the stored answers has been vouched for
+    # Numbers in the stored answers, which have already been approved.
+    vouched: tuple[str, ...] = ()
 
     def content(self) -> dict[str, Any]:
-        """Return what was typed, as the service wants it; rows keep their places."""
+        """Return the entered answers in the service's format; rows keep their indices."""
         return {field.name: _value_of(field, self[field.name]) for field in self.page.fields}
 
     def tables(self) -> list[str]:
@@ -147,7 +147,7 @@ class SectionForm(Form):
         return [field.name for field in self.page.fields if field.sort is Sort.ROWS]
 
     def began_from(self, answers: Answers, version: int) -> None:
-        """Remember what the writer sees, for the day somebody else saves first."""
+        """Record the version and answers being edited, to merge a concurrent save later."""
         self.version.data = version
         self.seen.data = pack_fingerprints(merging.fingerprints(answers))
 
@@ -170,7 +170,7 @@ class SectionForm(Form):
         }
 
     def validate(self, extra_validators: Mapping[str, Any] | None = None) -> bool:
-        """Check what was typed, with the domain's sentences beside the fields."""
+        """Validate the input, and show the domain's error messages beside the fields."""
         readable = bool(super().validate(extra_validators))
         fine = {*self.vouched, *(self.no_personal_numbers.data or ())}
         _, faults = read_answers(self.page, self.content(), fine)
@@ -193,22 +193,23 @@ class SectionForm(Form):
         return not read_answers(self.page, self.content())[1]
 
     def point_out(self, lacks: Sequence[refusals.Lack]) -> None:
-        """Put what cannot stand, rather than is missing, beside the field where it was chosen."""
+        """Show problems with the chosen application kind beside that field."""
         for lack in lacks:
             if lack.code == KIND_CODE:
                 self[lack.field].errors = [lack.text]
 
     def show(self, faults: Sequence[refusals.Fault]) -> None:
-        """Put each sentence beside its field, or in the summary when it has none."""
+        """Attach each error to its field, or to the summary when it has none."""
         for fault in faults:
             field = self.field_at(fault.path)
             if field is None:
                 self.general_errors.append(fault.text)
-            elif not autosave.own_errors(field):  # what cannot be read has said so already
+            # An unparsable field already has its own error.
+            elif not autosave.own_errors(field):
                 field.errors = [*field.errors, fault.text]
 
     def field_at(self, path: refusals.Path) -> Any:
-        """Return the field where an answer stands, or None."""
+        """Return the form field at an answer's path, or None."""
         found: Any = self
         for step in path:
             found = _inner(found, step)
@@ -216,7 +217,7 @@ class SectionForm(Form):
 
     @property
     def summary_errors(self) -> list[tuple[str | None, str]]:
-        """Return (href of the very field or None, sentence); in rows with where they stand."""
+        """Errors as (field anchor or None, message); those in rows name their position."""
         rows: list[tuple[str | None, str]] = [(None, text) for text in self.general_errors]
         for place, field in autosave.walk_fields(self):
             rows += [(f"#{field.id}", f"{place}{text}") for text in autosave.own_errors(field)]
@@ -246,7 +247,7 @@ def _value_of(field: Field, bound: Any) -> Any:
 def _class_of(
     asked: tailoring.TailoredForm, key: str, places: tuple[str, ...]
 ) -> type[SectionForm]:
-    """Build the form once for each page and set of kommuner: a table of questions never changes."""
+    """Build the form class once per page and set of kommuner; the questions never change."""
     return form_class(db.or_404(tailoring.section(asked, key)), places)
 
 
@@ -264,7 +265,7 @@ def form_of(
 
 
 def form_class(page: Section, places: tuple[str, ...] = ()) -> type[SectionForm]:
-    """Return the form of a page; ``places`` are the kommuner that can be chosen."""
+    """Build a page's form class; ``places`` are the kommuner that can be chosen."""
     fields = {field.name: _field(field, places) for field in page.fields}
     return type("PageForm", (SectionForm,), {"page": page, **fields})
 
@@ -308,7 +309,7 @@ _MAKERS: Mapping[Sort, Callable[[Field], Any]] = {
 
 
 def filled(kind: type[SectionForm], answers: Answers, version: int) -> SectionForm:
-    """Return a form of answers filled from stored ones, or from what was posted."""
+    """Instantiate a page's form from stored answers, or from the posted data."""
     form = kind(data=_typed(kind.page.fields, answers))
     form.vouched = tuple(numbers_in(answers))
     if not form.is_submitted():
@@ -319,7 +320,7 @@ def filled(kind: type[SectionForm], answers: Answers, version: int) -> SectionFo
 
 
 def _typed(fields: Sequence[Field], answers: Answers) -> dict[str, Any]:
-    """Return stored answers as the fields take them: days as days."""
+    """Convert stored answers to form data, with ISO strings as dates."""
     return {field.name: _typed_value(field, answers.get(field.name)) for field in fields}
 
 
@@ -340,7 +341,7 @@ def _add_blank_rows(form: SectionForm) -> None:
 
 
 def mark_optional(form: SectionForm) -> None:
-    """Say (valfritt) only where the check page does not ask for an answer."""
+    """Mark a field "(valfritt)" only when the check page does not require an answer."""
     for field in form.page.fields:
         form[field.name].flags.optional = not field.required
         if field.sort is Sort.ROWS:

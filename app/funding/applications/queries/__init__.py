@@ -1,4 +1,4 @@
-"""Questions about applications, in a deterministic order; here, what one of them consists of."""
+"""Queries for the parts of one application, in a deterministic order."""
 
 from collections.abc import Collection, Sequence
 from typing import Any
@@ -32,13 +32,13 @@ def application(session: Session, application_id: int) -> Application:
 
 
 def application_of_case(session: Session, case_id: int) -> Application | None:
-    """Return the application that the case is about, or None."""
+    """Return the case's application, ignoring imported grants; memoized."""
     asked = select(Application).filter_by(case_id=case_id, moved_in=False)
     return db.memoize(session, f"application of case {case_id}", lambda: session.scalar(asked))
 
 
 def access(session: Session, application: Application) -> Access:
-    """Return the facts that the policies look at."""
+    """Load the facts about an application that the access policies check."""
     asked, own = open_request(session, application.id), {"application_id": application.id}
     parts = session.execute(
         select(Collaborator.person_id, Collaborator.part).filter_by(**own)
@@ -56,7 +56,7 @@ def access(session: Session, application: Application) -> Access:
 
 
 def section_rows(session: Session, application_id: int) -> dict[str, models.ApplicationSection]:
-    """Return every part that has been saved, by its key."""
+    """Return the application's saved form sections by key."""
     rows = session.scalars(
         select(models.ApplicationSection).filter_by(application_id=application_id)
     )
@@ -64,14 +64,14 @@ def section_rows(session: Session, application_id: int) -> dict[str, models.Appl
 
 
 def answers(session: Session, application_id: int) -> dict[str, dict[str, Any]]:
-    """Return everything that has been answered, by section key."""
+    """Return all of an application's answers, by section key."""
     return list_answers(session, [application_id])[application_id]
 
 
 def list_answers(
     session: Session, application_ids: Sequence[int]
 ) -> dict[int, dict[str, dict[str, Any]]]:
-    """Return :func:`answers` of each application."""
+    """Return :func:`get_answers` for several applications, by application id."""
     section = models.ApplicationSection
     by_id: dict[int, dict[str, dict[str, Any]]] = {key: {} for key in application_ids}
     for row in session.scalars(select(section).where(section.application_id.in_(by_id))):
@@ -89,7 +89,7 @@ def section_row(
 
 
 def collaborators(session: Session, application_id: int) -> Sequence[Collaborator]:
-    """Return those on the applicant's side, in the order that they came."""
+    """List the applicant's current collaborators, in the order they were added."""
     return session.scalars(
         select(Collaborator)
         .where(
@@ -101,12 +101,12 @@ def collaborators(session: Session, application_id: int) -> Sequence[Collaborato
 
 
 def writers(session: Session, application_id: int) -> frozenset[int]:
-    """Return the persons on the applicant's side, by id."""
+    """Return the person ids of the applicant's current collaborators."""
     return frozenset(one.person_id for one in collaborators(session, application_id))
 
 
 def was_removed(session: Session, application: Application, person_id: int) -> bool:
-    """Say whether a colleague has taken somebody away from those who write the application."""
+    """Return whether the audit log shows this person being removed as a collaborator."""
     removals = session.scalars(
         select(AuditEntry.details).where(
             AuditEntry.subject_type == Application.__tablename__,
@@ -118,7 +118,7 @@ def was_removed(session: Session, application: Application, person_id: int) -> b
 
 
 def submissions(session: Session, application_id: int) -> Sequence[Submission]:
-    """Return what has been sent, the latest first."""
+    """List the application's submissions, the latest first."""
     return session.scalars(
         select(Submission)
         .where(Submission.application_id == application_id)
@@ -128,9 +128,9 @@ def submissions(session: Session, application_id: int) -> Sequence[Submission]:
 
 
 def counting_answers(session: Session, application_id: int) -> dict[str, Any]:
-    """Return the answers that count, by section key: what was sent last, or those of a draft.
+    """Return the last submitted answers by section key, or a draft's current ones.
 
-    What is being completed is the applicant's own until it has been sent.
+    Edits for a completion are private to the applicant until they are submitted.
     """
     sent = select(Submission.content).filter_by(application_id=application_id)
     last = session.scalar(sent.order_by(Submission.number.desc()).limit(1))
@@ -140,14 +140,13 @@ def counting_answers(session: Session, application_id: int) -> dict[str, Any]:
 def completion_requests(
     session: Session, application_id: int, **only: object
 ) -> list[models.CompletionRequest]:
-    """Return what has been asked for with its points, the latest first."""
+    """List the requests for completion with their points, the latest first."""
     asked = select(models.CompletionRequest).filter_by(application_id=application_id, **only)
     asked = asked.options(joinedload(models.CompletionRequest.points))
     return list(session.scalars(asked.order_by(models.CompletionRequest.number.desc())).unique())
 
 
 def open_request(session: Session, application_id: int) -> models.CompletionRequest | None:
-    """Return the request that waits for an answer, or None."""
     found = completion_requests(session, application_id, state=CompletionState.OPEN)
     return next(iter(found), None)
 
@@ -159,7 +158,7 @@ def application_for_update(session: Session, application_id: int) -> Application
 
 
 def every_file(session: Session, application_id: int) -> Sequence[ApplicationFile]:
-    """Return the attachments, those that have been taken off too, in the order that they came."""
+    """List the attachments, including removed ones, in the order they were added."""
     return session.scalars(
         select(ApplicationFile)
         .where(ApplicationFile.application_id == application_id)
@@ -169,25 +168,25 @@ def every_file(session: Session, application_id: int) -> Sequence[ApplicationFil
 
 
 def attached_files(session: Session, application_id: int) -> list[ApplicationFile]:
-    """Return the attachments that have not been taken off, in the order that they came."""
+    """List the attachments that have not been removed, in the order they were added."""
     return [one for one in every_file(session, application_id) if one.removed_at is None]
 
 
 def files_sent(session: Session, sent: Submission) -> list[ApplicationFile]:
-    """Return the attachments that a submission had, the same bytes once."""
+    """List a submission's attachments, one per distinct file content."""
     by_bytes = {one.file_version.sha256: one for one in every_file(session, sent.application_id)}
     wanted = {one["sha256"] for one in sent.content["files"]}
     return [one for sha256, one in by_bytes.items() if sha256 in wanted]
 
 
 def counting_files(session: Session, access: Access) -> list[ApplicationFile]:
-    """Return the attachments that go with :func:`counting_answers`."""
+    """List the attachments that go with :func:`get_effective_answers`."""
     sent = submissions(session, access.application_id) if access.completion_open else ()
     return files_sent(session, sent[0]) if sent else attached_files(session, access.application_id)
 
 
 def visible(actor: Actor) -> ColumnElement[bool]:
-    """Hold for the applications that READ_APPLICATION lets somebody read."""
+    """Build the SQL condition for applications that READ_APPLICATION lets an actor read."""
     registered = and_(
         Application.state != domain.ApplicationState.DRAFT, Application.case_id.is_not(None)
     )
@@ -212,7 +211,7 @@ def visible(actor: Actor) -> ColumnElement[bool]:
 
 
 def readable(session: Session, actor: Actor, application_ids: Collection[int]) -> set[int]:
-    """Return which of some applications somebody may open."""
+    """Return those of the application ids that the actor may open."""
     asked = select(Application.id).where(Application.id.in_(application_ids), visible(actor))
     return set(session.scalars(asked))
 
@@ -223,7 +222,7 @@ def case_id_of(application: Application) -> int:
 
 
 def chain(session: Session, application: Application) -> list[Application]:
-    """Return the application and those that it goes on from, itself first."""
+    """List the application and the earlier ones that it continues, newest first."""
     found = [application]
     while found[-1].extends_id is not None:
         found.append(session.get_one(Application, found[-1].extends_id))
@@ -231,7 +230,7 @@ def chain(session: Session, application: Application) -> list[Application]:
 
 
 def inherited(session: Session, earlier: Application) -> dict[str, dict[str, Any]]:
-    """Return the answers that go on from a granted application, with the time that it was given."""
+    """Return the answers inherited from a granted application, with its granted period."""
     found = answers(session, earlier.id)
     if earlier.topic:
         days = {"starts_on": str(earlier.starts_on), "ends_on": str(earlier.ends_on)}
@@ -244,7 +243,7 @@ def inherited(session: Session, earlier: Application) -> dict[str, dict[str, Any
 
 
 def asked_changes(session: Session, application: Application) -> tuple[FieldChange, ...]:
-    """Return what an extension or a change would change in what it goes on from."""
+    """List the answers in which an extension or change differs from its predecessor."""
     if application.extends is None or application.topic:
         return ()
     before = inherited(session, application.extends)

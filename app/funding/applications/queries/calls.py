@@ -45,7 +45,7 @@ def call(session: Session, call_id: int) -> Call:
 
 
 def open_calls(session: Session, today: date) -> Sequence[Call]:
-    """Return the published calls that take applications on a day, invitations among them."""
+    """List the published calls that are open on a date, including those by invitation."""
     rows = session.scalars(
         select(Call).where(Call.published_at.is_not(None)).order_by(Call.opens_on, Call.id)
     )

@@ -1,4 +1,4 @@
-"""What an applicant is promised on sending, and how places are named. Pure."""
+"""The receipt's text and expected dates, and short place names. Pure."""
 
 from __future__ import annotations
 
@@ -22,9 +22,10 @@ def place_name(kommun: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Promise:
-    """What the meeting plan says today; what is not known is empty.
+    """When the meeting plan expects preparation and decision; unknown parts are empty.
 
-    ``is_prepared`` when the group is done with it. Days before ``said_on`` are no promises.
+    ``is_prepared`` is true once the group is done. Dates before ``said_on`` are not announced as
+    upcoming.
     """
 
     prepared_by: str = ""
@@ -35,7 +36,7 @@ class Promise:
 
 
 def receipt_sentences(case_number: str, promise: Promise) -> tuple[str, ...]:
-    """Return what a receipt says: that it has come in, its number, and the days that are known."""
+    """Build a receipt's sentences: received, the case number, and any known dates."""
     said = [
         "Vi har tagit emot er ansökan.",
         f"Den har fått diarienummer {case_number}.",

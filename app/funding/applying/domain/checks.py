@@ -1,7 +1,7 @@
-"""What an application still lacks before it can be sent, and whether it came in time. Pure.
+"""Check an application's completeness and timeliness before submission. Pure.
 
-The format of an answer is checked when it is saved (``applications.domain.answers``); here is
-what must be there and what must agree across the pages.
+An answer's format is checked when it is saved (``applications.domain.answers``); this module checks
+what is required and what must agree across pages.
 """
 
 import hashlib
@@ -36,11 +36,10 @@ def missing(
     goes_on: bool,
     attached: Collection[str] = (),
 ) -> tuple[Lack, ...]:
-    """Return what is missing (error) and what is pointed out (warning), in the form's order.
+    """Return an application's errors and warnings, in the form's order.
 
-    ``today`` decides which state aid counts; ``goes_on`` says that the application was begun from
-    an initiative that has been granted; ``attached`` are the titles of its attachments. An
-    application may be sent without errors.
+    ``today`` decides which state aid counts; ``continues_grant`` means that the application was
+    begun from a granted initiative. An application without errors may be submitted.
     """
     form = tailoring.as_answered(form, content)
     pages = tailoring.sections(form)
@@ -58,7 +57,7 @@ def missing(
 
 
 def _is_asked(form: TailoredForm, lack: Lack) -> bool:
-    """Say whether the form has the question, and asks for an answer when one is missing."""
+    """Return whether the form has the problem's field and, for an error, requires it."""
     page = section(form, lack.section)
     names = {field.name for field in page.fields} if page else set()
     if lack.code == budget.DISAGREES:  # about two tables, of which the costs may be there alone
@@ -80,7 +79,7 @@ def _required(section: Section, content: Content) -> Iterator[Lack]:
 def _lacks_of(section: Section, field: Field, value: Any) -> Iterator[Lack]:
     if field.sort is Sort.ROWS:
         yield from _lacks_in_rows(section, field, value or ())
-    # Rule F3 has a sentence of its own for the purposes.
+    # Rule F3 has its own error message for the purposes.
     elif field.required and field.choices is not PURPOSES and value in (None, "", []):
         yield error(section.key, field.name, "required", _ask(field))
 
@@ -128,7 +127,7 @@ def _check_kind(content: Content) -> Iterator[Lack]:
 
 
 def _check_start(content: Content, today: date) -> Iterator[Lack]:
-    """Point out a new initiative that has begun, as when last year's form is used again."""
+    """Warn when the start date has passed, as when last year's form is reused."""
     first = (content.get("initiative") or {}).get("starts_on")
     if first and first < today.isoformat():
         text = f"Startdatumet {first} har passerat. Se över insatsens tid och åren i budgeten."
@@ -143,7 +142,7 @@ def _check_giro(content: Content, _today: date) -> Iterator[Lack]:
 
 
 def _check_owner(content: Content, _today: date) -> Iterator[Lack]:
-    """Point out that an association should not itself own a project (rule F31)."""
+    """Warn that an association should not own a project itself (rule F31)."""
     if (content.get("organisation") or {}).get("form") == "coordination":
         yield warning(
             "organisation",
@@ -166,7 +165,7 @@ _LOWEST, _HIGHEST = 16, 64
 
 
 def _check_target_group(content: Content, _today: date) -> Iterator[Lack]:
-    """Warn of ages outside 16–64 and ask for somebody in the group (rule F4, rule F6)."""
+    """Warn of ages outside 16–64, and require a non-empty group (rule F4, rule F6)."""
     answers = content.get("target_group") or {}
     ages = [answers.get("age_from"), answers.get("age_to")]
     if any(age is not None and not _LOWEST <= age <= _HIGHEST for age in ages):
@@ -182,7 +181,7 @@ def _check_target_group(content: Content, _today: date) -> Iterator[Lack]:
 
 
 def _check_purpose(content: Content, _today: date) -> Iterator[Lack]:
-    """Ask for one of the purposes in 7 § (rule F3, FinsamL 7 §)."""
+    """Require one of the purposes in 7 § (rule F3, FinsamL 7 §)."""
     if not (content.get("purpose") or {}).get("purposes"):
         text = "Välj minst en av förbundets uppgifter enligt 7 § lagen om finansiell samordning."
         yield error("purpose", "purposes", "purpose.none", text)
@@ -196,7 +195,7 @@ _PARTY_TYPES_NEEDED = 2
 
 
 def _check_parties(content: Content, _today: date) -> Iterator[Lack]:
-    """Ask for two slags parties that share the need; two kommuner are one slag (rule F5)."""
+    """Require two types of party to share the need; two kommuner are one type (rule F5)."""
     rows = (content.get("parties") or {}).get("parties") or ()
     types = {row.get("party_type") for row in rows} & OF_THE_ASSOCIATION
     if rows and len(types) < _PARTY_TYPES_NEEDED:
@@ -229,7 +228,7 @@ _AID_YEARS = 3
 
 
 def _check_state_aid(content: Content, today: date) -> Iterator[Lack]:
-    """Ask which aid, and warn above the ceiling (rule DEMIN)."""
+    """Require details of state aid received, and warn above the ceiling (rule DEMIN)."""
     answers = content.get("state_aid") or {}
     aids = answers.get("aids") or ()
     if answers.get("received") == "yes" and not aids:
@@ -283,7 +282,7 @@ class SectionState(StrEnum):
 def section_states(
     form: TailoredForm, content: Content, lacks: Sequence[Lack]
 ) -> Mapping[str, SectionState]:
-    """Return how far each page has come; an empty page is untouched, not wrong."""
+    """Return each page's completion state; an empty page is untouched, not in error."""
     levels: dict[str, set[str]] = {}
     for lack in lacks:
         levels.setdefault(lack.section, set()).add(lack.level)
@@ -294,7 +293,8 @@ def section_states(
 
 
 def _state_of(touched: bool, levels: set[str]) -> SectionState:  # noqa: FBT001 -- a fact
-    if not touched and levels != {"warning"}:  # what nobody has to fill in is done
+    # An empty page with only warnings needs no answers, so it counts as done.
+    if not touched and levels != {"warning"}:
         return SectionState.UNTOUCHED
     if "error" in levels:
         return SectionState.MISSING
@@ -310,7 +310,7 @@ class Progress:
 
 
 def progress(states: Mapping[str, SectionState]) -> Progress:
-    """Count the pages that lack nothing."""
+    """Count the pages that are complete, with or without warnings."""
     finished = {SectionState.DONE, SectionState.WARNED}
     return Progress(sum(state in finished for state in states.values()), len(states))
 
@@ -347,24 +347,24 @@ def canonical(content: Mapping[str, Any]) -> bytes:
 
 
 def fingerprint(content: Mapping[str, Any]) -> str:
-    """Return the SHA-256 in hex of the snapshot's canonical bytes; the same answers, the same."""
+    """Return the hex SHA-256 of a submission snapshot's canonical JSON."""
     return hashlib.sha256(canonical(content)).hexdigest()
 
 
 def is_late(received_on: date, *, closes_on: date | None, reopened_until: date | None) -> bool:
-    """Say whether a day is after the call's last day and after what the office has let in."""
+    """Return whether a date is after both the closing date and any extension."""
     if closes_on is None or received_on <= closes_on:
         return False
     return reopened_until is None or received_on > reopened_until
 
 
 def ready_from(received_on: date) -> date:
-    """Return the first day that a board could treat what came in on a day."""
+    """Return the first date that the board could consider an application received then."""
     return received_on + timedelta(days=PREPARATION_DAYS)
 
 
 def hindering(lacks: Iterable[Lack], *, parties_override: bool) -> tuple[Lack, ...]:
-    """Return what keeps an application from being sent: the errors.
+    """Return the errors that block submission.
 
     One party type is enough when the office has said so (rule F5).
     """

@@ -1,4 +1,4 @@
-"""Between the office and an applicant: requests for completion, questions, more time. Pure."""
+"""Rules and texts for requests for completion, questions and deadline extensions. Pure."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -61,18 +61,18 @@ SENTENCES = {
 
 
 def titles(form: TailoredForm) -> dict[str, str]:
-    """Return what can be asked about: the title of each page of the form, then the attachments."""
+    """Map each of a form's pages, then the attachments, from key to title."""
     return {one.key: one.title for one in sections(form)} | {FILES: _FILES_TITLE}
 
 
 def every_title(version: int) -> dict[str, str]:
-    """Return the titles of all that can ever have been asked about, whatever a call leaves out."""
+    """Map every possible page of a form version to its title, even if a call omits it."""
     known = {one.key: one.title for one in every_section(version)}
     return known | changes.TITLES | {FILES: _FILES_TITLE}
 
 
 def suggested_due(today: date) -> date:
-    """Return two weeks ahead, moved past days when nobody is at work."""
+    """Return the first working day at least two weeks ahead."""
     return working_day_on_or_after(today + USUAL_TIME)
 
 
@@ -84,9 +84,9 @@ def check_request(
     due_on: date,
     today: date,
 ) -> None:
-    """Refuse a request that cannot be made now, or that does not say what to do by when.
+    """Refuse a request for completion in the wrong state, or with bad points or date.
 
-    ``points`` are pairs of a page's key and what is missing there and why.
+    ``points`` are pairs of a page's key and a text on what is missing there and why.
 
     Raises:
         DomainError: on ``points`` or ``due_on``, or ``completion.not_now``.
@@ -112,7 +112,7 @@ def _check_points(known: Mapping[str, str], points: Sequence[tuple[str, str]]) -
 
 @dataclass(frozen=True, slots=True)
 class Letter:
-    """What the mails of a request say: points as (title of the page, text), and where to answer."""
+    """The content of a request's e-mails; ``points`` are (page title, text) pairs."""
 
     due_on: date
     points: Sequence[tuple[str, str]]
@@ -121,20 +121,20 @@ class Letter:
 
 
 def lead_in(due_on: str) -> str:
-    """Return the sentence that opens every request."""
+    """Return the opening sentence of a request for completion."""
     return (
         f"För att kunna bereda ansökan behöver vi att ni kompletterar följande senast den {due_on}."
     )
 
 
 def check_wanted(until: date, last_day: date | None, today: date) -> None:
-    """Refuse a wish for more time that gives none; raises DomainError on ``wanted_until``."""
+    """Refuse a requested deadline that adds no time; DomainError on ``wanted_until``."""
     if until <= max(last_day or today, today):
         raise DomainError("question.no_more_time", field="wanted_until", day=until)
 
 
 def check_given(until: date, last_day: date | None, today: date) -> None:
-    """Refuse time that is over or that nothing waits for; raises DomainError on ``given_until``."""
+    """Refuse a new deadline that is past, or with no deadline to extend (``given_until``)."""
     if last_day is None:
         raise DomainError("question.nothing_to_extend", field="given_until")
     if until < today:

@@ -21,7 +21,10 @@ class InvitationState(StrEnum):
 
 
 def check_limits(*, waiting: int, by_login: int, by_everybody: int, is_office: bool) -> None:
-    """Refuse one more invitation. Strangers must not be able to use up the office's share."""
+    """Refuse another invitation when a limit is reached; the office has no daily limit.
+
+    Strangers must not be able to use up the office's share.
+    """
     if waiting >= MAX_WAITING_PER_APPLICATION:
         raise DomainError("invitation.too_many_waiting", limit=MAX_WAITING_PER_APPLICATION)
     if is_office:

@@ -50,7 +50,7 @@ class StartForm(Form):
     def offering(
         cls, calls: Iterable[Call], *, inherits: bool, without_call: bool, chosen: int = 0
     ) -> Self:
-        """Return the form with what can be chosen; an extension or a change needs no call."""
+        """Build the form with its kinds and calls; an extension or change needs no call."""
         form = cls(data={"call_id": chosen})
         form.kind.choices = {
             str(kind): words
@@ -90,21 +90,21 @@ class PartForm(Form):
 
 
 class SubmitForm(VersionForm):
-    """The last look before an application is sent."""
+    """The final confirmation before an application is submitted."""
 
     confirmed = BooleanField("Jag har läst igenom ansökan och får skicka in den för organisationen")
     unchanged = BooleanField("Skicka in ansökan fast ingenting är ändrat")
 
     @classmethod
     def asking(cls, version: int, *, about_nothing: bool) -> Self:
-        """Return the form for a version of the draft; it asks first if nothing would change."""
+        """Build the form for a draft version, with an extra checkbox if it changes nothing."""
         form = cls(version=version)
         if not about_nothing:
             del form.unchanged
         return form
 
     def validate_unchanged(self, field: BooleanField) -> None:
-        """Ask whether it is meant."""
+        """Require confirmation to submit an application that changes nothing."""
         if not field.data:
             raise ValidationError(
                 "Ansökan är identisk med den som redan är beviljad. Ändra det som ska bli "
@@ -112,13 +112,13 @@ class SubmitForm(VersionForm):
             )
 
     def validate_confirmed(self, field: BooleanField) -> None:
-        """Ask for the mark."""
+        """Require the confirmation checkbox."""
         if not field.data:
             raise ValidationError("Kryssa i rutan när du har läst igenom ansökan.")
 
 
 class PaperForm(SubmitForm):
-    """The same for an application that came on paper or by e-mail."""
+    """The submit form for an application that came on paper or by e-mail."""
 
     received_on = DateField("Kom in", "Fyll i vilken dag ansökan kom in.")
     scan = FileField("Inkommen ansökan", description=f"Den inskannade filen: {ALLOWED_TYPES_TEXT}.")
@@ -131,13 +131,13 @@ class PaperForm(SubmitForm):
 
 
 class WithdrawForm(Form):
-    """Why an application is taken back."""
+    """The reason for withdrawing an application."""
 
     reason = LongTextField("Skäl", limit=2000)
 
 
 class RemarkForm(NumbersForm):
-    """A remark to the others who write; it is never sent with the application."""
+    """A comment to the other writers; it is never submitted with the application."""
 
     where = "kommentaren"
 
@@ -151,7 +151,7 @@ class RemarkForm(NumbersForm):
 
 
 class AttachmentForm(NumbersForm):
-    """Files that are attached; a title that several share stands before each file's name."""
+    """Files to attach; a title shared by several files is prefixed to each file's name."""
 
     where = "bilagans namn"
 
@@ -171,7 +171,7 @@ class AttachmentForm(NumbersForm):
 
     @classmethod
     def wanting(cls, attachments: Iterable[tailoring.OwnQuestion]) -> Self:
-        """Return the form; it asks which of the wanted attachments a file is, if there are any."""
+        """Build the form, with a choice among the requested attachments if there are any."""
         form = cls()
         names = [one.label for one in attachments]
         if names:
@@ -181,7 +181,7 @@ class AttachmentForm(NumbersForm):
         return form
 
     def titled(self, filename: str) -> str:
-        """Return what one of the files is to be called; nothing when its own name will do."""
+        """Return the title for one uploaded file; empty when its file name will do."""
         if "wanted" in self and self.wanted.data:
             return str(self.wanted.data)
         title = self.title.data or ""
@@ -207,7 +207,7 @@ class TopicForm(forms.Form):
 
     @classmethod
     def offering(cls, *, begun: bool) -> TopicForm:
-        """Return the form; what has ``begun`` can end early, but not be called off."""
+        """Build the form; an initiative that has ``begun`` can end early but not be cancelled."""
         form = cls()
         form.topic.choices = {
             **{str(t): words for t, words in TOPIC_WORDS.items() if not begun or t != Topic.CANCEL},
@@ -217,7 +217,7 @@ class TopicForm(forms.Form):
 
 
 class DeclineForm(NumbersForm):
-    """Why an applicant says no to what was granted."""
+    """The applicant's reason for declining a grant."""
 
     where = "avståendet"
 
@@ -225,13 +225,13 @@ class DeclineForm(NumbersForm):
 
 
 class ContactForm(NamedForm):
-    """Who answers for an application from now on, and instead of whom."""
+    """The new contact for an application, and whom they replace."""
 
     leaving = SelectField("Ersätter", coerce=int)
 
     @classmethod
     def choosing(cls, people: Iterable[Collaborator]) -> Self:
-        """Return the form with those who can be replaced."""
+        """Build the form with the collaborators who can be replaced."""
         form = cls()
         those = {one.person_id: one.person.name for one in people}
         form.leaving.choices = [(0, "Ingen, alla är kvar"), *those.items()]

@@ -30,7 +30,7 @@ class CostRow(RowForm):
 
 
 class PayerRow(RowForm):
-    """Somebody else who pays."""
+    """One row of financing from another financier."""
 
     financier = TextField("Finansiär", limit=MAX_TEXT_LENGTH)
     form = ListChoice("Form", FINANCING_FORMS)
@@ -61,7 +61,7 @@ class BudgetForm(SectionForm):
         return ["periods", "costs", "financing", "applied"]
 
     def content(self) -> dict[str, Any]:
-        """Return what was typed; amounts by the names of the periods as they were typed."""
+        """Return the entered budget, with amounts keyed by the entered period names."""
         periods = [field.data or "" for field in self.periods.entries]
         return {
             "periods": periods,
@@ -71,7 +71,7 @@ class BudgetForm(SectionForm):
         }
 
     def field_at(self, path: Path) -> Any:
-        """Return the field of an answer; amounts are known by their period's name."""
+        """Return the field at an answer's path, where amounts are keyed by period name."""
         names = [field.data or "" for field in self.periods.entries]
         steps = [
             names.index(step) if "amounts" in path[:at] and step in names else step
@@ -80,7 +80,7 @@ class BudgetForm(SectionForm):
         return super().field_at(tuple(steps))
 
     def counted(self) -> ApplicationBudget:
-        """Return the sums of what is typed now, right or wrong."""
+        """Convert the current input to a budget, even if it has errors."""
         return budget_of(read_answers(self.page, self.content())[0])
 
     def column_sums(self) -> list[int]:
@@ -101,7 +101,7 @@ def _cost(row: Any, periods: Sequence[str]) -> dict[str, Any]:
 
 
 def _square(form: BudgetForm) -> None:
-    """Give every row of costs as many amounts as there are periods, and the other way."""
+    """Pad the periods and each cost row's amounts to the same number of columns."""
     rows: list[Any] = [entry.form["amounts"] for entry in form.costs.entries]
     lists: list[Any] = [form.periods, *rows]
     columns = max(len(fields.entries) for fields in lists)
@@ -129,7 +129,7 @@ def _class_of(page: Section) -> type[BudgetForm]:
 
 
 def _instead_of(field: Any, other: Any) -> Any:
-    """Return the other field in the first one's place, by which WTForms orders them."""
+    """Give the replacement the original's creation counter, by which WTForms orders."""
     other.creation_counter = field.creation_counter
     return other
 

@@ -22,7 +22,7 @@ _PREFIX = "point_"
 
 
 class CompletionForm(NumbersForm):
-    """By when, and something more to say; the parts are added for the version of the form."""
+    """A request for completion: due date, message, and one added field per form page."""
 
     where = "begäran om komplettering"
 
@@ -65,7 +65,7 @@ class CompletionForm(NumbersForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was written, as the service wants it; empty parts are left out."""
+        """The input as service arguments, leaving out empty points."""
         return {
             "points": [(key, field.data) for key, field in self.parts().items() if field.data],
             "due_on": self.due_on.data,
@@ -74,7 +74,7 @@ class CompletionForm(NumbersForm):
 
 
 class WholeForm(NumbersForm):
-    """Which questions an idea goes on with, and by when."""
+    """The form and due date for turning an idea into a full application."""
 
     where = "begäran om en ansökan"
 
@@ -88,7 +88,7 @@ class WholeForm(NumbersForm):
 
     @classmethod
     def choosing(cls, calls: Iterable[Call], due_on: date) -> Self:
-        """Return the form with the ready forms, and those of the calls that ask otherwise."""
+        """Build the form, offering the preset forms and the calls' customised forms."""
         form = cls(due_on=due_on)
         ready = {str(start): START_WORDS[start] for start in (Start.WHOLE, Start.SHORT)}
         form.asks.choices = ready | {
@@ -100,7 +100,7 @@ class WholeForm(NumbersForm):
 
 
 class WordsForm(NumbersForm, ConfirmForm):
-    """What the applicant says beside the changes, or instead of them."""
+    """The applicant's free-text reply, beside the changed answers or instead of them."""
 
     where = "svaret"
 

@@ -9,7 +9,7 @@ from app.funding.applications.routes import see_page
 
 
 def see_part(application_id: int, key: str, told: str = "") -> Response:
-    """Send the browser on to a part of an application, where ``told`` stands above it."""
+    """Redirect to a form page or the attachments, flashing ``message`` if given."""
     if key == tailoring.FILES:
         return see_page("applications.files", application_id, told)
     return see_page("applications.section", application_id, told, key=key)

@@ -21,7 +21,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
 
 
 def to_change(application_id: int) -> tuple[models.Application, in_force.InForce | None]:
-    """Return an application and its initiative to the office and the owner's writers."""
+    """Return an application and its current terms; 404 unless office or owner's writer."""
     session, actor = db.session(), require_actor()
     found = queries.application(session, application_id)
     now = in_force.in_force(session, found)
@@ -38,7 +38,7 @@ def to_change(application_id: int) -> tuple[models.Application, in_force.InForce
 @pages.route(f"{ONE}/andra", methods=GET_POST)
 @requires(policies.APPLY)
 def change(application_id: int) -> ViewResponse:
-    """Show what holds and ask what shall change."""
+    """Show an initiative's current terms, and begin a change on the chosen topic."""
     found, now = to_change(application_id)
     obstacle = in_force.obstacle(db.session(), found, now)
     form = TopicForm.offering(begun=bool(now and now.begun))
@@ -80,7 +80,7 @@ def change(application_id: int) -> ViewResponse:
 
 @view(f"{ONE}/avsta", policies.DECLINE_GRANT, GET_POST)
 def decline(found: models.Application, _: domain.Access) -> ViewResponse:
-    """Ask, and then note that the applicant says no to what was granted."""
+    """Ask for a reason, then record that the applicant declines the grant."""
     form = DeclineForm()
     if form.saves(services.decline, found):
         return see_page("applications.workspace", found.id, "Avståendet är registrerat.")

@@ -1,4 +1,4 @@
-"""Those who write an application, and their remarks to each other."""
+"""Pages for an application's collaborators and their comments to each other."""
 
 from typing import Any
 
@@ -26,7 +26,7 @@ _PERSON = f"{_PEOPLE}/<int:person_id>"
 
 @application_routes.view(_PEOPLE, policies.READ_APPLICATION, GET_POST)
 def collaborators(application: Application, access: Access) -> ViewResponse:
-    """Show those who write the application; those who lead it invite and change."""
+    """List an application's collaborators; on POST, invite a colleague."""
     form = ColleagueForm()
     if form.is_submitted():
         application_routes.opened(application.id, policies.SUBMIT_APPLICATION)
@@ -54,7 +54,7 @@ def withdraw_invitation(application: Application, _: Access, invitation_id: int)
 
 
 def _inviting(application_id: int) -> dict[str, Any]:
-    """Return what a service needs to let somebody in and mail the way there."""
+    """Build the service arguments for inviting a person and e-mailing them the links."""
     page = application_routes.application_page(application_id)
     return {
         "application_id": application_id,
@@ -101,7 +101,7 @@ def collaborator_part(application: Application, access: Access, person_id: int) 
 
 @application_routes.view(f"{_PERSON}/ta-bort", policies.COMMENT_APPLICATION, GET_POST)
 def collaborator_remove(application: Application, _: Access, person_id: int) -> ViewResponse:
-    """Ask, and then let a colleague go. Everybody may leave; those who lead remove others."""
+    """Confirm, then remove a collaborator. Anyone may leave; submitters remove others."""
     leaves = person_id == require_actor().person_id
     if not leaves:
         application_routes.opened(application.id, policies.SUBMIT_APPLICATION)
@@ -122,7 +122,7 @@ def collaborator_remove(application: Application, _: Access, person_id: int) -> 
 @application_routes.pages.route(f"{application_routes.ONE}/byt-kontakt", methods=GET_POST)
 @requires(policies.REPLACE_CONTACT)
 def change_contact(application_id: int) -> ViewResponse:
-    """Ask who comes and who leaves; of a draft the office sees its name and its writers only."""
+    """Let the office replace an application's contact, seeing only name and writers."""
     session = db.session()
     found = application_queries.application(session, application_id)
     form = ContactForm.choosing(application_queries.collaborators(session, application_id))
@@ -134,7 +134,7 @@ def change_contact(application_id: int) -> ViewResponse:
 
 
 def remarks_on(application_id: int, key: str) -> dict[str, object]:
-    """Return the remarks on a part, and the form for another, as ``remarks_box`` wants them."""
+    """Return a page's comments and a blank comment form, for ``remarks_box``."""
     found = queries.comments(db.session(), application_id, key)
     return {"key": key, "found": found, "form": RemarkForm(formdata=None)}
 
@@ -145,7 +145,7 @@ def remarks_on(application_id: int, key: str) -> dict[str, object]:
     application_routes.POST,
 )
 def comment(found: Application, _: Access, key: str) -> ViewResponse:
-    """Write a remark on one part."""
+    """Add a comment on one page of the form."""
     title = db.or_404(completions.titles(found.form).get(key))
     form = RemarkForm()
     add = form.explaining(remarks_place(found.id), services.add_comment)
@@ -166,7 +166,7 @@ def comment(found: Application, _: Access, key: str) -> ViewResponse:
     application_routes.POST,
 )
 def settle_comment(found: Application, _: Access, comment_id: int) -> ViewResponse:
-    """Mark a remark as settled."""
+    """Mark a comment as settled."""
     with db.transaction() as session:
         settled = services.settle_comment(
             session, actor=require_actor(), application_id=found.id, comment_id=comment_id

@@ -27,7 +27,7 @@ _ONE = f"{routes.ONE}/komplettering/<int:number>"
 
 @routes.view(f"{routes.ONE}/komplettering/ny", policies.HANDLE_APPLICATION, GET_POST)
 def completion_new(found: Application, _: Access) -> ViewResponse:
-    """Write what is missing, part by part, and send it."""
+    """Let the office write a request for completion, page by page, and send it."""
     session = db.session()
     if waiting := application_queries.open_request(session, found.id):
         flash("En begäran om komplettering väntar redan på svar.", "info")
@@ -49,7 +49,7 @@ def completion_new(found: Application, _: Access) -> ViewResponse:
 
 @routes.view(f"{routes.ONE}/hela-ansokan", policies.HANDLE_APPLICATION, GET_POST)
 def ask_for_whole(found: Application, _: Access) -> ViewResponse:
-    """Let an idea become an application."""
+    """Ask the applicant to turn an idea into a full application."""
     session = db.session()
     calls = {str(row.call.id): row.call for row in call_queries.calls(session, clock.today())}
     form = WholeForm.choosing(calls.values(), suggested_due(clock.today()))
@@ -73,7 +73,7 @@ def ask_for_whole(found: Application, _: Access) -> ViewResponse:
 
 
 def _suggested(session: Session, application: Application) -> dict[str, str]:
-    """Return what the check misses, as a text to begin with for each part."""
+    """Return the application's errors per page, as initial texts for a request."""
     texts: dict[str, list[str]] = {}
     for lack in submissions.check(session, application).lacks:
         if lack.level == "error":
@@ -83,7 +83,7 @@ def _suggested(session: Session, application: Application) -> dict[str, str]:
 
 @routes.view(_ONE, policies.READ_APPLICATION)
 def completion(found: Application, access: Access, number: int) -> ViewResponse:
-    """Show what is asked for: the applicant changes it, the office waits for it."""
+    """Show a request for completion, with the reply form for the applicant."""
     asked = queries.completion_request(db.session(), found.id, number)
     return _completion_page(
         found, access, asked, WordsForm(version=queries.draft_version(db.session(), found.id))
@@ -122,13 +122,13 @@ def _completion_page(
 
 @routes.view(f"{_ONE}/begaran.docx", policies.READ_APPLICATION)
 def completion_document(found: Application, _: Access, number: int) -> ViewResponse:
-    """Answer with the request as it was sent, in Word."""
+    """Download the request for completion as it was sent, in Word."""
     return routes.stored(queries.completion_request(db.session(), found.id, number).file_version)
 
 
 @routes.view(f"{_ONE}/ta-tillbaka", policies.HANDLE_APPLICATION, GET_POST)
 def completion_withdraw(found: Application, _: Access, number: int) -> ViewResponse:
-    """Ask, then take the request back."""
+    """Ask for confirmation, then withdraw a request for completion."""
     asked = queries.completion_request(db.session(), found.id, number)
     if asked.state is not CompletionState.OPEN:
         flash("Begäran väntar inte på svar längre.", "info")
@@ -146,12 +146,12 @@ def completion_withdraw(found: Application, _: Access, number: int) -> ViewRespo
 
 @routes.view(f"{_ONE}/svara", policies.SUBMIT_APPLICATION, routes.POST)
 def completion_answer(found: Application, access: Access, number: int) -> ViewResponse:
-    """Send the completed application; ask first when a part that was asked about is as before."""
+    """Submit the completion; confirm first if a requested page is unchanged."""
     session = db.session()
     asked = queries.completion_request(session, found.id, number)
     form = WordsForm(version=queries.draft_version(session, found.id))
     words = form.text.data
-    # What an idea had answered is no part that somebody forgot.
+    # When an idea becomes an application, an unchanged page has not been forgotten.
     same = queries.submission(session, found.id, asked.before_number).form == found.form
     if access.completion_open and same and not words and "anyway" not in request.form:
         known = titles(found.form)
@@ -199,7 +199,7 @@ def difference(found: Application, access: Access, number: int) -> str:
 
 
 def _sections(before: Submission, after: Submission) -> list[dict[str, Any]]:
-    """Return the changed pages with each answer in parts, so that the changed words are seen."""
+    """Return the changed pages with a word-level diff of each changed answer."""
     found = changed(after.form, before.content["sections"], after.content["sections"])
     return [
         {

@@ -57,7 +57,7 @@ _WORDS = {
 
 @dataclass(frozen=True)
 class Parts:
-    """What the pages of one application share: its parts, how far they have come, what is open."""
+    """Data shared by an application's form pages: titles, progress and what is editable."""
 
     application: Application
     titles: Mapping[str, str]
@@ -74,11 +74,11 @@ class Parts:
         return progress(self.states)
 
     def of(self, key: str) -> list[refusals.Lack]:
-        """Return what one part lacks."""
+        """List the problems on one page."""
         return [lack for lack in self.lacks if lack.section == key]
 
     def around(self, key: str) -> dict[str, Any]:
-        """Return what stands around one part on its page."""
+        """Build the template context around one page: menu, comments and neighbour links."""
         keys = [None, *self.titles, None]
         at = keys.index(key)
         return {
@@ -92,7 +92,7 @@ class Parts:
         }
 
     def _link(self, key: str | None) -> tuple[str, str] | None:
-        """Return (address, title) of a part."""
+        """Return (URL, title) of a page, or None without a key."""
         return (
             (application_routes.part_address(self.application.id, key), self.titles[key])
             if key
@@ -119,7 +119,7 @@ class Parts:
 
 
 def _parts(application: Application, access: Access, rows: Rows) -> Parts:
-    """Return the parts of an application as they stand."""
+    """Load the current state of an application's pages for the form's navigation."""
     session = db.session()
     checked = check(session, application, {key: row.content for key, row in rows.items()})
     asked = (
@@ -144,7 +144,7 @@ _PAGE = f"{application_routes.ONE}/del/<key>"
 
 @application_routes.view(_PAGE, COMMENT_APPLICATION)
 def section(found: Application, access: Access, key: str) -> ViewResponse:
-    """Show one part: for writing to those who may, for reading to the others."""
+    """Show one form page: editable for those who may write, otherwise read-only."""
     rows = application_queries.section_rows(db.session(), found.id)
     page = db.or_404(tailoring.section(_asked(found, rows), key))
     parts = _parts(found, access, rows)
@@ -161,7 +161,7 @@ def section(found: Application, access: Access, key: str) -> ViewResponse:
 @application_routes.pages.post(_PAGE)
 @requires(WRITE_APPLICATION)
 def save_section(application_id: int, key: str) -> ViewResponse:
-    """Save one part, for a person or for autosave; rows are added and moved here without script."""
+    """Save one form page, manually or by autosave; also handles the row buttons."""
     found, access = application_routes.opened(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
     rows = application_queries.section_rows(db.session(), found.id)
@@ -214,9 +214,10 @@ def _form(application: Application, page: Section, rows: Rows) -> SectionForm:
 
 
 def _kept(form: SectionForm, row: ApplicationSection) -> ViewResponse:
-    """Answer autosave; what somebody else wrote is not on this screen.
+    """Build the autosave response.
 
-    The next save still builds on the old version then.
+    If someone else's edits were merged in, they are not on this screen, so the next save still
+    builds on the old version.
     """
     seen = form.seen_after_saving()
     is_current = seen == merging.fingerprints(row.content)
@@ -225,7 +226,7 @@ def _kept(form: SectionForm, row: ApplicationSection) -> ViewResponse:
 
 
 def _onwards(application: Application, access: Access, key: str) -> ViewResponse:
-    """Lead to the next part that may be written, and from the last asked for to the request."""
+    """Redirect to the next editable page, or after the last to the completion request."""
     session, keys = db.session(), list(titles(application.form))
 
     for following in keys[keys.index(key) + 1 :]:
@@ -263,7 +264,7 @@ def _shown(page: Section, parts: Parts, form: SectionForm) -> ViewResponse:
 
 
 def _years(change: Change, application: Application, form: SectionForm) -> dict[int, int]:
-    """Return the sum of each year that is shown: those of the time asked for, and any in use."""
+    """Sum the entered amounts per visible year: the requested period, and any in use."""
     last = max(
         (application.ends_on or change.before.ends_on).year, *by_year(change.before.amounts), 0
     )
@@ -283,14 +284,14 @@ _FILE = f"{_FILES}/<int:file_id>"
 
 @application_routes.view(_FILES, COMMENT_APPLICATION)
 def files(found: Application, access: Access) -> ViewResponse:
-    """Show the attachments and take new ones."""
+    """Show the attachments and the upload form."""
     return _files_page(found, access, AttachmentForm.wanting(attachments(found.form)))
 
 
 @application_routes.pages.post(_FILES)
 @requires(WRITE_APPLICATION)
 def add_files(application_id: int) -> ViewResponse:
-    """Keep several files at once, all of them or none."""
+    """Attach several uploaded files, either all of them or none."""
     found, access = application_routes.opened(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
     form = AttachmentForm.wanting(attachments(found.form))
@@ -319,7 +320,7 @@ def _add_files(session: Session, form: AttachmentForm, application_id: int) -> N
 
 
 def _can_be_kept(form: AttachmentForm) -> bool:
-    """Look at every file before one is kept, so that all that are refused are named at once."""
+    """Validate every upload before any is stored, so that all errors are shown at once."""
     for one in form.file.data:
         with form.catch_domain_errors():
             file_services.validate_upload(one.filename or "", one.read())
@@ -329,7 +330,7 @@ def _can_be_kept(form: AttachmentForm) -> bool:
 
 @application_routes.view(_FILE, READ_APPLICATION)
 def file(found: Application, access: Access, file_id: int) -> ViewResponse:
-    """Give one attachment; one that has not been sent is its writers' own."""
+    """Download an attachment; an unsubmitted one is private to the writers."""
     shown = application_queries.counting_files(db.session(), access)
     if require_actor().may(COMMENT_APPLICATION, access):
         shown += application_queries.attached_files(db.session(), found.id)
@@ -339,7 +340,7 @@ def file(found: Application, access: Access, file_id: int) -> ViewResponse:
 @application_routes.pages.route(f"{_FILE}/ta-bort", methods=GET_POST)
 @requires(WRITE_APPLICATION)
 def remove_file(application_id: int, file_id: int) -> ViewResponse:
-    """Ask, then take an attachment off."""
+    """Ask for confirmation, then remove an attachment."""
     found, access = application_routes.opened(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
     if not access.opens(FILES):

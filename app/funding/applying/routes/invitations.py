@@ -31,7 +31,10 @@ def _keep_address_private(response: Response) -> Response:
 @pages.route("/<token>", methods=GET_POST)
 @requires(PUBLIC)
 def answer(token: str) -> ViewResponse:
-    """A GET changes nothing, since mail scanners follow links."""
+    """Show an invitation to collaborate, and accept or decline it on POST.
+
+    A GET changes nothing, since mail scanners follow links.
+    """
     try:
         invitation = invitations.get_open_invitation(db.session(), token)
     except DomainError as error:

@@ -17,7 +17,7 @@ _ALL = f"{ONE}/fragor"
 
 @view(_ALL, policies.READ_QUESTIONS, GET_POST)
 def questions(found: models.Application, access: domain.Access) -> ViewResponse:
-    """Show what has been asked and answered; those on the applicant's side ask here."""
+    """List the questions to the office; on POST, the applicant asks a new one."""
     form = QuestionForm()
     if form.is_submitted():
         opened(found.id, policies.ASK_OFFICE)
@@ -37,7 +37,7 @@ def questions(found: models.Application, access: domain.Access) -> ViewResponse:
 
 
 def _around(application: models.Application, access: domain.Access) -> dict[str, object]:
-    """Return what both pages need: of a draft the office sees the name only."""
+    """Build the context that both pages share; of a draft the office sees only the name."""
     actor = require_actor()
     return {
         "application": application,
@@ -49,7 +49,7 @@ def _around(application: models.Application, access: domain.Access) -> dict[str,
 
 @view(f"{_ALL}/<int:question_id>", policies.ANSWER_QUESTION, GET_POST)
 def question(found: models.Application, access: domain.Access, question_id: int) -> ViewResponse:
-    """Answer one question, maybe with more time."""
+    """Let the office answer a question, optionally extending the deadline."""
     asked = queries.question(db.session(), found.id, question_id)
     if asked.answered_at is not None:
         flash("Frågan är besvarad.", "info")

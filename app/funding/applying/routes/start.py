@@ -72,7 +72,7 @@ def start() -> ViewResponse:
 
 
 def _earlier() -> Application | None:
-    """Return the granted application that the new one goes on from; 404 for another's."""
+    """Return the granted application named by ``utgar_fran``, if any; 404 for another's."""
     earlier_id = request.args.get("utgar_fran", 0, type=int)
     if not earlier_id:
         return None

@@ -1,4 +1,4 @@
-"""Checking, looking through, sending, the receipt, and taking an application back."""
+"""Pages to check, preview, submit and withdraw an application, and its receipt."""
 
 from collections.abc import Sequence
 from itertools import groupby
@@ -29,7 +29,7 @@ from app.kernel.http.web import GET_POST, ViewResponse
 
 
 def _writable(application_id: int) -> tuple[Application, Access]:
-    """Return an application whose answers can change now; one that is locked has no draft."""
+    """Return an application and its access facts; 404 unless its answers are editable."""
     application, access = routes.opened(application_id, READ_APPLICATION)
     if not access.can_be_written:
         raise NotFound
@@ -39,7 +39,7 @@ def _writable(application_id: int) -> tuple[Application, Access]:
 @routes.pages.get(f"{routes.ONE}/kontroll")
 @requires(READ_APPLICATION)
 def check(application_id: int) -> ViewResponse:
-    """List what is missing and what is pointed out, page by page."""
+    """List an application's errors and warnings, page by page."""
     session = db.session()
     application, access = _writable(application_id)
     found = services.check(session, application)
@@ -64,7 +64,7 @@ def check(application_id: int) -> ViewResponse:
 
 
 def _override_address(application_id: int, hinders: Sequence[refusals.Lack]) -> str:
-    """Return where the office lets one slag of parties through, when that is asked for (F5)."""
+    """Return the URL where the office overrides the two-party rule, if it blocks (F5)."""
     if not any(one.code == checks.PARTIES_CODE for one in hinders):
         return ""
     return routes.page_address("applications.override_parties", application_id=application_id)
@@ -95,14 +95,14 @@ def preview(application_id: int) -> ViewResponse:
 @routes.pages.get(f"{routes.ONE}/forhandsgranska.docx")
 @requires(READ_APPLICATION)
 def preview_document(application_id: int) -> ViewResponse:
-    """Give the Word document as it would be sent; nothing is kept."""
+    """Download the application in Word as it would be submitted; nothing is stored."""
     application, _ = _writable(application_id)
     return routes.word(services.draft(db.session(), application))
 
 
 @routes.view(f"{routes.ONE}/skicka-in", SUBMIT_APPLICATION, GET_POST)
 def submit(application: Application, _: Access) -> ViewResponse:
-    """Ask, and then send the application in."""
+    """Show the final confirmation; on POST, submit the application."""
     session = db.session()
     if application.state is not ApplicationState.DRAFT:
         return routes.see_page("applications.receipt", application.id)
@@ -144,7 +144,7 @@ def _on_paper(form: SubmitForm) -> dict[str, Any]:
 
 @routes.view(f"{routes.ONE}/kvitto", READ_APPLICATION)
 def receipt(application: Application, access: Access) -> ViewResponse:
-    """Show that the application has come in: numbers, fingerprint, the days that are known."""
+    """Show the receipt: case number, checksum and any known dates."""
     session = db.session()
     sent = application_queries.submissions(session, application.id)
     if not sent or application.case is None:
@@ -163,7 +163,7 @@ def receipt(application: Application, access: Access) -> ViewResponse:
 
 @routes.view(f"{routes.ONE}/inskickad/<int:number>", READ_APPLICATION)
 def submission(application: Application, _: Access, number: int) -> ViewResponse:
-    """Show one sending as it was frozen."""
+    """Show one submission as it was frozen."""
     session = db.session()
     found = queries.submission(session, application.id, number)
     return render_template(
@@ -177,13 +177,13 @@ def submission(application: Application, _: Access, number: int) -> ViewResponse
 
 @routes.view(f"{routes.ONE}/inskickad/<int:number>.docx", READ_APPLICATION)
 def submission_document(found: Application, _: Access, number: int) -> ViewResponse:
-    """Give the Word document of one sending, byte by byte as it was frozen."""
+    """Download the stored Word document of one submission."""
     return routes.stored(queries.submission(db.session(), found.id, number).file_version)
 
 
 @routes.view(f"{routes.ONE}/aterta", SUBMIT_APPLICATION, GET_POST)
 def withdraw(application: Application, _: Access) -> ViewResponse:
-    """Ask, and then take the application back."""
+    """Ask for confirmation, then withdraw the application."""
     form = WithdrawForm()
     if form.run_on_submit(services.withdraw, application_id=application.id):
         return routes.see_page("applications.workspace", application.id, "Ansökan är återtagen.")

@@ -14,9 +14,9 @@ from app.kernel.core.errors import DomainError
 def begin_change(
     session: Session, *, actor: Actor, application_id: int, topic: Topic, on_paper: bool = False
 ) -> Application:
-    """Begin a change of the initiative that an application belongs to, from what holds today.
+    """Create a draft change of an application's initiative, based on its current terms.
 
-    Everybody on the owner's side takes part in it.
+    Everybody on the owner's side becomes a collaborator.
 
     Raises:
         DomainError: ``agreement.no_initiative``, ``change.begun``; see ``in_force.obstacle``.

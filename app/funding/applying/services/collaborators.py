@@ -1,4 +1,4 @@
-"""Those who write an application together: changed, replaced, with remarks to each other."""
+"""Change, remove and replace an application's collaborators, and store their comments."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def mail_invited(
     *,
     actor: Actor | None,
 ) -> None:
-    """Mail somebody that she or he has been invited; ``page`` is the application's address."""
+    """E-mail a person that they have been added to an application, with its URL."""
     email = render_email(
         "funding/applying/email/collaborator_added.txt",
         application=application,
@@ -56,7 +56,7 @@ def mail_invited(
 
 
 def colleague(session: Session, application_id: int, person_id: int) -> Collaborator:
-    """Return one of those who write an application; raises NotFound."""
+    """Return an application's collaborator by person id; raises NotFound."""
     everybody = application_queries.collaborators(session, application_id)
     return db.or_404(next((one for one in everybody if one.person_id == person_id), None))
 
@@ -83,7 +83,7 @@ def change_part(
 def remove_collaborator(
     session: Session, *, actor: Actor, application_id: int, person_id: int
 ) -> None:
-    """Let a colleague go; what was written stays.
+    """Remove a collaborator; what they wrote stays.
 
     Raises:
         DomainError: ``application.last_to_submit``.
@@ -98,7 +98,7 @@ def remove_collaborator(
 
 
 def _found(session: Session, application_id: int, person_id: int, *, leaves: bool) -> Collaborator:
-    """Return a colleague; refuse when nobody would be left who can submit."""
+    """Return a collaborator; refuse if the change would leave nobody who can submit."""
     found = colleague(session, application_id, person_id)
     people = application_queries.collaborators(session, application_id)
     if leaves and find_only_submitter(people) is found:
@@ -107,7 +107,7 @@ def _found(session: Session, application_id: int, person_id: int, *, leaves: boo
 
 
 def find_only_submitter(people: Iterable[Collaborator]) -> Collaborator | None:
-    """Return who cannot leave, since nobody else could submit the application."""
+    """Return the only collaborator who can submit, or None if there is not exactly one."""
     submitters = [row for row in people if row.part is WriterPart.SUBMIT]
     return submitters[0] if len(submitters) == 1 else None
 
@@ -122,9 +122,9 @@ def replace_contact(
     link_of: Callable[[str], str],
     page: str,
 ) -> Collaborator:
-    """Let somebody submit, complete and withdraw an application, and another one go.
+    """Make a person the application's submitter, optionally removing another.
 
-    Everybody on the applicant's side is told, also the one who leaves.
+    Everybody on the applicant's side is notified, including the one who leaves.
 
     Raises:
         DomainError: on ``email`` or ``family_name``; ``application.replaced_by_same``.
@@ -161,14 +161,14 @@ def replace_contact(
 
 
 def remarks_place(application_id: int) -> str:
-    """Return where a number in a remark stands: what is said there holds for no letter."""
+    """Return the screening key for comments; an approval there does not cover letters."""
     return f"{SectionComment.__tablename__}:{application_id}"
 
 
 def add_comment(
     session: Session, *, actor: Actor, application_id: int, key: str, text: str
 ) -> SectionComment:
-    """Write a remark on one part of the application; it is never part of what is sent.
+    """Add a comment on one form page; it is never part of the submission.
 
     Raises:
         DomainError: on ``text`` when it is empty or holds a personnummer (rule F4).
@@ -196,7 +196,7 @@ def add_comment(
 def settle_comment(
     session: Session, *, actor: Actor, application_id: int, comment_id: int
 ) -> SectionComment:
-    """Mark a remark as settled; a second time changes nothing. Raises NotFound."""
+    """Mark a comment as settled, idempotently; raises NotFound."""
     found = queries.comment(session, application_id, comment_id)
     if found.settled_at is None:
         found.settled_at = clock.now()

@@ -1,4 +1,4 @@
-"""Asking the applicant to complete, taking it back, and taking the answer in."""
+"""Request a completion from the applicant, withdraw the request, or receive the answer."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
@@ -38,7 +38,7 @@ _note = audit_log.Recorder("completion")
 
 
 def restore(session: Session, *, actor: Actor, found: CompletionRequest) -> None:
-    """Let the answers and attachments be what was sent last; the log keeps what was written since.
+    """Reset answers and attachments to the last submission, logging the discarded text.
 
     Without this, half-written answers would go on to the groups and the board unsent.
     """
@@ -47,7 +47,7 @@ def restore(session: Session, *, actor: Actor, found: CompletionRequest) -> None
     sent = submitted.content
     now = application_queries.answers(session, application.id)
     written = changed(application.form, sent["sections"], now)
-    # An idea that was to become an application asks what it asked again.
+    # An idea that was to become an application gets its original form back.
     application.form_version, application.own_form = submitted.form_version, submitted.own_form
     texts = [[f"{page.title}, {one.label}", one.after] for page in written for one in page.fields]
     for point in found.points:
@@ -63,13 +63,13 @@ def restore(session: Session, *, actor: Actor, found: CompletionRequest) -> None
 def _put_back_files(
     session: Session, application: Application, sent: Iterable[Mapping[str, str]]
 ) -> bool:
-    """Take off what has been added since, put on what has been taken off; say whether any was."""
+    """Reset the attachments to those submitted; return whether any changed."""
     wanted = {one["sha256"] for one in sent}
     files = application_queries.every_file(session, application.id)
     attached = [file for file in files if file.removed_at is None]
     added = [file for file in attached if file.file_version.sha256 not in wanted]
     lost = wanted - {file.file_version.sha256 for file in attached}
-    # The same file may have been taken off and added more than once: its latest row comes back.
+    # The same file may have been removed and added more than once; restore its latest row.
     again = {file.file_version.sha256: file for file in files if file.file_version.sha256 in lost}
     for file in added:
         file.removed_at = clock.now()
@@ -90,7 +90,7 @@ def request(
     message: str = "",
     after_idea: bool = False,
 ) -> CompletionRequest:
-    """Ask the applicant to complete: written, registered as outgoing (rule O2) and mailed.
+    """Create a request for completion, register it as outgoing (rule O2) and e-mail it.
 
     ``points`` are pairs of a page's key and what is missing there and why; only those pages can
     be written until the answer has come.
@@ -145,7 +145,9 @@ def ask_for_whole(
     due_on: date,
     message: str = "",
 ) -> CompletionRequest:
-    """Let an idea become an application: the same case, its answers kept, all of ``form`` asked.
+    """Turn an idea into an application in the same case, keeping its answers.
+
+    Every page of ``form`` is requested as a completion.
 
     Raises:
         DomainError: ``completion.no_idea``, and what :func:`request` says no to.
@@ -203,7 +205,7 @@ def _send(session: Session, actor: Actor, made: CompletionRequest, *, after_idea
 
 
 def letter_of(made: CompletionRequest) -> completions.Letter:
-    """Return what the mails of a request say; its address is the installation's own."""
+    """Build the content for a request's e-mails, with an absolute link to it."""
     known = completions.every_title(made.application.form_version)
     return completions.Letter(
         due_on=made.due_on,
@@ -216,7 +218,7 @@ def letter_of(made: CompletionRequest) -> completions.Letter:
 def withdraw_request(
     session: Session, *, actor: Actor, application_id: int, number: int
 ) -> CompletionRequest:
-    """Take a request back; the applicant is told, and what was sent before is what counts.
+    """Withdraw a request for completion, restore the last submission and notify.
 
     Raises:
         NotFound: when there is no such request.
@@ -235,9 +237,9 @@ def withdraw_request(
 def answer(
     session: Session, *, actor: Actor, application_id: int, text: str = ""
 ) -> CompletionRequest:
-    """Send the completed answers: a new frozen submission beside the earlier one, registered.
+    """Answer the open request for completion with a new, registered submission.
 
-    ``text`` is what the applicant says in own words; it may be the whole answer.
+    ``text`` is the applicant's free-text reply; it may be the whole answer.
 
     Raises:
         DomainError: ``completion.none_open``, ``.still_missing`` when something that must be
@@ -283,7 +285,7 @@ def answer(
 def still_missing(
     session: Session, application: Application, found: CompletionRequest
 ) -> tuple[Lack, ...]:
-    """Return what must be there and is not, in the pages that were asked about."""
+    """Return the blocking problems on the pages that the request asks about."""
     asked = {point.key for point in found.points}
     return tuple(lack for lack in check(session, application).hinders if lack.section in asked)
 
@@ -291,7 +293,7 @@ def still_missing(
 def changed_keys(
     session: Session, application: Application, found: CompletionRequest
 ) -> frozenset[str]:
-    """Return which of the pages asked about read otherwise now than in what was sent before."""
+    """Return the keys of the requested pages that differ from the previous submission."""
     before = queries.submission(session, application.id, found.before_number).content
     now = application_queries.answers(session, application.id)
     earlier = [one["sha256"] for one in before["files"]]
@@ -308,7 +310,7 @@ def changed_keys(
 def mark_read(
     session: Session, *, actor: Actor, application_id: int, number: int
 ) -> CompletionRequest:
-    """Note that the office has looked at what was changed.
+    """Record that the office has reviewed a completion's changes.
 
     Raises:
         NotFound: when there is no such request.

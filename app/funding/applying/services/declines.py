@@ -1,4 +1,4 @@
-"""Declining a grant, and telling the board of it."""
+"""Decline a grant, and report it to the board."""
 
 from dataclasses import replace
 from datetime import date
@@ -29,16 +29,19 @@ from app.meetings.agenda import services as agenda_services
 
 
 def may_decline(session: Session, actor: Actor, application: Application) -> bool:
-    """Say whether somebody may undo a decision: room that it freed may be another's by now."""
+    """Return whether the actor may decline; only the office if the decision freed money.
+
+    The money that it freed may have been granted to another by now.
+    """
     years = ruling_queries.granted_by_year(session, [application.id])
     return is_office(actor, None) or all(ore > 0 for ore in years.values())
 
 
 def decline(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:
-    """Say no to what was granted, before it is signed for; the frame has it back (rule FRAME).
+    """Decline a grant before it is signed, returning the money to the frame (rule FRAME).
 
-    It is the applicant's own act and needs no §. It is registered, both sides are told, and it
-    waits for an agenda: the board is to know that its decision is not carried out.
+    It is the applicant's own act and needs no §. It is registered, both sides are notified, and it
+    waits for an agenda, so that the board learns that its decision is not carried out.
 
     Raises:
         DomainError: ``change.cannot_decline``, ``change.given_back``; on ``reason`` (rule F4).
@@ -78,7 +81,7 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
 
 
 def declines_waiting(session: Session) -> tuple[AgendaMatter, ...]:
-    """Return the declined grants that the board has not been told of and no agenda has."""
+    """List the declined grants that are not yet reported to the board or on an agenda."""
     return tuple(
         _for_the_board(session, one, day)
         for one in queries.declined_unnoted(session)
@@ -105,7 +108,7 @@ def _for_the_board(session: Session, application: Application, day: date) -> Age
 
 
 def call_up_decline(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bool:
-    """Put a declined grant on a meeting's agenda, and say whether it waited for one."""
+    """Put a waiting declined grant on a meeting's agenda; return whether it was waiting."""
     waiting = {one.case_id: one for one in declines_waiting(session)}
     if case_id in waiting:
         agenda_services.put_case_on_agenda(session, actor, meeting_id, waiting[case_id])

@@ -126,9 +126,10 @@ def _refuse_too_many_drafts(session: Session, actor: Actor) -> None:
 
 
 def _take_over_who(session: Session, actor: Actor, last: Application, made: Application) -> None:
-    """Copy what both forms ask in the same words: calls have questions of their own.
+    """Copy organisation and contact answers whose questions match in both forms.
 
-    The account is left out, so that somebody who writes for two organisations looks at the page.
+    Calls have questions of their own. The bank account is left out, so that somebody who writes for
+    two organisations has to look at the page.
     """
     answers = application_queries.answers(session, last.id)
     for key in NEW_OWNERS_PAGES:
@@ -142,7 +143,7 @@ def _take_over_who(session: Session, actor: Actor, last: Application, made: Appl
 
 
 def _latest(session: Session, earlier: Application) -> Application:
-    """Return the last signed application about the same initiative, if it can be changed."""
+    """Return the initiative's last signed application; raise if it cannot be changed."""
     now = in_force.in_force(session, earlier)
     if obstacle := in_force.obstacle(session, earlier, now):
         raise obstacle
@@ -153,7 +154,7 @@ _NEW_FOR_AN_EXTENSION = ("starts_on", "ends_on")
 
 
 def _inherit(session: Session, actor: Actor, earlier: Application, made: Application) -> None:
-    """Copy the answers, but no money: that has been granted. An extension begins the day after."""
+    """Copy the earlier answers except the budget; an extension starts the day after."""
     change = made.form.change
     if change and change.has_amounts:
         _add_row(session, actor, made, AMOUNTS, first_amounts(change))
@@ -198,13 +199,13 @@ def save_section(
     no_personal_numbers: Collection[str] = (),
     what_number: str = "",
 ) -> ApplicationSection:
-    """Save the answers of one page; partial answers are kept, badly formed ones are refused whole.
+    """Save one page's answers; partial answers are accepted, malformed ones refused.
 
-    ``version`` is the page's version that the writer began from, 0 before the first save.
-    ``seen`` holds the ``merging.fingerprints`` of the answers that the writer began
-    from: with them a field that only somebody else has changed keeps what that person wrote.
-    ``no_personal_numbers`` only look like one, says the writer, who is not asked again;
-    ``what_number`` tells the log what they are.
+    ``version`` is the page's version that the writer began from, 0 before the first save. ``seen``
+    holds the fingerprints of the answers that the writer began from: with them, a field that only
+    somebody else has changed keeps that person's text. ``no_personal_numbers`` are numbers that the
+    writer confirms are not personnummer, and is not asked about again; ``what_number`` explains
+    them in the log.
 
     Raises:
         AnswersRefused: with a sentence for every place that is wrong.
@@ -238,21 +239,21 @@ def save_section(
     elif saves:
         row.content, row.saved_at, row.saved_by = kept, now, actor.name
         session.flush()
-    # What is completed counts in lists and sums when it has been sent (services.completions).
+    # A completion counts in lists and sums only once it is submitted (services.completions).
     if application.state is domain.ApplicationState.DRAFT:
         write_head(session, application, key, row.content)
     return row
 
 
 def _refuse_mismatch(page: Section, merged: Answers, *sides: Answers) -> None:
-    """Refuse two people's answers that are right each and wrong together: an end before a start."""
+    """Refuse a merge of valid answers that is invalid, such as an end before a start."""
     known = [fault for side in sides for fault in read_answers(page, side)[1]]
     if faults := tuple(one for one in read_answers(page, merged)[1] if one not in known):
         raise AnswersRefused(faults)
 
 
 def refuse_unwritable(session: Session, application: Application, key: str) -> None:
-    """Refuse a change of a part that is closed to the applicant's side now.
+    """Refuse an edit of a page that is now locked for the applicant.
 
     Raises:
         DomainError: ``application.not_writable``, ``application.section_not_asked``.
@@ -278,7 +279,7 @@ def _vouched(page: Section, numbers: Collection[str], reason: str) -> str:
 
 
 def write_head(session: Session, application: Application, key: str, content: Answers) -> None:
-    """Keep on the application what lists, charts and searches ask for of a page's answers."""
+    """Copy the answers that lists, charts and searches need onto the application row."""
     if key == "organisation":
         application.organisation = content.get("name") or ""
         application.organisation_number = content.get("organisation_number") or ""
@@ -299,7 +300,7 @@ def _write_applied(session: Session, application: Application, applied: Mapping[
 
 
 def _write_change(session: Session, application: Application, change: Change) -> None:
-    """Keep owner and time as they would be, and of the money the difference (rule CHANGE)."""
+    """Store a change's resulting owner and period, and its net amounts (rule CHANGE)."""
     answers = application_queries.answers(session, application.id)
     after = asked_for(change, answers)
     application.organisation, application.organisation_number = after.owner, after.owner_number
@@ -329,7 +330,7 @@ MAX_FILES = 30
 
 
 def names_place(application_id: int) -> str:
-    """Return where a number in the name of an attachment stands."""
+    """Return the screening key for personnummer in an application's attachment names."""
     return f"{models.ApplicationFile.__tablename__}:{application_id}"
 
 
@@ -342,7 +343,7 @@ def add_file(
     content: bytes,
     title: str = "",
 ) -> models.ApplicationFile:
-    """Keep an uploaded file as an attachment; its title is the file's name unless given.
+    """Store an upload as an attachment; the title defaults to the file's name.
 
     Raises:
         DomainError: on ``file`` when it is of the wrong kind, holds macros, is too large or has a
@@ -375,7 +376,7 @@ def add_file(
 def remove_file(
     session: Session, *, actor: Actor, application_id: int, file_id: int
 ) -> models.ApplicationFile:
-    """Take an attachment off. Its bytes and name stay only if it has been sent.
+    """Remove an attachment. Its bytes and name are kept only if it has been submitted.
 
     Raises:
         NotFound: when this application has no such attachment.

@@ -33,7 +33,9 @@ _TOKEN_BYTES = 32  # the length that the outbox recognises and encrypts
 def invite(
     session: Session, *, actor: Actor, application_id: int, colleague: Colleague
 ) -> ColleagueInvitation:
-    """Invite an address. The result is the same whoever has it, unless they are a colleague.
+    """Invite an e-mail address to collaborate on an application.
+
+    The result is the same whoever owns the address, unless they are already a collaborator.
 
     Raises:
         DomainError: a limit is reached; on ``email`` when it is empty or invited already.
@@ -113,7 +115,7 @@ def withdraw(session: Session, *, actor: Actor, application_id: int, invitation_
 
 
 def get_open_invitation(session: Session, token: str) -> ColleagueInvitation:
-    """Raises ``invitation.unusable``, which does not say why."""
+    """Return the open invitation for a token; ``invitation.unusable`` does not say why not."""
     invitation = queries.find_open_invitation(session, hash_token(token))
     if invitation is None:
         raise DomainError("invitation.unusable")

@@ -1,4 +1,4 @@
-"""Questions from an applicant, for more time too, and the office's answers."""
+"""Applicants' questions and requests for more time, and the office's answers."""
 
 from datetime import date
 
@@ -29,7 +29,7 @@ _ASKED, _ANSWERED = "Fråga från den sökande", "Svar på den sökandes fråga"
 
 
 def last_day(session: Session, application: Application) -> date | None:
-    """Return the day that the applicant has to keep now: of a completion, or of the call."""
+    """Return the applicant's deadline: of an open completion, or of a draft's call."""
     if asked := queries.open_request(session, application.id):
         return asked.due_on
     return application.last_day if application.state is domain.ApplicationState.DRAFT else None
@@ -43,9 +43,9 @@ def ask(
     text: str,
     wanted_until: date | None = None,
 ) -> Question:
-    """Ask the office something, or for time to and with ``wanted_until``.
+    """Ask the office a question, or for more time up to and including ``wanted_until``.
 
-    It is registered in the case (rule O1), for a draft when the application comes and has one.
+    It is registered in the case (rule O1); for a draft, once it is submitted and has a case.
 
     Raises:
         DomainError: on ``text`` when it is empty or holds a personnummer; on ``wanted_until``
@@ -101,7 +101,7 @@ def _register_answer(session: Session, actor: Actor | None, found: Question) -> 
 
 
 def register_earlier(session: Session, application: Application) -> None:
-    """Register what was asked and answered about a draft, now that it has a case."""
+    """Register the questions and answers about a draft, now that it has a case."""
     for one in reversed(rows.questions(session, application.id)):
         _register_question(session, None, one)
         if one.answered_at is not None:
@@ -117,9 +117,7 @@ def answer(
     text: str,
     given_until: date | None = None,
 ) -> Question:
-    """Answer a question; ``given_until`` is the new last day of what the applicant has to do.
-
-    Those on the applicant's side get the answer by mail.
+    """Answer a question by e-mail to the applicant; ``given_until`` is a new deadline.
 
     Raises:
         DomainError: on ``text`` or ``given_until``; ``question.answered`` for an answered one.

@@ -1,4 +1,4 @@
-"""Sending an application: checked, frozen, registered and acknowledged in one transaction."""
+"""Submit an application: check, freeze, register and acknowledge it in one transaction."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass
@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 
 
 def freeze(session: Session, *, actor: Actor | None, application: Application) -> Submission:
-    """Keep what is answered now as the next numbered sending, with its SHA-256 and Word document.
+    """Snapshot the answers as the next submission, with its SHA-256 and Word document.
 
     The content is ``{"sections": …, "files": [{"title", "sha256", "filename"}]}``; its hash is of
     the canonical JSON. Nothing is checked and no state changes: the callers do that.
@@ -88,7 +88,7 @@ def _attachments(session: Session, application: Application) -> list[papers.Atta
 
 
 def draft(session: Session, application: Application) -> file_services.RenderedFile:
-    """Return the Word document as it would be sent now; nothing is kept."""
+    """Render the application in Word as it would be submitted now, without storing it."""
     context = draft_context(session, application)
     # Dated to the day, so that the same answers give the same bytes all day.
     made_at = datetime.combine(clock.today(), time(), clock.STOCKHOLM)
@@ -99,14 +99,14 @@ def draft(session: Session, application: Application) -> file_services.RenderedF
 
 
 def draft_context(session: Session, application: Application) -> Context:
-    """Return what the document is filled with, as the answers stand now."""
+    """Build the application's template data from its current answers."""
     answers = application_queries.answers(session, application.id)
     files = _attachments(session, application)
     return papers.application_context(session, application, answers, files)
 
 
 def lacks_of(session: Session, application: Application, content: form.Content) -> tuple[Lack, ...]:
-    """Return what ``content``, the answers of the application, lacks today; see ``missing``."""
+    """Return the errors and warnings for these answers today, including a change's."""
     files = (
         application_queries.attached_files(session, application.id)
         if attachments(application.form)
@@ -129,7 +129,7 @@ def lacks_of(session: Session, application: Application, content: form.Content) 
 
 @dataclass(frozen=True, slots=True)
 class Checked:
-    """What an application lacks, what of it stops the sending, and how far each page has come."""
+    """An application's problems, those that block submission, and each page's state."""
 
     lacks: tuple[Lack, ...]
     hinders: tuple[Lack, ...]
@@ -137,7 +137,7 @@ class Checked:
 
 
 def check(session: Session, application: Application, read: form.Content | None = None) -> Checked:
-    """Check the answers as they stand; a page that has ``read`` them already gives them."""
+    """Check an application's current answers; pass them in if they are already loaded."""
     answers = read if read is not None else application_queries.answers(session, application.id)
     lacks = lacks_of(session, application, answers)
     hinders = checks.hindering(lacks, parties_override=bool(application.parties_override))
@@ -145,7 +145,7 @@ def check(session: Session, application: Application, read: form.Content | None 
 
 
 def is_late(application: Application, day: date) -> bool:
-    """Say whether a day is after the last one to send the application."""
+    """Return whether a date is after the application's submission deadline."""
     closes_on = application.call.closes_on if application.call else None
     return checks.is_late(day, closes_on=closes_on, reopened_until=application.reopened_until)
 
@@ -169,11 +169,11 @@ _PREPARED = frozenset({ApplicationState.READY_FOR_BOARD, ApplicationState.ON_AGE
 
 
 def promised(session: Session, application: Application, *, if_sent_now: bool = False) -> Promise:
-    """Return who prepares it and when, and when the board is thought to take it up.
+    """Return who prepares the application and when, and the expected board date.
 
-    ``if_sent_now`` asks what a draft could be promised today. Before it stands on an agenda the
-    board's day is the first planned meeting that leaves time for preparation; what is not planned
-    is left out, and so is everything once it is decided.
+    ``if_sent_now`` gives the schedule that a draft would get today. Until it is on an agenda, the
+    board date is the first planned meeting that leaves time for preparation. Unplanned steps are
+    left out, and so is everything once it is decided.
     """
     draft = application.state is ApplicationState.DRAFT
     if application.state not in application_domain.UNDECIDED and not (if_sent_now and draft):
@@ -222,11 +222,10 @@ def submit(
     scan: Scan | None = None,
     link: str = "",
 ) -> Submission:
-    """Send a draft: open its case, freeze and register it, and mail the receipt.
+    """Submit a draft: open its case, freeze and register it, and e-mail the receipt.
 
-    ``received_on`` and ``scan`` belong to an application on paper, and so does ``late_reason``:
-    why the office takes in one that came after the last day. ``link`` is the page of the
-    application, for the mail.
+    ``received_on``, ``scan`` and ``late_reason`` (why the office accepts it after the closing date)
+    belong to an application on paper. ``link`` is the application's URL, for the e-mail.
 
     Raises:
         DomainError: what is missing, after the last day (the application's machine); on
@@ -291,7 +290,7 @@ def register_sending(
     also: Iterable[int] = (),
     dated: date | None = None,
 ) -> None:
-    """Put a sending in the register with its attachments (rules O1, O2)."""
+    """Register a submission in the case with its attachments (rules O1, O2)."""
     attached = [
         one.file_version_id for one in application_queries.attached_files(session, application.id)
     ]
@@ -302,7 +301,7 @@ def register_sending(
 def _came_on(
     application: Application, received_on: date | None, late_reason: str, scan: Scan | None
 ) -> date:
-    """Return the day it came: today, or as the office says of one on paper."""
+    """Return the arrival date: today, or the validated date of an application on paper."""
     today = clock.today()
     if not application.on_paper:
         if received_on or late_reason or scan:
@@ -318,7 +317,7 @@ def _came_on(
 
 
 def _registrar(actor: Actor, application: Application) -> Actor | None:
-    """Return who registers: the office what came on paper, the program by itself what is sent."""
+    """Return who registers: the actor for paper, otherwise None for the system."""
     return actor if application.on_paper else None
 
 
@@ -358,7 +357,7 @@ def reopen(
     reason: str,
     link: str = "",
 ) -> Application:
-    """Let a draft be sent after the last day, to and with ``until``; the writers are told.
+    """Allow a draft to be submitted up to and including ``until``; notify its writers.
 
     Raises:
         DomainError: on ``until`` or ``reason``; ``application.only_drafts`` for one that is sent.
@@ -382,12 +381,11 @@ def reopen(
 
 
 def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str = "") -> None:
-    """Take an application back, at any time before the board treats it; it cannot be undone.
+    """Withdraw an application for good, at any time before the board considers it.
 
-    A draft's files are erased.
-    What has been sent stays in its case, where the withdrawal is registered too (rule O7). An open
-    request for completion is taken back, and the case leaves the agenda that it is on. Those who
-    wrote it get a receipt, and a group that was preparing it is told.
+    A draft's files are erased. What has been submitted stays in its case, where the withdrawal is
+    registered too (rule O7). An open request for completion is withdrawn, and the case leaves its
+    agenda. The writers get a receipt, and a group that was preparing it is notified.
 
     Raises:
         DomainError: ``application.board_treats_it`` from the day of the meeting; what the
@@ -425,7 +423,7 @@ def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str
 
 
 def too_late_to_withdraw(session: Session, application: Application) -> DomainError | None:
-    """Return the refusal from the day that the board treats an application, or None."""
+    """Return the error that blocks withdrawal from the board's meeting day on, or None."""
     on_agenda = application.state is ApplicationState.ON_AGENDA
     day = ruling_queries.board_day(session, application.id) if on_agenda else None
     return DomainError("application.board_treats_it") if day and day <= clock.today() else None

@@ -1,4 +1,4 @@
-"""A call's states in words, and the limits on signing up. Pure."""
+"""Labels for a call's states, and the limits on signing up. Pure."""
 
 from datetime import timedelta
 
@@ -13,7 +13,7 @@ SIGN_UPS_PER_NETWORK_A_DAY = Limit(
     "sign-up", 40, DAY, "För många länkar har begärts från ditt nätverk i dag."
 )
 SIGN_UPS_IN_ALL = Limit("sign-ups", 300, DAY, "Ovanligt många länkar har begärts i dag.")
-SIGN_UPS_PER_EMAIL_A_DAY = Limit("sign-up-email", 10, DAY, "")  # never told
+SIGN_UPS_PER_EMAIL_A_DAY = Limit("sign-up-email", 10, DAY, "")  # Never shown to the visitor.
 SIGN_UP_KEPT = timedelta(days=30)
 """Questions that nobody went on with are removed after this."""
 

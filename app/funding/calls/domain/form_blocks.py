@@ -1,4 +1,4 @@
-"""A Word file as the blocks of text in which the form's answers are looked for. Pure."""
+"""Read a Word file into the text blocks that are searched for answers. Pure."""
 
 import zipfile
 import zlib

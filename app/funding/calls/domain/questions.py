@@ -1,4 +1,4 @@
-"""The pages on which the office says what a call asks, themselves made of questions. Pure."""
+"""The editor pages where the office customises a call's form, as form sections. Pure."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -59,12 +59,12 @@ _ASK = "ask_"  # before the names of questions: here they are no dates, ages or 
 
 
 def parts(form: TailoredForm) -> tuple[Section, ...]:
-    """Return every part that can be looked into, the attachments last."""
+    """List every form page that can be customised, with the attachments last."""
     return (*tailoring.every_section(form.version), _FILES)
 
 
 def about_parts(form: TailoredForm) -> Section:
-    """Return the page about which parts there are, and what the money comes with."""
+    """Build the editor page for included pages, cost categories, reporting and terms."""
     fixed = {page for page, _ in tailoring.always_asked(form.start)}
     free = {
         page.key: page.title
@@ -109,7 +109,7 @@ def about_parts(form: TailoredForm) -> Section:
 
 
 def answers_about_parts(form: TailoredForm) -> dict[str, object]:
-    """Return how it is now."""
+    """Return a form's current settings as answers to the overview editor."""
     free = about_parts(form).fields[0].choices or {}
     return {
         "parts": [key for key in free if key not in form.left_out],
@@ -120,7 +120,7 @@ def answers_about_parts(form: TailoredForm) -> dict[str, object]:
 
 
 def with_parts(form: TailoredForm, answers: Answers) -> TailoredForm:
-    """Return the form as the page about its parts says."""
+    """Return the form updated with the overview editor's answers."""
     free = about_parts(form).fields[0].choices or {}
     lines = (_unlisted(line.strip()) for line in (answers.get("categories") or "").splitlines())
     first: dict[str, str] = {}  # "Tolk" and "tolk" are one kind
@@ -136,7 +136,7 @@ def with_parts(form: TailoredForm, answers: Answers) -> TailoredForm:
 
 
 def usual(page: Section, question: Field) -> Ask:
-    """Return whether the whole form requires an answer."""
+    """Return whether the full form has a question as required or optional."""
     rows = question.sort is Sort.ROWS and page.key != BUDGET
     required = question.at_least > 0 if rows else question.required
     return Ask.REQUIRED if required else Ask.OPTIONAL
@@ -148,12 +148,12 @@ def _free(form: TailoredForm, page: Section) -> Iterator[Field]:
 
 
 def fixed_questions(form: TailoredForm, page: Section) -> list[str]:
-    """Return the questions on a page that are always asked."""
+    """List the labels of a page's questions that are always asked."""
     return [one.label for one in page.fields if one not in _free(form, page)]
 
 
 def about_part(form: TailoredForm, page: Section) -> Section:
-    """Return the page about the questions of one part."""
+    """Build the editor page for one form page's questions."""
     asks = [
         Field(f"{_ASK}{one.name}", one.label, Sort.CHOICE, choices=_choices(page, one))
         for one in _free(form, page)
@@ -192,7 +192,7 @@ def _own_rows(page: Section) -> Field:
 
 
 def answers_about_part(form: TailoredForm, page: Section) -> dict[str, object]:
-    """Return how it is now."""
+    """Return a page's current settings as answers to its editor."""
     asks = {
         f"{_ASK}{one.name}": str(form.ask(page.key, one.name) or usual(page, one))
         for one in _free(form, page)
@@ -211,7 +211,7 @@ def _row(one: OwnQuestion) -> dict[str, str]:
 
 
 def with_part(form: TailoredForm, page: Section, answers: Answers) -> TailoredForm:
-    """Return the form as the page about one part says.
+    """Return the form updated with the answers to one page's editor.
 
     Raises:
         DomainError: on ``own``, when a question of the association's own cannot be asked.
@@ -246,7 +246,7 @@ def _question(row: Answers) -> OwnQuestion:
 
 
 def _refuse_twice(labels: Sequence[str]) -> None:
-    """Refuse two questions with the same words: a filled-in Word form could not tell them apart."""
+    """Refuse duplicate labels: a filled-in Word form could not tell them apart."""
     seen: set[str] = set()
     for label in labels:
         if label.casefold() in seen:

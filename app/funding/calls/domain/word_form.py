@@ -1,8 +1,8 @@
-"""The form on paper: its questions as they are printed, and the answers that come back. Pure.
+"""The Word form: its questions as printed, and parsing of a filled-in copy. Pure.
 
-A filled-in form is read by its words alone, since nothing hidden in a file survives every word
+A filled-in form is read by its text alone, since nothing hidden in a file survives every word
 processor. A part begins at its title; a table holds questions beside or above their answers, or
-rows under the names of its columns. What is not taken in is always told.
+rows under its column names. Anything that is not imported is always reported.
 """
 
 import re
@@ -69,7 +69,7 @@ _BUDGET_HELP = {
 
 
 def printed(form: tailoring.TailoredForm, places: Sequence[str]) -> tuple[Section, ...]:
-    """Return the pages with every alternative and column spelt out; ``places`` are kommuner."""
+    """List the pages with all choices and columns spelt out; ``places`` are kommuner."""
     return tuple(
         replace(page, fields=tuple(_printed(page, one, places) for one in page.fields))
         for page in tailoring.sections(form)
@@ -115,7 +115,7 @@ def _columns(table: Field) -> tuple[Field, ...]:
 
 @dataclass(frozen=True, slots=True)
 class Left:
-    """Something that was not taken in, or was guessed: its part, where in it, and why."""
+    """Something that was skipped or guessed in an import: its page, where, and why."""
 
     key: str
     where: str
@@ -124,7 +124,7 @@ class Left:
 
 @dataclass(slots=True)
 class Brought:
-    """The whole answers of the parts that the file answers, and what was left out."""
+    """The complete answers of each page that the file answers, and notes on the rest."""
 
     content: dict[str, dict[str, Any]] = field(default_factory=dict)
     left: list[Left] = field(default_factory=list)
@@ -133,9 +133,9 @@ class Brought:
 def bring_in(
     pages: Sequence[Section], filled: Iterable[Block], *, blank: Iterable[Block], before: Content
 ) -> Brought:
-    """Return the answers of a filled-in form laid over those from ``before``.
+    """Parse a filled-in form, and overlay its answers on those in ``before``.
 
-    ``blank`` is the empty form: what stands in it too is nothing that the applicant wrote.
+    ``blank`` is the empty form: text that it also has was not written by the applicant.
 
     Raises:
         DomainError: on ``file``: ``paper.not_the_form``, ``paper.empty``.
@@ -174,14 +174,14 @@ def _iter_lines(blocks: Iterable[Block]) -> Iterator[str]:
 
 
 def _find_own_text(lines: Iterable[str], ours: Collection[str]) -> str:
-    """Quote the lines that the empty form does not have."""
+    """Quote the lines that the blank form does not have; empty if there are none."""
     text = " ".join(line for line in lines if _plain(line) not in ours)
     return _quoted(text) if text else ""
 
 
 @dataclass(slots=True)
 class _Part:
-    """One part of the form while it is read."""
+    """Collects the answers of one form page while the file is read."""
 
     page: Section
     left: list[Left]
@@ -192,6 +192,7 @@ class _Part:
         self.left.append(Left(self.page.key, f"{self.page.title}: {where}", why))
 
     def read(self, table: Table, ours: Collection[str]) -> None:
+        """Read the answers in one table: rows under headings, or question and answer pairs."""
         heads = [_label(cell) for cell in table[0]]
         for question in self.page.fields:
             if heads == [_label(column.label) for column in question.fields]:
@@ -262,7 +263,7 @@ class _Part:
     def _with_category(
         self, row: dict[str, Any], kinds: Mapping[str, str], typed: str, where: str
     ) -> dict[str, Any]:
-        """Return a cost with a kind, so that its amount is kept: as the row above, or the last."""
+        """Give a cost a category so its amount is kept: the row above's, or the last one."""
         if "category" in row:
             return row
         above = self.given.get("costs")
@@ -271,7 +272,7 @@ class _Part:
         return {"text": _one_line(typed), **row, "category": kind}
 
     def _value(self, question: Field, text: str, where: str) -> dict[str, Any]:
-        """Return the answer under its name, or nothing."""
+        """Parse a cell into ``{name: value}``; empty if it is blank or invalid."""
         is_words = question.sort in {Sort.TEXT, Sort.LINE} and question.name not in _KEYS
         if (
             is_words
@@ -293,7 +294,7 @@ class _Part:
         return {} if value is None else {question.name: value}
 
     def laid_over(self, before: Answers) -> dict[str, Any] | None:
-        """Return the page's answers; one that does not agree with the others stays as it was."""
+        """Overlay the parsed answers on the earlier ones, dropping any that cause errors."""
         if not self.given:
             return None
         given = self.given | (_costs(self.given["costs"]) if "costs" in self.given else {})
@@ -326,7 +327,7 @@ def _is_sum(amount: str, above: Sequence[Answers]) -> bool:
 
 
 def _costs(rows: Sequence[Answers]) -> dict[str, Any]:
-    """Return rows of one amount each as the budget has them, with a column for each period."""
+    """Pivot rows of one amount each into budget costs with a column per period."""
     costs: dict[tuple[str, str, str], dict[str, int]] = {}
     for row in rows:
         what = (row["category"], row.get("text", ""), budget.payer_of(row.get("financier", "")))
@@ -342,7 +343,7 @@ def _costs(rows: Sequence[Answers]) -> dict[str, Any]:
 
 
 def _shortened(text: str, limit: int) -> str:
-    """Return what fits, cut between words and marked, so that it is not sent as it is."""
+    """Cut text between words to the limit, and mark it so it cannot be submitted as is."""
     fits = text[: limit - len(answers.CUT) - 1]
     return f"{fits.rpartition(' ')[0].rstrip() or fits} {answers.CUT}"
 
@@ -361,7 +362,7 @@ _READERS: Mapping[Sort, Callable[[str], Any]] = {
 
 
 def _read(question: Field, text: str) -> Any:
-    """Return an answer as it is kept; raises ParseError with the cause."""
+    """Parse an answer's text to its stored form; raises ParseError with the cause."""
     if question is _AMOUNT:
         return parsing.parse_ore(text)
     if question.choices:
@@ -396,7 +397,7 @@ def _marked(text: str, choices: Mapping[str, str] | None) -> list[str]:
 
 
 def _listed(choices: Mapping[str, str], line: str) -> list[tuple[str, str]]:
-    """Return (text, key) of a line's alternative, or of those it lists: "Norsjö och Malå"."""
+    """Return (text, key) for the choice on a line, or each one listed: "Norsjö och Malå"."""
     try:
         return [(line, _choice(choices, line))]
     except parsing.ParseError:
@@ -407,7 +408,7 @@ def _listed(choices: Mapping[str, str], line: str) -> list[tuple[str, str]]:
 
 
 def _list_guesses(choices: Mapping[str, str], text: str) -> list[tuple[str, str]]:
-    """Return (text, key) of the alternatives that were chosen by a part of their words."""
+    """Return (text, key) for the choices that were matched by only part of their label."""
     chosen = (pair for line in _marked(text, choices) for pair in _listed(choices, line))
     return [(typed, key) for typed, key in chosen if not _is_exact(typed, choices[key])]
 
@@ -421,7 +422,10 @@ def _is_exact(line: str, alternative: str) -> bool:
 
 
 def _is_short_for(typed: str, alternative: str) -> bool:
-    """A word may be cut short. A number must be whole and first: 18 is not "Under 18"."""
+    """Return whether text abbreviates a choice's label.
+
+    A word may be cut short. A number must be whole and first: 18 is not "Under 18".
+    """
     if re.search(r"\d", typed):
         end = r"(?![ ,.]?\d)" if typed[-1].isdecimal() else ""
         return re.match(re.escape(typed) + end, alternative) is not None
@@ -429,7 +433,7 @@ def _is_short_for(typed: str, alternative: str) -> bool:
 
 
 def _choice(choices: Mapping[str, str], line: str) -> str:
-    """Return the alternative that has these words, or the only one that they are short for."""
+    """Return the key of the one choice that a line equals or abbreviates."""
     typed = _strip_marks(line)
     same = [key for key, words in choices.items() if _is_exact(line, words)]
     candidates = same or [

@@ -1,4 +1,4 @@
-"""Calls, kept by the office, and what everybody may read about applying."""
+"""The office's pages for managing calls, and the public pages about applying."""
 
 from urllib.parse import urlsplit
 
@@ -49,7 +49,7 @@ def calls() -> ViewResponse:
 @pages.get(_ONE)
 @requires(MANAGE_CALLS)
 def call(call_id: int) -> ViewResponse:
-    """Show one call: what it says, who has begun an application, what can be done."""
+    """Show one call with its applications and audit log."""
     session = db.session()
     found = call_queries.call(session, call_id)
     return render_template(
@@ -64,7 +64,7 @@ def call(call_id: int) -> ViewResponse:
 @pages.route(f"{_ALL}/ny", methods=GET_POST)
 @requires(MANAGE_CALLS)
 def call_new() -> ViewResponse:
-    """Write a call."""
+    """Create a call."""
     form = NewCallForm(opens_on=clock.today())
     tailored = [
         one.call for one in call_queries.calls(db.session(), clock.today()) if one.call.own_form
@@ -107,7 +107,7 @@ def call_edit(call_id: int) -> ViewResponse:
 @pages.post(f"{_ONE}/publicera")
 @requires(MANAGE_CALLS)
 def call_publish(call_id: int) -> ViewResponse:
-    """Let everybody who may apply see the call."""
+    """Publish a call."""
     stored = call_queries.call(db.session(), call_id)
     if stored.published_at is None and VersionForm(version=stored.version_id).is_stale():
         return redirect_to("applications.call", call_id=call_id)
@@ -130,7 +130,7 @@ def call_unpublish(call_id: int) -> ViewResponse:
 @pages.route(f"{_ONE}/bjud-in", methods=GET_POST)
 @requires(MANAGE_CALLS)
 def call_invite(call_id: int) -> ViewResponse:
-    """Begin an application for a named person, who gets a mail."""
+    """Begin an application for a named person, and e-mail them an invitation."""
     found = call_queries.call(db.session(), call_id)
     form = NamedForm()
     if form.run_on_submit(
@@ -143,7 +143,7 @@ def call_invite(call_id: int) -> ViewResponse:
 @pages.route(f"{_ONE}/oppna/<int:application_id>", methods=GET_POST)
 @requires(MANAGE_CALLS)
 def call_reopen(call_id: int, application_id: int) -> ViewResponse:
-    """Let a draft be sent after the last day."""
+    """Allow a draft to be submitted after the call's closing date."""
     found, draft = _draft(call_id, application_id)
     form = ReopenForm()
     if form.run_on_submit(open_again, application_id=draft.id, link=application_page(draft.id)):
@@ -153,7 +153,7 @@ def call_reopen(call_id: int, application_id: int) -> ViewResponse:
 
 
 def _draft(call_id: int, application_id: int) -> tuple[Call, Application]:
-    """Return a draft in a call; another's, or one that has been sent, is not there."""
+    """Return a call and one of its drafts; 404 for any other application."""
     session = db.session()
     found = call_queries.call(session, call_id)
     for application in queries.applications_in(session, call_id):
@@ -162,7 +162,7 @@ def _draft(call_id: int, application_id: int) -> tuple[Call, Application]:
     raise NotFound
 
 
-# Of its own, so that the menu marks "Sök medel" only here.
+# A separate blueprint, so that the menu highlights "Sök medel" only here.
 funding = Blueprint("funding", __name__, url_prefix="/sok-medel")
 
 
@@ -186,7 +186,7 @@ def _public_row(call: Call) -> dict[str, object]:
 @funding.get("/<int:call_id>")
 @requires(READ_PUBLIC)
 def public_call(call_id: int) -> ViewResponse:
-    """Show one call: what for, what is weighed, the days, how to apply."""
+    """Show one call to the public: purpose, criteria, dates and how to apply."""
     found = queries.public_call(db.session(), call_id)
     actor = current_actor()
     may_apply = actor is not None and actor.may(APPLY)
@@ -198,7 +198,10 @@ def public_call(call_id: int) -> ViewResponse:
 @funding.route("/<int:call_id>/ansok", methods=GET_POST)
 @requires(READ_PUBLIC)
 def apply(call_id: int) -> ViewResponse:
-    """Take a name and an e-mail address; the answer is the same whoever has a login."""
+    """Take a name and e-mail address, and send a link to begin an application.
+
+    The response is the same whether or not the address has a login.
+    """
     found = queries.public_call(db.session(), call_id)
     form = NamedForm()
     if form.validate_on_submit():
@@ -212,7 +215,7 @@ def apply(call_id: int) -> ViewResponse:
 
 
 def _ask(call_id: int, form: NamedForm) -> None:
-    """Queue the mail."""
+    """Record the sign-up and queue its e-mail."""
     with db.transaction() as session:
         sign_ups.ask_for_link(
             session,
@@ -226,7 +229,7 @@ def _ask(call_id: int, form: NamedForm) -> None:
 @funding.get("/<int:call_id>/brevet")
 @requires(READ_PUBLIC)
 def asked(call_id: int) -> ViewResponse:
-    """Say that a letter is on its way."""
+    """Show that an e-mail with a link is on its way."""
     found = queries.public_call(db.session(), call_id)
     return render_template("funding/calls/asked.html", call=queries.mask_call(db.session(), found))
 
@@ -234,7 +237,7 @@ def asked(call_id: int) -> ViewResponse:
 @funding.get("/borja/<token>")
 @requires(READ_PUBLIC)
 def begin(token: str) -> ViewResponse:
-    """Ask before beginning; the link is not consumed, since mail scanners open it."""
+    """Show the page to confirm a sign-up; GET keeps the link, as mail scanners open it."""
     try:
         found = sign_ups.usable_sign_up(db.session(), token)
     except DomainError as error:
@@ -255,7 +258,7 @@ def begin_post(token: str) -> ViewResponse:
     except DomainError as error:
         return _lapsed(error)
     if link:
-        # The same page as in the letter, by the name that this browser knows us by.
+        # The same page as in the e-mail, on the host name that this browser uses.
         draft = url_for("applications.workspace", application_id=made.id)
         return redirect(f"{urlsplit(link).path}?next={draft}", 303)  # type: ignore[return-value]
     return redirect_to("applications.workspace", application_id=made.id)

@@ -1,4 +1,4 @@
-"""The pages on which the office says what a call asks."""
+"""The pages where the office customises a call's form."""
 
 from typing import Any
 
@@ -28,7 +28,7 @@ _QUESTIONS = "/utlysningar/<int:call_id>/fragor"
 @pages.route(_QUESTIONS, methods=GET_POST)
 @requires(MANAGE_CALLS)
 def call_questions(call_id: int) -> ViewResponse:
-    """Show what a call asks, and say which parts it has and what the money comes with."""
+    """Show a call's form, and edit its pages, cost categories, reporting and terms."""
     found = calls.call(db.session(), call_id)
     page, answers = questions.about_parts(found.form), questions.answers_about_parts(found.form)
     form = filled(form_class(page), answers, found.version_id)
@@ -65,14 +65,14 @@ def _changed(form: SectionForm, call: Call, part: Section | None) -> bool:
 
 
 def counted(form: tailoring.TailoredForm) -> str:
-    """Return how much is asked: "9 delar med 31 frågor"."""
+    """Describe a form's size: "9 delar med 31 frågor"."""
     asked = tailoring.sections(form)
     number = sum(len(page.fields) for page in asked) + len(tailoring.attachments(form))
     return f"{len(asked)} delar med {number} frågor"
 
 
 def _row(call: Call, part: Section) -> dict[str, Any]:
-    """Return one part as ``link_list`` wants it."""
+    """Build one form page's entry for the ``link_list`` macro."""
     form, own = call.form, len(call.form.own_of(part.key))
     asked = tailoring.section(form, part.key)
     left_out = not asked and part.key in form.left_out
@@ -93,7 +93,7 @@ def _row(call: Call, part: Section) -> dict[str, Any]:
 @pages.route(f"{_QUESTIONS}/<key>", methods=GET_POST)
 @requires(MANAGE_CALLS)
 def call_part(call_id: int, key: str) -> ViewResponse:
-    """Say which questions of a part are asked, and write the association's own."""
+    """Edit which of a page's questions are asked, and the association's own questions."""
     found = calls.call(db.session(), call_id)
     part = db.or_404({one.key: one for one in questions.parts(found.form)}.get(key))
     page = questions.about_part(found.form, part)
@@ -116,7 +116,7 @@ def call_part(call_id: int, key: str) -> ViewResponse:
 @pages.post(f"{_QUESTIONS}/borja-om")
 @requires(MANAGE_CALLS)
 def call_start(call_id: int) -> ViewResponse:
-    """Put a ready form in the place of what the call asks."""
+    """Replace a call's form with a preset."""
     form = StartingForm()
     if not form.validate_on_submit() or not form.run_service(
         services.begin_from,

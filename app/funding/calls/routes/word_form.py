@@ -1,4 +1,4 @@
-"""A call's questions for everybody, as page, Word and PDF, and a filled-in form brought in."""
+"""A call's questions as page, Word and PDF, and the import of a filled-in Word form."""
 
 from flask import flash, render_template
 
@@ -43,7 +43,7 @@ def public_questions(call_id: int) -> ViewResponse:
 @funding.get("/<int:call_id>/blankett.docx")
 @requires(READ_PUBLIC)
 def public_blank(call_id: int) -> ViewResponse:
-    """Give the empty Word form of a call."""
+    """Download a call's blank Word form."""
     found = _readable(call_id)
     return word(services.blank(db.session(), found.form, found))
 
@@ -51,7 +51,7 @@ def public_blank(call_id: int) -> ViewResponse:
 @funding.get("/<int:call_id>/blankett.pdf")
 @requires(READ_PUBLIC)
 def public_blank_pdf(call_id: int) -> ViewResponse:
-    """Give the empty form as PDF, never one with earlier questions."""
+    """Download a call's blank form as PDF, if one exists for the current questions."""
     if made := services.blank_pdf(db.session(), _readable(call_id)):
         return stored(made)
     flash("Blanketten finns inte som PDF just nu. Alla frågor står här.", "info")
@@ -59,7 +59,7 @@ def public_blank_pdf(call_id: int) -> ViewResponse:
 
 
 def _draft(application_id: int) -> Application:
-    """Return a draft of something new: an extension has its answers already."""
+    """Return a draft for a new initiative; an extension has its answers already."""
     found, _ = opened(application_id, WRITE_APPLICATION)
     if found.state is not ApplicationState.DRAFT or found.extends_id:
         raise NotFound
@@ -69,7 +69,7 @@ def _draft(application_id: int) -> Application:
 @pages.get(f"{ONE}/blankett.docx")
 @requires(WRITE_APPLICATION)
 def blank(application_id: int) -> ViewResponse:
-    """Give the empty Word form with the questions that this draft was begun with."""
+    """Download the blank Word form with the questions that this draft was begun with."""
     found = _draft(application_id)
     return word(services.blank(db.session(), found.form, found.call))
 
@@ -77,7 +77,7 @@ def blank(application_id: int) -> ViewResponse:
 @pages.route(f"{ONE}/blankett", methods=GET_POST)
 @requires(WRITE_APPLICATION)
 def bring_in(application_id: int) -> ViewResponse:
-    """Take a filled-in Word form, and say what in it was not taken in."""
+    """Import a filled-in Word form into a draft, and list what was skipped."""
     found, form, left = _draft(application_id), FilledInForm(), []
     if form.validate_on_submit() and (
         brought := form.run_for_result(

@@ -1,4 +1,4 @@
-"""Calls: written, published, and people invited to them."""
+"""Create, edit and publish calls, and invite people to them."""
 
 from collections.abc import Callable
 from dataclasses import asdict, dataclass
@@ -41,7 +41,7 @@ _LABELS = {
 def create_call(
     session: Session, *, actor: Actor, facts: CallFacts, start: Start | Call = Start.WHOLE
 ) -> Call:
-    """Write a call that asks as a ready form or another call; it is unseen until published.
+    """Create an unpublished call whose form is a preset or a copy of another call's.
 
     Raises:
         DomainError: on ``title``, ``text`` or ``closes_on``.
@@ -87,7 +87,7 @@ def _values(facts: CallFacts) -> dict[str, object]:
 
 
 def publish_call(session: Session, *, actor: Actor, call_id: int) -> Call:
-    """Let those who may apply see the call; nothing happens when they do already."""
+    """Publish a call; does nothing if it is published already."""
     found = call_by_id(session, call_id)
     if found.published_at is None:
         refuse_personal_numbers(title=found.title, text=found.text, criteria=found.criteria)
@@ -97,7 +97,7 @@ def publish_call(session: Session, *, actor: Actor, call_id: int) -> Call:
 
 
 def unpublish_call(session: Session, *, actor: Actor, call_id: int) -> Call:
-    """Take the call off the public pages; what has been begun can be finished."""
+    """Unpublish a call; applications already begun can still be finished."""
     found = call_by_id(session, call_id)
     if found.published_at is not None:
         found.published_at = None
@@ -114,10 +114,10 @@ def invite_to_call(
     link_of: Callable[[str], str],
     page_of: Callable[[int], str],
 ) -> Application:
-    """Begin an application for a named person, who is told by mail and leads it.
+    """Create a draft with a named person as its submitter, and e-mail them.
 
-    ``link_of`` makes the one-time link of a new login from its token, ``page_of`` the page of an
-    application from its id.
+    ``link_of`` builds a new login's one-time link from its token, and ``page_of`` an application's
+    URL from its id.
 
     Raises:
         DomainError: on ``family_name`` or ``email``; ``application.call_closed`` after the last

@@ -1,4 +1,4 @@
-"""What a call asks: begun from a ready form, then changed part by part."""
+"""Customise a call's form: start from a preset, then change it page by page."""
 
 from collections.abc import Mapping
 
@@ -18,7 +18,7 @@ from app.kernel.text.sensitive import scan_data
 
 
 def begin_from(session: Session, *, actor: Actor, call_id: int, start: tailoring.Start) -> Call:
-    """Let a call ask what a ready form asks; the log keeps what it asked before."""
+    """Replace a call's form with a preset; the audit log keeps the old one."""
     found = call_by_id(session, call_id)
     sentence = f"bytte frågorna i utlysningen {found.title} till {START_WORDS[start].lower()}"
     _keep(session, actor, found, tailoring.ready(start), sentence)
@@ -35,9 +35,10 @@ def change_form(
     content: Answers,
     seen: Mapping[str, str] | None,
 ) -> Call:
-    """Change what a call asks in a part, or which parts it has; begun applications stay as is.
+    """Save a call's form editor, for one page or the overview; begun drafts are unchanged.
 
-    ``content`` answers the page of ``domain.questions``, ``seen`` is as for an application.
+    ``content`` answers the editor page from ``domain.questions``; ``seen`` is as for an
+    application.
 
     Raises:
         AnswersRefused: with a sentence for every place that is wrong.

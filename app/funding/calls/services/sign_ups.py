@@ -28,7 +28,7 @@ from app.kernel.mail import outbox
 
 @dataclass(frozen=True, slots=True)
 class Asker:
-    """Who asks for a link, and from where."""
+    """The person who requests a link, and their network address."""
 
     given_name: str
     family_name: str
@@ -44,10 +44,10 @@ def ask_for_link(
     link_of: Callable[[str], str],
     login_page: str,
 ) -> None:
-    """Mail a one-time link, or where to log in to somebody who has a login.
+    """E-mail a one-time sign-up link, or the login page to somebody who has a login.
 
-    The caller cannot tell the two apart, nor that an e-mail address has had its links for now:
-    the answer is the same. ``link_of`` makes a link from a token.
+    The caller cannot tell the two apart, nor that an e-mail address has reached its limit: the
+    result is the same. ``link_of`` builds a link from a token.
 
     Raises:
         DomainError: ``application.call_closed``; ``application.too_many_sign_ups`` from the same
@@ -104,7 +104,7 @@ def tidy(session: Session) -> None:
 
 
 def usable_sign_up(session: Session, token: str) -> SignUp:
-    """Return what is behind a link that can still be used.
+    """Return the sign-up for a token that is neither used nor expired.
 
     Raises:
         DomainError: the link is unknown, has been used, or has expired.
@@ -122,11 +122,11 @@ def usable_sign_up(session: Session, token: str) -> SignUp:
 def use_sign_up(
     session: Session, *, token: str, link_of: Callable[[str], str]
 ) -> tuple[Application, str]:
-    """Consume a link and its like: make person, login and draft; return it and where to go on.
+    """Consume a sign-up link: create person, login and draft; return draft and next URL.
 
-    Called on POST only, since mail scanners open links. ``link_of`` makes the link where a
-    password is chosen from its token. Where to go on is empty for somebody who has got a login
-    since.
+    Other links for the same call and e-mail address are consumed too. Called on POST only, since
+    mail scanners open links. ``link_of`` builds the link for choosing a password from its token.
+    The URL is empty for somebody who has got a login since.
 
     Raises:
         DomainError: the link cannot be used, or the call has closed.

@@ -1,4 +1,4 @@
-"""The form as a file: given out empty as Word and PDF, and brought in again filled in."""
+"""Render a blank form as Word and PDF, and import a filled-in one."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 
 def blank(session: Session, form: tailoring.TailoredForm, call: models.Call | None) -> RenderedFile:
-    """Return the empty Word form; nothing is kept."""
+    """Render the blank Word form, without storing it."""
     context = blank_context(session, form, call)
     dated = datetime.combine(date.fromisoformat(context["datum"]), time(), clock.STOCKHOLM)
     properties = kinds.ANSOKNINGSBLANKETT.properties(context, dated)
@@ -40,7 +40,7 @@ def blank(session: Session, form: tailoring.TailoredForm, call: models.Call | No
 
 
 def blank_pdf(session: Session, call: models.Call) -> FileVersion | None:
-    """Return the PDF of what a call asks now, once the worker has made it."""
+    """Return the PDF of a call's current blank form, once the worker has made it."""
     export = find_export_by_sha256(session, blank(session, call.form, call).rendered.sha256)
     return export.file_version if export else None
 

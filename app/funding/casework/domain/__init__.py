@@ -1,1 +1,1 @@
-"""The way of an application and the list of them. Pure."""
+"""An application's progress steps, and the application list. Pure."""

@@ -1,6 +1,6 @@
-"""The way of an application, and what to do next, for the office and the applicant. Pure.
+"""An application's progress steps and next action, for office and applicant. Pure.
 
-Nothing tells what the board has decided before its § is attested (rule DEC).
+Nothing reveals what the board has decided before its § is attested (rule DEC).
 """
 
 from collections.abc import Mapping
@@ -18,9 +18,10 @@ _S, _E = domain.ApplicationState, domain.ApplicationEvent
 
 @dataclass(frozen=True, slots=True)
 class Way:
-    """How far an application has come, and the day of each event, the latest when it came twice.
+    """An application's state and the latest date of each event, for the office's steps.
 
-    ``board_on`` is the meeting whose agenda it is on; ``agreed_on`` the day of the agreement.
+    ``board_on`` is the date of the meeting whose agenda it is on; ``agreed_on`` that of the
+    agreement.
     """
 
     state: domain.ApplicationState
@@ -33,7 +34,7 @@ class Way:
     declined: bool = False
 
 
-# The label of each step, and the event whose day stands under it when it has been taken.
+# Each step's label, and the event whose date is shown under it.
 _STEPS: tuple[tuple[str, domain.ApplicationEvent | None], ...] = (
     ("Utkast", None),
     ("Inskickad", _E.SUBMIT),
@@ -58,7 +59,7 @@ _AT = {
 
 
 def steps(way: Way) -> tuple[Step, ...]:
-    """Return the eight steps with their days; what was passed over or never comes is skipped."""
+    """Build the office's eight progress steps with dates, marking skipped ones."""
     days = {label: way.taken.get(event) if event else None for label, event in _STEPS}
     days |= {"Utkast": way.begun_on, "Styrelsen": way.board_on or days["Styrelsen"]}
     days["Överenskommelse"] = way.agreed_on
@@ -88,7 +89,7 @@ def _step(way: Way, number: int, day: date | None) -> Step:
 
 
 class Viewpoint(StrEnum):
-    """From where somebody looks at an application."""
+    """The role in which somebody views an application."""
 
     OFFICE = "office"
     GROUP = "group"
@@ -221,9 +222,9 @@ _OPINE = NextStep(
 
 
 def next_steps(standing: NextStepFacts, seen_from: Viewpoint) -> tuple[NextStep, ...]:
-    """Return the next step for somebody, then what can be done instead; empty for those who read.
+    """List the viewer's next action, then its alternatives; empty for mere readers.
 
-    While a request for completion is open nothing else moves on.
+    While a request for completion is open, nothing else moves on.
     """
     if seen_from is Viewpoint.GROUP:
         waits = standing.opinion_waits and standing.state is _S.IN_PREPARATION
@@ -259,7 +260,7 @@ def _before_position(facts: NextStepFacts) -> tuple[NextStep, ...]:
 
 
 def _after_decision(standing: NextStepFacts) -> tuple[NextStep, ...]:
-    """Tell the applicant first, then agree with the one who was granted something (rule AGR)."""
+    """List the step after a decision: the letter first, then any agreement (rule AGR)."""
     if not standing.letter_sent:
         return (_LETTER,)
     if (
@@ -284,10 +285,10 @@ _APPLICANT_AT = {
 
 @dataclass(frozen=True, slots=True)
 class Seen:
-    """What the applicant's page is made from.
+    """The facts behind the applicant's status page.
 
-    ``missing`` counts what keeps a draft from being sent; ``late`` when its last day has passed;
-    ``letter_sent`` when the decision has been mailed.
+    ``missing`` counts the errors that block a draft; ``late`` is true when its deadline has passed;
+    ``letter_sent`` when the decision has been e-mailed.
     """
 
     state: domain.ApplicationState
@@ -307,7 +308,7 @@ class Seen:
 
 
 def status_word(seen: Seen) -> str:
-    """Return where it is in the applicant's words (rule DEC)."""
+    """Return the status label shown to the applicant (rule DEC)."""
     if seen.declined:
         return domain.DECLINED_WORD
     if seen.state is _S.DECIDED and seen.agreement in {
@@ -315,7 +316,7 @@ def status_word(seen: Seen) -> str:
         AgreementState.SIGNED,
     }:
         return "Överenskommelse"
-    if seen.outcome and seen.state is _S.CLOSED:  # what was granted goes on
+    if seen.outcome and seen.state is _S.CLOSED:  # The granted initiative continues.
         return domain.OUTCOME_WORDS[seen.outcome]
     return domain.applicants_word(
         seen.state, completion_open=seen.completion_open, last_decision=seen.last_decision
@@ -323,7 +324,7 @@ def status_word(seen: Seen) -> str:
 
 
 def applicants_steps(seen: Seen) -> tuple[Step, ...]:
-    """Return the steps of the whole life with the days that were, and those that are promised."""
+    """Build the applicant's progress steps with past and expected dates."""
     days = _days(seen)
     if seen.state in {_S.WITHDRAWN, _S.DISMISSED}:
         return tuple(map(_ended_early, _LABELS, days))
@@ -374,7 +375,7 @@ class Act(StrEnum):
 
 
 def next_act(seen: Seen) -> Act:
-    """Return the one thing to do next, or that there is nothing but to wait."""
+    """Return the applicant's next action, which may be to wait or nothing."""
     if seen.state is _S.DRAFT:
         return _of_a_draft(seen)
     if seen.completion_open and seen.state in domain.PENDING:

@@ -1,4 +1,4 @@
-"""The list of applications: what it is narrowed to, its columns, the lengths of its bars. Pure."""
+"""The application list's filters, export columns and chart bars. Pure."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
@@ -14,7 +14,7 @@ from app.kernel.text.table_writer import Cell, Ore
 
 
 class StateGroup(StrEnum):
-    """Where an application stands, as one looks for it: a group of states, or an outcome."""
+    """A status filter for the list: a group of states, or an outcome."""
 
     PENDING = "pending"
     ON_AGENDA = "on_agenda"
@@ -39,13 +39,13 @@ OUTCOMES_OF = {
     StateGroup.GRANTED: domain.GRANTED,
     StateGroup.REJECTED: frozenset({domain.ApplicationOutcome.REJECTED}),
 }
-# The board of the pipeline, from the left; what is decided leaves it.
+# The pipeline's columns, left to right; decided applications leave it.
 COLUMNS = tuple(state for state in domain.ApplicationState if state in domain.UNDECIDED)
 
 
 @dataclass(frozen=True, slots=True)
 class Wanted:
-    """What the list is narrowed to; what is None or empty does not narrow it."""
+    """The list's filters; one that is None or empty is not applied."""
 
     text: str = ""
     year: int | None = None  # of submission
@@ -56,17 +56,17 @@ class Wanted:
 
     @property
     def narrows(self) -> bool:
-        """Say whether anything is left out."""
+        """Whether any filter is set."""
         return self != Wanted()
 
     @property
     def address(self) -> dict[str, str]:
-        """Return the query of the address that gives the same list."""
+        """The URL query parameters that reproduce this filter."""
         return {name: str(value) for name, value in asdict(self).items() if value}
 
     @property
     def query(self) -> str:
-        """Return the address's query string, as a saved view keeps it."""
+        """The URL query string, as a saved view stores it."""
         return urlencode(self.address)
 
 
@@ -101,7 +101,7 @@ class Listed(NamedTuple):
 
     @property
     def word(self) -> str:
-        """Return the state in a word, or the outcome once there is one."""
+        """The status label: the state, or the outcome once there is one."""
         if self.declined_on:
             return domain.DECLINED_WORD
         return (
@@ -119,7 +119,7 @@ class Listed(NamedTuple):
 
     @property
     def mark(self) -> str:
-        """Return the shape that goes with the word."""
+        """The status icon that goes with the label."""
         if self.outcome is domain.ApplicationOutcome.REJECTED:
             return "rejected"
         if self.outcome and not self.declined_on:
@@ -146,7 +146,7 @@ EXPORT_HEAD = (
 
 
 def export_row(one: Listed) -> tuple[Cell, ...]:
-    """Return one row of the export, by ``EXPORT_HEAD``."""
+    """Build one export row, in the order of ``EXPORT_HEAD``."""
     return (
         one.number,
         one.name,
@@ -166,7 +166,7 @@ def export_row(one: Listed) -> tuple[Cell, ...]:
 
 
 class Span(StrEnum):
-    """How far back the charts go; what comes after today is always with."""
+    """How far back the charts go; future years are always included."""
 
     FIVE = "5"
     TEN = "10"
@@ -181,7 +181,7 @@ SPAN_WORDS = {
 
 
 def span_of(text: str) -> Span:
-    """Return the span that an address names, the shortest for anything else."""
+    """Parse a span from a URL parameter, defaulting to the shortest."""
     return Span(text) if text in set(Span) else Span.FIVE
 
 
@@ -204,7 +204,7 @@ class Bar:
 
 
 def bars(rows: Iterable[tuple[str, Sequence[int]]]) -> tuple[Bar, ...]:
-    """Return the rows with lengths in proportion to the largest amount, written with a point."""
+    """Build chart bars whose lengths are percentages of the largest amount."""
     found = [(label, tuple(amounts)) for label, amounts in rows]
     most = max((amount for _, amounts in found for amount in amounts), default=0) or 1
     return tuple(

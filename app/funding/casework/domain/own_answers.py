@@ -14,7 +14,7 @@ Submitted = tuple[tailoring.TailoredForm, Content]
 def build_columns(
     application_ids: Sequence[int], submitted: Mapping[int, Submitted]
 ) -> tuple[list[str], list[tuple[Cell, ...]]]:
-    """Return the headings and one row per application. Calls that ask the same share a column."""
+    """Return headings and a row per application; identical questions share a column."""
     labels: dict[str, str] = {}
     cells: dict[tuple[int, str], Cell] = {}
     for application_id in application_ids:

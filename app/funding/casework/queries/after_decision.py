@@ -1,4 +1,4 @@
-"""The applications that wait after the meeting: to be stated, told or agreed."""
+"""Applications that wait after the meeting for a stated decision, letter or agreement."""
 
 from dataclasses import dataclass
 from datetime import date
@@ -51,7 +51,7 @@ def _rows(
 
 
 def to_state(session: Session) -> list[WaitingAfterRow]:
-    """Return the applications whose attested § the office has not stated the meaning of."""
+    """List applications with an attested § whose decision the office has not entered."""
     return _fetch(session, _select_to_state())
 
 
@@ -70,7 +70,7 @@ def _select_to_state() -> db.Statement:
 
 
 def without_letter(session: Session) -> list[WaitingAfterRow]:
-    """Return the applications whose decision nobody has told.
+    """List the applications whose decision letter has not been sent.
 
     Tabling needs no letter, unless it replaces another decision.
     """

@@ -1,6 +1,6 @@
-"""Lists of applications: narrowed to what one may see, counted, summed.
+"""Application lists, counts and sums, limited to what the viewer may see.
 
-Each begins with a year, so that a page of the latest years costs the same after twenty.
+Each is bounded by a year, so that a page of recent years costs the same after twenty.
 """
 
 import json
@@ -75,7 +75,10 @@ def _rows() -> Select[*tuple[Any, ...]]:
 def applications(
     session: Session, actor: Actor, wanted: Wanted, *, page: int | None = 1
 ) -> list[Listed]:
-    """Return one page, the latest first, and one row more when there are others; None: all."""
+    """List one page of applications, latest first, plus one row if more pages exist.
+
+    With ``page=None``, list them all.
+    """
     asked = _listed(actor, replace(wanted, text=""), page).where(*_with_words(session, wanted.text))
     return db.fetch_all(session, Listed, asked)
 
@@ -129,7 +132,7 @@ def map_own_forms(session: Session, application_ids: Collection[int]) -> dict[in
 
 
 def pipeline(session: Session, actor: Actor) -> list[Listed]:
-    """Return what has been handed in and not been decided, the oldest first."""
+    """List the submitted, undecided applications, oldest first."""
     return db.fetch_all(session, Listed, _in_the_works(actor))
 
 
@@ -163,7 +166,7 @@ class OpenCall(NamedTuple):
 
 
 def open_calls(session: Session, today: date) -> list[OpenCall]:
-    """Return the published calls that can still be answered, the one that closes first on top."""
+    """List the published calls that are open, earliest closing date first."""
     return db.fetch_all(session, OpenCall, _open_calls(today=today))
 
 
@@ -224,7 +227,7 @@ class KindSum(NamedTuple):
 
 
 def applied_by_year(session: Session, first: int) -> dict[str, int]:
-    """Return what has been applied for, by the calendar year that the money is for, in öre."""
+    """Sum the öre applied for by the calendar year that the money is for."""
     return {
         str(year): int(ore)
         for year, ore in session.execute(
@@ -238,7 +241,7 @@ def applied_by_year(session: Session, first: int) -> dict[str, int]:
 
 
 def granted_by_year(session: Session, first: int) -> dict[str, int]:
-    """Return what decisions made here have granted, by the calendar year of the money, in öre."""
+    """Sum the öre granted by decisions made in Klubba, by the money's calendar year."""
     years = range(first, clock.today().year + _YEARS_AHEAD)
     return {str(year): ore for year, ore in sum_granted_here(session, years).items()}
 
@@ -248,14 +251,14 @@ def _since(first: int) -> ColumnElement[bool]:
 
 
 def by_kind(session: Session, first: int) -> list[KindSum]:
-    """Return the sums of every kind and direction among what came in from that year on."""
+    """Sum öre applied for and granted per kind and direction, from a submission year on."""
     by = (Application.kind, Application.direction)
     statement = select(*by, _APPLIED, _GRANTED).where(_since(first)).group_by(*by).order_by(*by)
     return db.fetch_all(session, KindSum, statement)
 
 
 def by_municipality(session: Session, first: int) -> list[tuple[str, int, int]]:
-    """Return [(kommun, applied, granted)] in öre; what is in several counts whole in each."""
+    """List (kommun, applied, granted) in öre; an application counts fully in each kommun."""
     name = models.ApplicationPlace.municipality
     rows = session.execute(
         select(name, _APPLIED, _GRANTED)
@@ -273,9 +276,10 @@ _CONTACTS = "contacts"
 def named_in(
     session: Session, emails: Collection[str], *, name: str = ""
 ) -> Iterator[tuple[str, Mapping[str, Any]]]:
-    """Yield (application's name, answers about the person), the same answers once.
+    """Yield (application name, contact answers) for each distinct mention of a person.
 
-    It is the person when the address is one of theirs, or when every word of ``name`` is there.
+    A contact matches when its e-mail address is one of ``emails``, or its name has every word of
+    ``name``.
     """
     words = set(cleaning.fold_for_search(name).lower().split())
     sought = {email.lower() for email in emails}
@@ -317,10 +321,10 @@ def named_in(
 def _may_contain(
     column: InstrumentedAttribute[dict[str, Any]], emails: Collection[str], words: Collection[str]
 ) -> ColumnElement[bool]:
-    """Say that an address or a name may stand somewhere in answers, as JSON writes it."""
+    """Build a coarse SQL prefilter for JSON answers that may hold an e-mail or name."""
     text = func.lower(cast(column, Text))
     written = [json.dumps(email)[1:-1].lower() for email in emails if email]
-    # JSON writes å as a number, which has another one as a capital: the rest of the word is left.
+    # JSON escapes å, and differently in upper case, so only the ASCII parts are searched.
     plain = [part for word in words for part in re.findall("[a-z]+", word)]
     if words:
         written.append(max(plain, key=len, default=""))
@@ -328,5 +332,5 @@ def _may_contain(
 
 
 def any_moved_in(session: Session) -> bool:
-    """Say whether there are grants from before the move, which lists of applications lack."""
+    """Return whether any imported grants exist; application lists do not show them."""
     return session.scalar(select(Application.id).where(Application.moved_in).limit(1)) is not None

@@ -1,4 +1,4 @@
-"""What others are to do with applications: complete, give opinions, send drafts, sign."""
+"""Queries for reminders: open completions, closing drafts and unsigned agreements."""
 
 from collections.abc import Sequence
 from datetime import date, datetime
@@ -28,7 +28,7 @@ def open_requests(session: Session) -> Sequence[CompletionRequest]:
 
 
 def closing_drafts(session: Session, today: date) -> Sequence[tuple[Application, date]]:
-    """Return the applicants' own drafts that have a last day ahead, with that day."""
+    """List applicants' own drafts whose deadline has not passed, with that deadline."""
     last_day = func.coalesce(Application.reopened_until, Call.closes_on)
     rows = session.execute(
         select(Application, last_day)

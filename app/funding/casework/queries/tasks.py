@@ -16,13 +16,13 @@ from app.kernel.database import db
 
 
 def cases_of(session: Session, ids: Collection[int]) -> Sequence[tuple[int, int | None]]:
-    """Return some applications' ids, each with its case's."""
+    """List (application id, case id) for the given applications."""
     asked = select(Application.id, Application.case_id).where(Application.id.in_(list(ids)))
     return [(one, case_id) for one, case_id in session.execute(asked.order_by(Application.id))]
 
 
 def cases_to_register() -> Select[int | None]:
-    """Ask for the cases of applications that have come in and are not registered yet."""
+    """Select the case ids of submitted applications that are not yet registered."""
     return select(Application.case_id).where(Application.state == ApplicationState.SUBMITTED)
 
 
@@ -100,7 +100,7 @@ def _rows() -> Select[*tuple[Any, ...]]:
 
 
 def waiting(session: Session) -> list[WaitingRow]:
-    """Return what waits for the office, or to be completed, the oldest first."""
+    """List the applications that wait for the office or a completion, oldest first."""
     return db.fetch_all(session, WaitingRow, _select_waiting())
 
 

@@ -26,9 +26,9 @@ EVENTS = 100
 
 @dataclass(frozen=True, slots=True)
 class Handled:
-    """How far the office and the board have come: the facts of steps and next step.
+    """How far the office and the board have come, for the progress and next steps.
 
-    ``taken`` has the latest day of each event of the application.
+    ``taken`` has the latest date of each of the application's events.
     """
 
     taken: dict[domain.ApplicationEvent, date]
@@ -41,7 +41,7 @@ class Handled:
 
 
 def taken(session: Session, application: Application) -> dict[domain.ApplicationEvent, date]:
-    """Return the day of each event, the latest when it came twice."""
+    """Map each of the application's events to the date that it last happened."""
     days = {
         domain.ApplicationEvent(one.event): clock.local_date(one.at)
         for one in audit_log.list_state_changes(session, application)
@@ -57,7 +57,7 @@ def taken(session: Session, application: Application) -> dict[domain.Application
 def agreement_of(
     session: Session, application_id: int
 ) -> tuple[AgreementState | None, date | None]:
-    """Return the state of the living agreement and the day it was signed, if any."""
+    """Return the state and signing date of the agreement that is not given up, if any."""
     row = session.execute(
         select(Agreement.state, Agreement.signed_on).where(
             Agreement.application_id == application_id,
@@ -68,7 +68,7 @@ def agreement_of(
 
 
 def handled(session: Session, application: Application) -> Handled:
-    """Return how far the handling has come."""
+    """Load how far an application's proposal, decision, letter and agreement have come."""
     rulings = ruling_queries.rulings(session, application.id)
     latest = [one for one in rulings if one.round == rulings[0].round]
     # What was referred back or tabled is decided; the next proposal begins a round of its own.
@@ -93,9 +93,9 @@ def handled(session: Session, application: Application) -> Handled:
 
 
 def events(session: Session, application_id: int, only: Sequence[str] = ()) -> Sequence[AuditEntry]:
-    """Return what was done with an application and what belongs to it, the newest first.
+    """List the audit entries of an application and its parts, newest first.
 
-    What its writers do among themselves is left out, unless it is among the actions of ``only``.
+    The writers' private actions are left out, unless they are among the actions in ``only``.
     """
     own: dict[str, Any] = {
         kind.__tablename__: select(kind.id).filter_by(application_id=application_id)
@@ -112,7 +112,7 @@ def events(session: Session, application_id: int, only: Sequence[str] = ()) -> S
 
 @dataclass(frozen=True, slots=True)
 class Message:
-    """One mail about the application, as those on the applicant's side have got it."""
+    """One e-mail about the application, as the applicant's side received it."""
 
     heading: str
     at: datetime
@@ -120,7 +120,7 @@ class Message:
 
 
 def messages(session: Session, application: Application) -> list[Message]:
-    """Return the mails about an application, the newest first; one sending to several is one."""
+    """List the e-mails to the applicant, newest first; one sent to several appears once."""
     found: dict[tuple[str, str], Message] = {}
     rows = outbox.messages_about(
         session, subject_type=Application.__tablename__, subject_id=application.id

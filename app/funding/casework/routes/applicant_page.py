@@ -1,4 +1,4 @@
-"""The applicant's own page of one application, and what the applicant has been told."""
+"""The applicant's page for one application, and the documents sent to the applicant."""
 
 from textwrap import shorten
 from typing import Any
@@ -85,7 +85,7 @@ _SECTION_WORDS = {
     SectionState.WARNED: "Klar, med en anmärkning",
     SectionState.DONE: "Klar",
 }
-# What the applicant's side has done itself; the office's handling is not told here.
+# The applicant's own actions; the office's handling is not shown here.
 _OWN = (
     *domain.WRITING,
     "application.reopen",
@@ -98,7 +98,7 @@ _OWN = (
 def applicant_page(
     session: Session, application: Application, access: domain.Access, actor: Actor
 ) -> str:
-    """Return the page of somebody who takes part in the application."""
+    """Render an application's page for one of its collaborators."""
     is_draft = application.state is domain.ApplicationState.DRAFT
     draft = check(session, application) if is_draft else None
     seen = _seen(session, application, access, draft)
@@ -106,7 +106,8 @@ def applicant_page(
     may_write = actor.may(policies.WRITE_APPLICATION, access)
     leads = actor.may(policies.SUBMIT_APPLICATION, access)
     step = _to_write(application, draft) if draft and may_write and act is Act.WRITE else None
-    former = actor.person_id in access.former  # what is said after her time is the new owner's
+    # Anything after the handover belongs to the new owner.
+    former = actor.person_id in access.former
     effect = ruling_queries.effect(session, application.id)
     decision, paragraph = effect or (None, None)
     body_name = spoken(paragraph.body_name) if paragraph else "Styrelsen"
@@ -159,7 +160,7 @@ def _mark(application: Application, act: Act) -> str:
 
 
 def _refused(session: Session, application: Application) -> dict[str, Any] | None:
-    """Return why the board said no and the ways on, when the applicant has been told."""
+    """Return the rejection letter, appeal deadline and open calls, once the letter is sent."""
     rejected = application.outcome is domain.ApplicationOutcome.REJECTED
     sent = ruling_queries.sent_letter(session, application.id) if rejected else None
     if sent is None or sent.file_version.data is None:
@@ -202,7 +203,7 @@ def _seen(
 
 
 def question_rows(session: Session, application_id: int) -> list[dict[str, str]]:
-    """Return what has been asked of the office, as the component ``link_list`` wants it."""
+    """Format an application's questions to the office for the ``link_list`` component."""
     page = url_for("applications.questions", application_id=application_id)
     return [
         {
@@ -217,7 +218,7 @@ def question_rows(session: Session, application_id: int) -> list[dict[str, str]]
 
 
 def people(session: Session, application_id: int) -> list[dict[str, str]]:
-    """Return those on the applicant's side, as the component ``people`` wants them."""
+    """Format an application's collaborators for the ``people`` component."""
     return [
         {"name": one.person.name, "note": domain.PART_WORDS[one.part]}
         for one in queries.collaborators(session, application_id)
@@ -225,7 +226,8 @@ def people(session: Session, application_id: int) -> list[dict[str, str]]:
 
 
 def _to_write(application: Application, draft: Checked) -> dict[str, str]:
-    if stop := next((one for one in draft.hinders if not one.field), None):  # no answer mends it
+    # No answer can fix it.
+    if stop := next((one for one in draft.hinders if not one.field), None):
         return {"text": stop.text}
     key = draft.hinders[0].section
     return {
@@ -240,7 +242,7 @@ def _to_write(application: Application, draft: Checked) -> dict[str, str]:
 def _next(
     session: Session, application: Application, act: Act, seen: Seen, *, leads: bool
 ) -> dict[str, str] | None:
-    """Return the button of the one next step and what it is for; without href only the words."""
+    """Build the next step's button and explanation; only text when there is no link."""
     if act is Act.WAIT:
         return {"text": f"Ni behöver inte göra något nu. {way_ahead(seen.promise)}".strip()}
     if (
@@ -261,7 +263,7 @@ def _next(
 def _to_read(
     session: Session, application: Application, seen: Seen, act: Act
 ) -> list[tuple[str, str]]:
-    """Return (words, address) of what can be read about the decision, besides the next step."""
+    """List (label, URL) of the readable decision documents, besides the next step."""
     offered = seen.agreement not in {None, AgreementState.DRAFT}
     prepared = application.outcome is not None and preparation_queries.rounds(
         session, application.id
@@ -293,7 +295,7 @@ def _sections(application: Application, draft: Checked) -> list[dict[str, str]]:
 
 @view(f"{ONE}/besked", policies.READ_APPLICATION)
 def sent_letter(application: Application, _: domain.Access) -> ViewResponse:
-    """Show the letter about the decision as it was sent; before that it is not there (rule DEC)."""
+    """Show the decision letter as it was sent; 404 before that (rule DEC)."""
     sent = db.or_404(ruling_queries.sent_letter(db.session(), application.id))
     data = db.or_404(sent.file_version.data)
     return render_template("funding/casework/told.html", application=application, d=data, sent=sent)
@@ -301,7 +303,7 @@ def sent_letter(application: Application, _: domain.Access) -> ViewResponse:
 
 @view(f"{ONE}/overenskommelse/las", policies.READ_APPLICATION)
 def offered_agreement(application: Application, _: domain.Access) -> ViewResponse:
-    """Show the agreement as it was offered; a draft is the office's own."""
+    """Show the agreement as it was offered; a draft is private to the office."""
     session = db.session()
     row = db.or_404(agreement_queries.agreement(session, application.id))
     if row.state is AgreementState.DRAFT:

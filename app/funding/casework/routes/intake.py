@@ -22,7 +22,7 @@ P = ParamSpec("P")
 
 
 def done(act: Callable[Concatenate[Session, P], Any], *args: P.args, **given: P.kwargs) -> bool:
-    """Do what a button asks for; what refuses it is told on the next page."""
+    """Run a service in a transaction; flash any domain error and return False."""
     try:
         with db.transaction() as session:
             act(session, *args, **given)
@@ -34,7 +34,7 @@ def done(act: Callable[Concatenate[Session, P], Any], *args: P.args, **given: P.
 
 @routes.view(f"{routes.ONE}/registrera", policies.HANDLE_APPLICATION, routes.POST)
 def register(found: Application, _: Access) -> ViewResponse:
-    """Take the application up for preparation."""
+    """Register a submitted application, so that it can be prepared."""
     registered = done(intake.register, actor=require_actor(), application_id=found.id)
     told = "Ansökan är registrerad." if registered else ""
     return routes.see_page("applications.workspace", found.id, told)
@@ -42,7 +42,7 @@ def register(found: Application, _: Access) -> ViewResponse:
 
 @routes.view(f"{routes.ONE}/avskriv", policies.HANDLE_APPLICATION, GET_POST)
 def dismiss(found: Application, _: Access) -> ViewResponse:
-    """Ask why, then write the application off."""
+    """Ask for a reason, then dismiss the application."""
     form = DismissForm()
     if form.saves(intake.dismiss, found):
         return routes.see_page("applications.workspace", found.id, "Ansökan är avskriven.")
@@ -64,7 +64,7 @@ def reserve(found: Application, _: Access) -> ViewResponse:
 @routes.pages.route(f"{routes.ONE}/parter", methods=GET_POST)
 @requires(policies.OVERRULE_APPLICATION)
 def override_parties(application_id: int) -> ViewResponse:
-    """Ask why, then let one slag of parties through (rule F5); drafts too, by their name only."""
+    """Ask for a reason, then accept one type of party (rule F5); drafts show only a name."""
     found = queries.application(db.session(), application_id)
     if found.state in SETTLED:
         raise NotFound

@@ -32,7 +32,7 @@ _CARDS = 8  # of one column; the rest are in the table
 @routes.pages.get("")
 @requires(policies.SEE_APPLICATIONS)
 def index() -> str:
-    """Show the applications that one may see; an applicant has a page of her own kind."""
+    """List the applications that the user may see; an applicant sees only her own."""
     return _index_page(request.args, ViewForm())
 
 
@@ -72,9 +72,9 @@ def _index_page(query: Query, view_form: ViewForm) -> str:
 
 
 def _columns(found: list[Listed], actor: Actor) -> list[tuple[str, list[Listed], int]]:
-    """Return (word, cards, how many more) of each state.
+    """Build (label, cards, overflow count) for each state of the pipeline.
 
-    An empty one says something only to those who see every application.
+    Empty columns are shown only to those who see every application.
     """
     everything = is_office(actor, None) or is_auditor(actor, None)
     by_state = {state: [one for one in found if one.state is state] for state in list_rules.COLUMNS}
@@ -88,7 +88,7 @@ def _columns(found: list[Listed], actor: Actor) -> list[tuple[str, list[Listed],
 @routes.pages.get("/export.<any(xlsx, csv):suffix>")
 @requires(policies.EXPORT_APPLICATIONS)
 def export(suffix: str) -> Response:
-    """Send the list as it is narrowed, as a workbook or as CSV for Excel."""
+    """Download the filtered list as a workbook or as CSV for Excel."""
     session = db.session()
     wanted = _list_form(request.args).to_wanted()
     listed = lists.applications(session, require_actor(), wanted, page=None)
@@ -107,7 +107,7 @@ def export(suffix: str) -> Response:
 @routes.pages.post("/urval")
 @requires(policies.SEE_APPLICATIONS)
 def save_view() -> Response | str | tuple[str, int]:
-    """Keep the present choice of filters under a name."""
+    """Save the current filters under a name."""
     form, wanted = ViewForm(), _list_form(request.form).to_wanted()
     if form.run_on_submit(saved_views.save_view, wanted=wanted):
         return flash_and_redirect(
@@ -119,7 +119,7 @@ def save_view() -> Response | str | tuple[str, int]:
 @routes.pages.post("/urval/<int:view_id>/ta-bort")
 @requires(policies.SEE_APPLICATIONS)
 def remove_view(view_id: int) -> Response:
-    """Forget one of one's own views."""
+    """Delete one of the user's saved views."""
     with db.transaction() as session:
         saved_views.remove_view(session, actor=require_actor(), view_id=view_id)
     return flash_and_redirect("Urvalet är borttaget.", "applications.index")
@@ -155,7 +155,7 @@ def statistics() -> str:
 def _bars(
     rows: Sequence[tuple[str, int, int]], choice: str, words: Mapping[Any, str]
 ) -> tuple[Bar, ...]:
-    """Return (value of a filter, applied, granted) added up as bars, each leading to its list."""
+    """Sum (filter value, applied, granted) rows into bars that link to the filtered list."""
     applied = sum_by_key((value, ore) for value, ore, _ in rows)
     granted = sum_by_key((value, ore) for value, _, ore in rows)
     found = []

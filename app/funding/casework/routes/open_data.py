@@ -24,7 +24,7 @@ _PLACE = "/beviljade-insatser"
 @grants.get(_PLACE, endpoint="index")
 @requires(policies.READ_PUBLIC)
 def granted() -> str:
-    """List what has been granted, a year at a time."""
+    """List the granted applications publicly, a year at a time."""
     session = db.session()
     years = open_data_queries.years(session)
     wanted = request.args.get("ar", type=int)
@@ -50,7 +50,7 @@ def granted() -> str:
 @grants.get(f"{_PLACE}.json")
 @requires(policies.READ_PUBLIC)
 def as_json() -> Response:
-    """Send everything that has been granted, by the 360Giving standard's names."""
+    """Send all grants as JSON in the 360Giving format."""
     session = db.session()
     package = as_360giving(open_data_queries.granted(session), _funder())
     body = json.dumps(package, ensure_ascii=False, indent=2)
@@ -60,7 +60,7 @@ def as_json() -> Response:
 @grants.get(f"{_PLACE}.csv")
 @requires(policies.READ_PUBLIC)
 def as_table() -> Response:
-    """Send the same as a table that Excel opens."""
+    """Download all grants as CSV for Excel."""
     funder = _funder()
     rows = (csv_row(one, funder) for one in open_data_queries.granted(db.session()))
     return download(

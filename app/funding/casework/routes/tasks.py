@@ -31,7 +31,7 @@ _AT_ONCE = "registreras utan dröjsmål, senast nästa arbetsdag"
 
 
 def handling_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return what waits for the office, and what an applicant has been asked to complete."""
+    """List the office's tasks on applications, and an applicant's open completions."""
     found: list[Task] = []
     if actor.may(HANDLE_APPLICATION):
         made = [_task(session, row, today) for row in waiting(session)]
@@ -55,7 +55,7 @@ def _question(one: Question) -> Task:
 
 
 def _task(session: Session, row: WaitingRow, today: date) -> Task | None:
-    """Return what the office does about it; nothing while the applicant has time to answer."""
+    """Build the office's task for a row; None while the applicant still has time."""
     if row.number is None:
         return _to_move_on(session, row)
     if row.answered_at is not None:
@@ -64,7 +64,7 @@ def _task(session: Session, row: WaitingRow, today: date) -> Task | None:
 
 
 def _to_move_on(session: Session, row: WaitingRow) -> Task:
-    """Return the next step of one that stands still until the office takes it."""
+    """Build the task for the office's next step on an application that waits for it."""
     name = f"ansökan {row.name or 'utan namn'}"
     if row.state is ApplicationState.SUBMITTED:
         return _to_register(row)
@@ -80,7 +80,7 @@ def _to_move_on(session: Session, row: WaitingRow) -> Task:
 
 
 def _to_register(row: WaitingRow) -> Task:
-    """Ask the office to take up what has come, at the latest the next working day (rule O1)."""
+    """Build the task to register an application by the next working day (rule O1)."""
     return Task(
         text=f"Registrera ansökan {row.name}",
         href=url_for("applications.workspace", application_id=row.application_id),
@@ -129,7 +129,7 @@ def _page(row: WaitingRow) -> str:
 
 
 def applicant_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return the person's own drafts whose last day has not passed, and agreements to sign."""
+    """List tasks for the person's drafts that are not overdue, and agreements to sign."""
     if not is_applicant(actor, None):
         return []
     found = [
@@ -156,7 +156,7 @@ def applicant_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
 
 
 def board_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
-    """Return §§ to state (rule DEC), letters to send (rule A5), agreements to write (rule AGR)."""
+    """List decisions to enter (rule DEC), letters (rule A5) and agreements (rule AGR)."""
     if not actor.may(HANDLE_APPLICATION):
         return []
     return [
@@ -190,7 +190,7 @@ def board_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
 
 
 def preparation_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return the opinions that wait for the person, and the positions that wait for the office."""
+    """List the opinions that the person owes, and the rounds that wait for the office."""
     found = []
     if group_seat(actor, None):
         asked = preparation_queries.asked_of(session, actor.person_id, today)
@@ -232,7 +232,7 @@ def _position(session: Session, one: Preparation) -> Task:
 
 
 def deadlines(session: Session) -> dict[int, CaseDeadline]:
-    """Return what the applications' cases wait for, for the register's list."""
+    """Map each application's case id to what it waits for, for the register's list."""
     found = {
         one.application_id: CaseDeadline("Överenskommelse saknas")
         for one in after_decision.to_agree(session)

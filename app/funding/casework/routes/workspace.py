@@ -87,7 +87,7 @@ def _next(
     progress: Handled,
     asked: Sequence[CompletionRequest],
 ) -> list[dict[str, object]]:
-    """Return the next step and what can be done instead, those that this person may."""
+    """Build links for the next step and its alternatives, as far as the user is allowed."""
     waiting, unread = _open(asked), _unread(asked)
     viewpoint = _viewpoint(require_actor(), access)
     today = clock.today()
@@ -149,7 +149,7 @@ def _open(asked: Sequence[CompletionRequest]) -> CompletionRequest | None:
 def _missing(
     application: Application, access: Access, content: Content, asked: Sequence[CompletionRequest]
 ) -> Iterator[dict[str, str]]:
-    """Return what is awaited or late, then what the check misses."""
+    """Yield what is awaited or overdue, then the application's own problems."""
     today = clock.today()
     if waiting := _open(asked):
         late = waiting.due_on < today
@@ -169,7 +169,7 @@ def _missing(
 
 
 def _lacks(application: Application, access: Access, content: Content) -> Iterator[dict[str, str]]:
-    """Return what the check page lists, with the way to where it is read or written."""
+    """Yield the application's problems, each linked to where it is read or edited."""
     known = titles(application.form)
     for lack in submissions.lacks_of(db.session(), application, content):
         if lack.code == PARTIES_CODE and application.parties_override:
@@ -187,7 +187,7 @@ def _lacks(application: Application, access: Access, content: Content) -> Iterat
 
 
 def application_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
-    """Return the way to the application that the case is about."""
+    """Build the case page's panel that links to the case's application."""
     found = queries.application_of_case(session, case.id)
     if found is None or not actor.may(
         policies.READ_APPLICATION, access := queries.access(session, found)
@@ -206,7 +206,7 @@ def application_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
 def preparation_panel(
     session: Session, application: Application, access: Access, actor: Actor
 ) -> Markup | None:
-    """Return who has said what in the latest round, or None before there is any to see."""
+    """Render the latest round's opinions; None if there is none that the user may see."""
     if not actor.may(policies.READ_PREPARATION, access):
         return None
     standing = preparation_queries.standing(session, application.id)
@@ -225,7 +225,7 @@ def preparation_panel(
 def board_panel(
     session: Session, application: Application, access: Access, actor: Actor
 ) -> Markup | None:
-    """Return proposal, agenda, decision, letter and agreement for the application's page."""
+    """Render the panel with proposal, agenda, decision, letter and agreement."""
     known = {*proposals.PROPOSABLE, ApplicationState.DECIDED, ApplicationState.CLOSED}
     if application.state not in known or not actor.may(policies.READ_PREPARATION, access):
         return None
@@ -263,7 +263,7 @@ def board_panel(
 
 
 def matter_panel(session: Session, case_id: int, actor: Actor) -> CasePanel:
-    """Return what stands beside the case on an agenda and in the minutes."""
+    """Build the application links shown beside a case on an agenda and in the minutes."""
     application = queries.application_of_case(session, case_id)
     if application is None:
         return CasePanel()
@@ -292,10 +292,10 @@ _MARKS = {**STATE_MARKS, ApplicationState.DISMISSED: "rejected"}
 @routes.pages.get(routes.ONE)
 @requires(policies.READ_APPLICATION)
 def workspace(application_id: int) -> ViewResponse:
-    """Show one application: to its writers their own page, to all others the whole of it."""
+    """Show one application: the applicant's page to its writers, the workspace to others."""
     session, actor = db.session(), require_actor()
     found = queries.application(session, application_id)
-    # The page of an application that was moved in is the initiative's.
+    # An imported grant has no page of its own; use the initiative's.
     if found.moved_in and (link := initiative_routes.initiative_link(session, found.id, actor)):
         return make_response(redirect(link.href))
     found, access = routes.opened(application_id, policies.READ_APPLICATION)
@@ -350,7 +350,7 @@ def _files(session: Session, application: Application, access: Access) -> list[d
 
 
 def _state(application: Application, access: Access) -> tuple[str, str]:
-    """Return where the application is, as a mark and a word."""
+    """Return the application's status as (icon, label)."""
     mark = _MARKS.get(application.state, "current")
     if application.declined_on:
         return "skipped", domain.DECLINED_WORD
@@ -363,7 +363,7 @@ def _state(application: Application, access: Access) -> tuple[str, str]:
 
 
 def _decided_at(session: Session, application: Application, actor: Actor) -> str:
-    """Return where this reader reads the § that decided the application; nothing for nowhere."""
+    """Return the URL where the user can read the deciding §; empty if there is none."""
     if application.decision_record_id is None:
         return ""
     cited = application.decision_cited
@@ -371,7 +371,7 @@ def _decided_at(session: Session, application: Application, actor: Actor) -> str
 
 
 def _short(application: Application, content: Content, place: str) -> list[tuple[str, str]]:
-    """Return who applies for what, in a few rows."""
+    """Build (label, text) rows summarising who applies for what."""
     initiative, parties = content.get("initiative") or {}, content.get("parties") or {}
     rows = parties.get("parties") or ()
     return [
@@ -388,7 +388,7 @@ def _short(application: Application, content: Content, place: str) -> list[tuple
 
 
 def _granted(application: Application, place: str) -> str:
-    """Return what the attested § says, in short; nothing before (rule DEC)."""
+    """Summarise the granted amount with its §; empty until it is attested (rule DEC)."""
     if application.outcome is None:
         return ""
     amounts = (

@@ -14,10 +14,9 @@ from app.kernel.mail.templating import render_email
 
 
 def register(session: Session, *, actor: Actor, application_id: int) -> Application:
-    """Take an application up for preparation; the case gets somebody responsible (rule O1).
+    """Register a submitted application, and give its case a responsible person (rule O1).
 
-    The case has its number since the submission; the one who registers becomes responsible when
-    nobody is.
+    The case has had its number since the submission; the actor becomes responsible if nobody is.
 
     Raises:
         DomainError: while a request for completion is open, or when it is registered already.
@@ -39,7 +38,7 @@ def register(session: Session, *, actor: Actor, application_id: int) -> Applicat
 
 
 def dismiss(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:
-    """Write an application off without a decision by the board; the applicant is told why.
+    """Dismiss an application without a board decision, and e-mail the applicant why.
 
     The reason is registered in the case, which is closed; nothing is deleted (rule O7).
 
@@ -70,7 +69,7 @@ def dismiss(session: Session, *, actor: Actor, application_id: int, reason: str)
 
 
 def _given(reason: str) -> str:
-    """Return the reason, which may not be empty."""
+    """Return the stripped reason; raise if it is empty."""
     if not reason.strip():
         raise DomainError("application.reason_missing", field="reason")
     return reason.strip()
@@ -79,7 +78,7 @@ def _given(reason: str) -> str:
 def set_reserved(
     session: Session, *, actor: Actor, application_id: int, reserved: bool
 ) -> Application:
-    """Count what is applied for as reserved in the frame, or no longer (rule FRAME).
+    """Set whether the amount applied for is reserved in the frame (rule FRAME).
 
     Raises:
         DomainError: ``application.not_pending`` for one that is decided or has ended.
@@ -98,7 +97,7 @@ def set_reserved(
 def override_parties(
     session: Session, *, actor: Actor, application_id: int, reason: str
 ) -> Application:
-    """Let an application through although only one slag of parties shares the need (rule F5).
+    """Accept an application although only one type of party shares the need (rule F5).
 
     Raises:
         DomainError: on ``reason`` when it is empty; ``application.not_pending`` for one that is

@@ -1,4 +1,4 @@
-"""What is awaited from applicants and groups, for the reminders."""
+"""What applicants and preparatory groups still owe, with their reminder e-mails."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _AGREEMENT_DAYS = (0, 14)
 
 
 def awaited(session: Session, today: date) -> list[Awaited]:
-    """Return what applicants and groups are to do; what is done is not there."""
+    """List the outstanding completions, opinions, drafts and signatures to remind about."""
     return [
         *_completions(session),
         *_opinions(session),
@@ -52,7 +52,7 @@ def _letter(
     *,
     people: Iterable[tuple[str, str]] | None = None,
 ) -> ReminderLetter:
-    """Return a reminder about an application; nobody looks at it before it leaves."""
+    """Build a reminder e-mail, masking personnummer since nobody reviews it before sending."""
     if people is None:
         people = (
             (one.name, one.email) for one in notifications.list_recipients(session, application)
@@ -168,7 +168,7 @@ def _draft_letter(
 
 
 def _agreements(session: Session) -> Iterator[Awaited]:
-    """Yield what the owner has to sign before the initiative begins (rule AGR)."""
+    """Yield the agreements that the owner must sign before the initiative begins (rule AGR)."""
     for found, offered_at in reminders.unsigned_agreements(session):
         offered_on = clock.local_date(offered_at)
         yield Awaited(

@@ -10,7 +10,7 @@ from app.kernel.core.errors import DomainError
 
 
 def save_view(session: Session, *, actor: Actor, name: str, wanted: Wanted) -> SavedView:
-    """Keep a choice of filters under a name; the same name again replaces the earlier choice.
+    """Save filters under a name, replacing any earlier view with that name.
 
     Raises:
         DomainError: on ``name`` when it is empty.
@@ -28,5 +28,5 @@ def save_view(session: Session, *, actor: Actor, name: str, wanted: Wanted) -> S
 
 
 def remove_view(session: Session, *, actor: Actor, view_id: int) -> None:
-    """Forget one of one's own views; raises NotFound for another's."""
+    """Delete one of the actor's saved views; raises NotFound for another person's."""
     session.delete(lists.view(session, person_id=actor.person_id, view_id=view_id))

@@ -63,7 +63,7 @@ GENDERS = {Gender.WOMEN: "Kvinnor", Gender.MEN: "Män", Gender.NOT_STATED: "Anna
 
 
 class Listing(StrEnum):
-    """The question that a breakdown answers."""
+    """The dimension that a breakdown belongs to: reason for ending, or referrer."""
 
     REASON = "reason"
     REFERRER = "referrer"
@@ -73,7 +73,7 @@ LISTING_WORDS = {Listing.REASON: "Avslutsorsak", Listing.REFERRER: "Remittent"}
 
 
 class Common(StrEnum):
-    """What an association's own reason counts as, so that years can be compared."""
+    """The standard class of an association's own reason, so that years can be compared."""
 
     WORK = "work"
     STUDIES = "studies"
@@ -98,7 +98,7 @@ WORK_OR_STUDIES = frozenset({Common.WORK, Common.STUDIES})
 
 @dataclass(frozen=True, slots=True)
 class BreakdownChoice:
-    """One breakdown: a reason to end, or somebody who refers."""
+    """One breakdown option: a reason for ending, or a referrer."""
 
     key: str
     listing: Listing
@@ -130,12 +130,12 @@ _USUAL = (
 
 
 def with_usual(own: Iterable[BreakdownChoice]) -> list[BreakdownChoice]:
-    """Return the usual breakdowns as the association has changed them, its own, and "Okänd"."""
+    """Merge the association's own and edited breakdowns with the defaults and "Okänd"."""
     return list({one.key: one for one in (*_USUAL, *own, *UNKNOWN.values())}.values())
 
 
 def keys_of(choices: Iterable[BreakdownChoice], classes: Collection[Common]) -> set[str]:
-    """Return the reasons that count as one of some classes."""
+    """Return the keys of the reasons that belong to any of the standard classes."""
     return {one.key for one in choices if one.common in classes}
 
 
@@ -157,7 +157,7 @@ def total(
     gender: Gender | None = None,
     among: Collection[str] | None = None,
 ) -> int:
-    """Add up some measures, for one gender or all, for some breakdowns or all."""
+    """Sum the figures of some measures, optionally for one gender or some breakdowns."""
     return sum(
         one.value
         for one in counts
@@ -168,6 +168,6 @@ def total(
 
 
 def ongoing(counts: Collection[FigureCount], gender: Gender | None = None) -> int:
-    """Return how many have come and not ended (rule FLOW)."""
+    """Count the participants who have joined and not ended (rule FLOW)."""
     came = total(counts, Measure.CARRIED, Measure.NEW, gender=gender)
     return came - total(counts, Measure.ENDED, gender=gender)

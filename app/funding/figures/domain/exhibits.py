@@ -37,7 +37,7 @@ _EMPTY = Cell("")
 
 
 def count_cell(value: int | None) -> Cell:
-    """Return the cell of a number of something; None is a group that is hidden."""
+    """Build the cell for a count; None is a hidden group."""
     return Cell(number(value), value)
 
 
@@ -62,7 +62,7 @@ class Row:
 
 @dataclass(frozen=True, slots=True)
 class Table:
-    """A table; the first of ``columns`` stands over the labels, ``remark`` under the rows."""
+    """A table; the first of ``columns`` heads the labels, and ``remark`` goes below."""
 
     key: str
     caption: str
@@ -83,13 +83,13 @@ class Table:
 
     @property
     def numeric(self) -> tuple[bool, ...]:
-        """Say of each column after the labels whether it holds numbers, and so stands right."""
+        """For each column after the labels, whether it holds numbers and so is right-aligned."""
         rows = [self.cells_of(row) for row in self.rows]
         return tuple(_are_numbers([row[at] for row in rows]) for at in range(len(self.columns) - 1))
 
     @property
     def shown(self) -> list[tuple[Row, list["Shown"]]]:
-        """Return each row with its cells as a page lays them out."""
+        """Each row with its cells prepared for display on a page."""
         columns = [*zip(self.columns[1:], self.numeric, strict=True)]
         return [
             (
@@ -109,7 +109,7 @@ class Table:
 
 
 class Shown(NamedTuple):
-    """A cell with what its column says of it."""
+    """A cell prepared for display, with its column's heading and alignment."""
 
     column: str
     numeric: bool
@@ -134,7 +134,7 @@ class Chart:
 
     @property
     def names(self) -> list[str]:
-        """Return what each series is called."""
+        """The name of each series."""
         return [self.table.columns[place + 1] for place in self.series]
 
     def drawn(self, row: Row) -> list[Cell]:
@@ -186,7 +186,7 @@ Part = str | Table | Chart | Picture | Caption
 
 @dataclass(frozen=True, slots=True)
 class Chapter:
-    """A heading and what stands under it; a string is running text."""
+    """A heading and its content; a string part is running text."""
 
     heading: str
     parts: tuple[Part, ...] = ()

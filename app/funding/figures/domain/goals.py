@@ -1,4 +1,4 @@
-"""A goal with its result, and whether the two agree. Pure."""
+"""Goals with their results, and whether a result meets its target. Pure."""
 
 import re
 from collections.abc import Collection, Iterable, Sequence
@@ -67,7 +67,7 @@ class GoalResult:
 def computed(
     measure: str, counts: Collection[FigureCount], choices: Iterable[BreakdownChoice]
 ) -> GoalResult:
-    """Return the result that the participants give."""
+    """Compute a goal's result from the participant figures."""
     if measure not in _CLASSES:
         value = domain.total(counts, Measure.CARRIED, Measure.NEW, Measure.VOLUME)
         return GoalResult(f"{number(value)} deltagare", value)
@@ -89,7 +89,7 @@ def _whole(digits: str) -> int:
 
 
 def _agrees(said: Sequence[str], part: int, whole: int) -> bool:
-    """Say whether per cent that is typed beside a share is that share, rounded or cut."""
+    """Return whether a typed percentage equals the share, rounded or truncated."""
     return whole > 0 and list(map(int, said)) in ([percent(part, whole)], [100 * part // whole])
 
 
@@ -104,7 +104,7 @@ def suggested(indicator: str) -> str:
 
 
 def typed(text: str) -> GoalResult:
-    """Read "28 av 92 svarande", "5" or words; per cent is counted, never typed (rule SHARE)."""
+    """Parse "28 av 92 svarande", "5" or text; percentages are computed (rule SHARE)."""
     found = _SHARE.fullmatch(_PER_CENT.sub("", text, count=1).strip(" ,()"))
     said = _PER_CENT.findall(text)
     if said and not (found and _agrees(said, _whole(found[1]), _whole(found[2]))):
@@ -125,7 +125,7 @@ def typed(text: str) -> GoalResult:
 
 
 def reaches(target: str, result: GoalResult) -> bool | None:
-    """Say whether a result meets "40 %" or "högst 85"; None where it takes a person to say."""
+    """Return whether a result meets "40 %" or "högst 85"; None if a person must judge."""
     found = _TARGET.fullmatch(target.strip().lower())
     if found is None or result.value is None or result.whole == 0:
         return None
@@ -139,7 +139,7 @@ def reaches(target: str, result: GoalResult) -> bool | None:
 def recounted(
     goal: JudgedGoal, counts: Collection[FigureCount], choices: Iterable[BreakdownChoice]
 ) -> JudgedGoal:
-    """Return a computed goal as the figures are now: an earlier report may have been corrected."""
+    """Recompute a goal from the current figures; a report may have been corrected."""
     now = computed(goal.measure, counts, choices)
     if not goal.measure or (now.value, now.whole) == (goal.value, goal.whole):
         return goal
@@ -156,7 +156,7 @@ def recounted(
 
 
 def summary(goals: Sequence[JudgedGoal]) -> str:
-    """Write "3 av 5 uppnådda"; nothing without goals."""
+    """Format "3 av 5 uppnådda"; empty without goals."""
     reached = sum(one.verdict is GoalVerdict.REACHED for one in goals)
     early = sum(one.verdict is GoalVerdict.OPEN for one in goals)
     words = f"{reached} av {len(goals)} uppnådda" if goals else ""

@@ -1,4 +1,4 @@
-"""A frozen document as data: written once, read again, compared with today's figures. Pure."""
+"""Serialize a frozen document to JSON, read it back, and compare its figures. Pure."""
 
 import hashlib
 import json
@@ -12,7 +12,7 @@ from app.kernel.text.rich_text import RichText, has_own_blocks
 
 
 def written(paper: exhibits.WholeDocument) -> str:
-    """Return the document as JSON."""
+    """Serialize a document to JSON."""
     kept = asdict(paper)
     for chapter in (*kept["chapters"], *kept["annexes"]):
         chapter["parts"] = [
@@ -22,7 +22,7 @@ def written(paper: exhibits.WholeDocument) -> str:
 
 
 def read(text: str) -> exhibits.WholeDocument:
-    """Return the document that :func:`written` wrote."""
+    """Rebuild a document from the JSON of :func:`serialize_document`."""
     kept = json.loads(text)
     kept["day"] = date.fromisoformat(kept["day"])
     kept["signers"] = tuple(exhibits.DocumentSigner(**one) for one in kept["signers"])
@@ -65,7 +65,7 @@ def _row(kept: dict[str, Any]) -> exhibits.Row:
 
 
 def _figures(table: exhibits.Table) -> str:
-    """Return the numbers of a table; its words, links and sums may change without any harm."""
+    """Serialize a table's numbers only; its text, links and sums may change freely."""
     own = (row for row in table.rows if row.weight is not exhibits.RowWeight.SUM)
     rows = ((row.key, [cell.value for cell in row.cells]) for row in own)
     return json.dumps([table.key, [row for row in rows if any(row[1])]])
@@ -77,7 +77,7 @@ def digest(tables: Iterable[exhibits.Table]) -> str:
 
 
 def changed(then: Iterable[exhibits.Table], now: Iterable[exhibits.Table]) -> list[str]:
-    """Return the captions of the tables whose numbers differ, and of those that came or went."""
+    """List the captions of tables whose numbers differ, or that were added or removed."""
     before, after = ({_figures(one): one.caption for one in tables} for tables in (then, now))
     differing = (
         caption

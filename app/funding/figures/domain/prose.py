@@ -1,4 +1,4 @@
-"""Fields in prose, so that a text cannot contradict a table. Pure."""
+"""Placeholder fields in prose, so that a text cannot contradict a table. Pure."""
 
 import re
 from collections.abc import Mapping
@@ -45,7 +45,7 @@ def _name(written: str) -> str:
 
 
 def filled(text: str, fields: Mapping[str, ProseField]) -> str:
-    """Return the text with the values of its fields; one without a value stays as written."""
+    """Replace each ``{{field}}`` with its value; one without a value stays as written."""
 
     def value(found: re.Match[str]) -> str:
         field = fields.get(_name(found[1]))
@@ -59,14 +59,14 @@ def filled(text: str, fields: Mapping[str, ProseField]) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Remark:
-    """Something about a text; what ``stops`` cannot be printed."""
+    """A finding about a text; one that ``stops`` prevents printing."""
 
     text: str
     stops: bool = True
 
 
 def remarks(text: str, fields: Mapping[str, ProseField]) -> list[Remark]:
-    """Return the fields that cannot be filled, and the figures that are typed by hand."""
+    """Report fields that cannot be filled, and figures that are typed by hand."""
     found, unknown_yet = [], {}
     for written in dict.fromkeys(_FIELD.findall(text)):
         field, shown = fields.get(_name(written)), f"{{{{{written}}}}}"

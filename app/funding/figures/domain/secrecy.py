@@ -28,7 +28,7 @@ P = TypeVar("P", bound=Part)
 
 
 def find_names(texts: Iterable[str], names: Collection[str]) -> list[str]:
-    """Return those of the names that the texts mention, in alphabetical order."""
+    """Return the names that the texts mention, in alphabetical order."""
     text = "\0".join(texts) if names else ""
     return sorted(name for name in names if compile_names([name]).search(text))
 

@@ -1,4 +1,4 @@
-"""How figures are shown: shares with their wholes, and no small groups. Pure."""
+"""Format figures for display: shares with their wholes, and small groups hidden. Pure."""
 
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from typing import TypeVar
@@ -10,29 +10,29 @@ HIDDEN = "dolt"
 
 
 def number(value: int | None) -> str:
-    """Write "1 250"; None is a group that is hidden."""
+    """Format "1 250"; None is a hidden group."""
     return HIDDEN if value is None else f"{value:,}".replace(",", NBSP).replace("-", "−")
 
 
 def percent(part: int, whole: int) -> int:
-    """Return whole per cent, a half upwards."""
+    """Compute a whole percentage, rounding halves up."""
     return (200 * part + whole) // (2 * whole)
 
 
 def share(part: int, whole: int, of: str) -> str:
-    """Write "28 av 92 avslutade (30 %)": never per cent without its whole (rule SHARE)."""
+    """Format "28 av 92 avslutade (30 %)": never a percentage alone (rule SHARE)."""
     words = f"{number(part)} av {number(whole)} {of}"
     return f"{words} ({percent(part, whole)}{NBSP}%)" if whole else words
 
 
 def change(now: int, before: int) -> str:
-    """Write "−23 %": the change as a share of what was before."""
+    """Format "−23 %": the change as a share of the earlier value."""
     sign = "−" if now < before else "+" if now > before else "±"
     return f"{sign}{percent(abs(now - before), before)}{NBSP}%"
 
 
 def why_hidden(least: int) -> str:
-    """Return what stands under a table of persons where something is hidden."""
+    """Return the note under a table that explains why small groups are hidden."""
     return (
         f"Där det står ”{HIDDEN}” är gruppen mindre än {least} personer, eller så skulle talet "
         "röja en sådan grupp."
@@ -40,21 +40,21 @@ def why_hidden(least: int) -> str:
 
 
 def is_small(count: int, least: int) -> bool:
-    """Tell whether a group is too small to show (rule SMALL). Nought is nobody."""
+    """Return whether a group is too small to show (rule SMALL); zero is not."""
     return 0 < count < least
 
 
 def is_unanimous(part: int, whole: int, least: int) -> bool:
-    """Tell whether a share says the same of each one in its group (rule SMALL).
+    """Return whether a share reveals the same fact about everyone in it (rule SMALL).
 
-    "None of them" always does. "All of them" is let through from twice ``least``, or the best
-    results could never be told. A ``least`` of one or nought hides nothing.
+    "None of them" always does. "All of them" is allowed from twice ``min_group_size``, or the best
+    results could never be reported. A minimum of one or zero hides nothing.
     """
     return least > 1 and whole > 0 and (part == 0 or part == whole < 2 * least)
 
 
 def reveals_persons(part: int, whole: int, least: int) -> bool:
-    """Tell whether a share of counted persons singles out a few, or tells of all (rule SMALL)."""
+    """Return whether a share singles out a few people, or reveals all (rule SMALL)."""
     sides = (part, whole - part)
     return any(is_small(side, least) for side in sides) or is_unanimous(part, whole, least)
 
@@ -65,11 +65,10 @@ def without_small(
     least: int,
     telling: Iterable[K] = (),
 ) -> dict[K, int | None]:
-    """Hide groups under ``least``, and what would let them be worked out (rule SMALL).
+    """Hide small groups, and any cells from which they could be derived (rule SMALL).
 
     ``sums`` holds each whole with its parts. No sum is left with a single unknown, or with hidden
-    parts that are a small group together. Nought is nobody, and is shown, but for
-    those that are ``telling``.
+    parts that together are a small group. Zeros are shown, except those in ``also_hidden``.
     """
     hidden = {key for key, value in cells.items() if is_small(value, least)}.union(telling)
     before = 0

@@ -93,9 +93,9 @@ class Entry:
 
 @dataclass(frozen=True)
 class Ledger:
-    """The entries that count on one day. Without ``as_of`` that is all that is known.
+    """The entries that count on one date; without ``as_of``, all that are current.
 
-    ``complete`` has the stages whose source covers every activity, so that no entry means nought.
+    ``complete`` has the stages whose source covers every activity, so that no entry means zero.
     """
 
     entries: Sequence[Entry]
@@ -127,7 +127,7 @@ class Ledger:
     def list_entries(
         self, measure: Measure, year: int | None = None, activity: Activity | None = None
     ) -> list[Entry]:
-        """Return what a measure is made of. Without a year or an activity, all of them count."""
+        """List the entries behind a measure, optionally for one year or activity."""
         by_activity = self._index[measure.stage]
         groups = [by_activity.get(activity, [])] if activity else by_activity.values()
         return [
@@ -154,7 +154,7 @@ class Ledger:
         return self.total(measure, year, activity) if is_known else None
 
     def by_year(self, measure: Measure, activity: Activity | None = None) -> dict[int, int]:
-        """Return the years in which a measure is not nought, in order."""
+        """Sum a measure per year, in order, omitting years that total zero."""
         entries = self.list_entries(measure, None, activity)
         totals = sum_by_key((measure.year_of(entry), entry.ore) for entry in entries)
         return {year: ore for year, ore in sorted(totals.items()) if ore}
@@ -168,7 +168,7 @@ class Ledger:
         }
 
     def for_initiatives(self, measure: Measure, year: int) -> int:
-        """Return a measure of everything but administration: "insatser"."""
+        """Sum a measure over everything except administration: "insatser"."""
         activities = (activity for activity in self._index[measure.stage] if activity.is_initiative)
         return sum(self.total(measure, year, activity) for activity in activities)
 

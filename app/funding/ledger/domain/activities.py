@@ -63,7 +63,7 @@ def initiative_key(initiative_id: int) -> str:
 def funded(
     name: str, *, initiative_id: int | None = None, application_id: int | None = None, **facts: Any
 ) -> Activity:
-    """Return a granted activity. Until its agreement is signed, its application identifies it."""
+    """Build a granted activity; its application identifies it until the agreement is signed."""
     key = initiative_key(initiative_id) if initiative_id else f"grant-{application_id}"
     return Activity(
         key,
@@ -80,13 +80,13 @@ def project(
     project_id: int | None = None,
     direction: InitiativeDirection = InitiativeDirection.INDIVIDUAL,
 ) -> Activity:
-    """Return an activity that has no grant in Klubba. Without an id it is not saved yet."""
+    """Build an activity that has no grant in Klubba; without an id it is not saved yet."""
     key = f"project-{project_id}" if project_id else f"new-{name}"
     return Activity(key, ActivityKind.PROJECT, name, direction, project_id=project_id)
 
 
 def label_activities(activities: Iterable[Activity]) -> dict[Activity, str]:
-    """Return their names. Namesakes get their case number, or "eget projekt"."""
+    """Map activities to display names; duplicates get their case number or "eget projekt"."""
     unique = list(dict.fromkeys(activities))
     counts = Counter(activity.name for activity in unique)
     return {

@@ -1,4 +1,4 @@
-"""The life of a request for payment, who may do what with money, and the words for it. Pure."""
+"""A payment request's states, labels, validation and permissions. Pure."""
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
@@ -16,7 +16,7 @@ from app.kernel.text.sensitive import truncated_personal_numbers
 
 
 class RequestState(StrEnum):
-    """Where a rekvisition is."""
+    """The state of a payment request (rekvisition)."""
 
     DRAFT = "draft"
     SENT = "sent"
@@ -29,7 +29,7 @@ class RequestState(StrEnum):
 
 
 class RequestEvent(StrEnum):
-    """What can happen to it."""
+    """What can happen to a payment request."""
 
     SEND = "send"
     CHECK = "check"
@@ -62,7 +62,7 @@ NEXT_STEP = {_S.SENT: _E.CHECK, _S.CHECKED: _E.APPROVE}
 
 @dataclass(frozen=True, slots=True)
 class Hands:
-    """Who acts now, and who has had to do with the request before, by person id (rule PAY)."""
+    """Who acts now, and who has handled the request before, by person id (rule PAY)."""
 
     person_id: int
     owner_side: frozenset[int] = frozenset()
@@ -75,7 +75,7 @@ class Hands:
 
     @property
     def may_confirm_account(self) -> bool:
-        """Say whether the account was typed by somebody else than the one who acts."""
+        """Whether the account number was entered by someone other than the actor."""
         return self.person_id not in self.helpers and not any(
             self.person_id in {writer, *self.unconfirmed.get(writer, ())} for writer in self.writers
         )
@@ -90,7 +90,7 @@ def _impartial(hands: Hands) -> str | None:
 
 
 def _second_person(hands: Hands) -> str | None:
-    """Keep whoever wrote, sent or checked it from approving too (rule PAY)."""
+    """Keep anyone who wrote, sent or checked a request from approving it (rule PAY)."""
     same = hands.person_id in {*hands.writers, hands.checked_by}
     return "payment.same_person" if same else None
 
@@ -123,7 +123,7 @@ STATE_TAGS = {
     _S.WITHDRAWN: ("skipped", "Återtagen"),
 }
 STEP_WORDS = {_E.CHECK: "Granska", _E.APPROVE: "Attestera"}
-# What a request's amount is called in Word: nobody is to pay by a paper that is not to be paid.
+# The amount's label in Word, so that nobody pays from a document that is not to be paid.
 AMOUNT_WORDS = {
     _S.APPROVED: "Att betala",
     _S.PAID: "Utbetalt",
@@ -141,7 +141,7 @@ GIROS = {"Bankgiro": check_bankgiro, "Plusgiro": check_plusgiro}
 
 @dataclass(frozen=True, slots=True)
 class Asked:
-    """What an owner writes in a request."""
+    """The content that an owner enters in a payment request."""
 
     amounts: Mapping[Key, int]
     purpose: str
@@ -161,7 +161,10 @@ def check_vat(vat_ore: int, net_ore: int) -> None:
 
 
 def account_number(kind: str, typed: str) -> str:
-    """Return "Bankgiro 670-6600"; the same digits are somebody else's in the other giro."""
+    """Validate and format "Bankgiro 670-6600"; refuse text prefixed as the other giro.
+
+    The same digits are somebody else's account in the other giro.
+    """
     said = {"b": "Bankgiro", "p": "Plusgiro"}.get(typed.strip()[:1].lower(), kind)
     if said != kind:
         raise DomainError("payment.other_giro", field="giro", said=said.lower(), kind=kind.lower())
@@ -172,7 +175,7 @@ def account_number(kind: str, typed: str) -> str:
 
 
 def refuse_personal_numbers(**texts: str) -> None:
-    """Refuse a personnummer in texts, named as their fields: they are mailed and passed on."""
+    """Refuse a personnummer in texts, keyed by field, since they are e-mailed and passed on."""
     for name, text in texts.items():
         for number in truncated_personal_numbers(text):
             raise DomainError("payment.personal_number", field=name, number=number)
@@ -267,9 +270,9 @@ SENTENCES = {
 _presides = has_role(*PRESIDIUM)
 
 SEE_PAYMENTS = permission("economy.see", is_office, is_board, is_auditor)
-# The door in the menu; the board comes by the initiative, or by what it is asked to approve.
+# The menu entry; the board gets there from an initiative, or from a request to approve.
 FOLLOW_PAYMENTS = permission("economy.follow", is_office, is_auditor)
-# As with the application, whoever takes part reads without a seat: letters go to them.
+# As with the application, collaborators read without a seat: they get the e-mails.
 READ_MONEY = permission("economy.read", is_office, is_board, is_auditor, owns)
 # Invoices and payrolls name people: they are for those who check them.
 READ_EVIDENCE = permission("economy.evidence", is_office, _presides, is_auditor, (owner, owns))

@@ -1,4 +1,4 @@
-"""An initiative's money line by line: what is left, may be moved, and goes back. Pure, in öre."""
+"""An initiative's balances per budget line: available, movable and owed. Pure, in öre."""
 
 import hashlib
 from collections import Counter
@@ -16,7 +16,7 @@ _LONG_AGO = timedelta(days=150)
 
 
 class Key(NamedTuple):
-    """One granted cost in one calendar year; agreements come and go, this stays."""
+    """Identifies a budget line, a cost in a calendar year, across agreements."""
 
     text: str
     year: int
@@ -26,13 +26,13 @@ class Key(NamedTuple):
 
     @property
     def field(self) -> str:
-        """Return its name in a form, which no change of the other lines can shift."""
+        """The line's form field name, which does not depend on the other lines."""
         return f"line-{self.year}-{hashlib.sha256(self.text.encode()).hexdigest()[:10]}"
 
 
 @dataclass(frozen=True, slots=True)
 class LineAccount:
-    """What has happened to one granted line."""
+    """The amounts agreed, moved, cut, released and paid on one budget line."""
 
     key: Key
     agreed: int = 0
@@ -46,22 +46,22 @@ class LineAccount:
 
     @property
     def granted(self) -> int:
-        """Return what the line has after the office's moves and the board's cuts."""
+        """The line's amount after the office's moves and the board's cuts."""
         return self.agreed + self.moved - self.cut
 
     @property
     def in_force(self) -> int:
-        """Return what the line has today, when something may have gone back to the frame."""
+        """The granted amount less what has been released to the frame."""
         return self.granted - self.released
 
     @property
     def taken(self) -> int:
-        """Return what is paid or on its way."""
+        """The amount paid, or approved for payment."""
         return self.approved + self.paid
 
     @property
     def free(self) -> int:
-        """Return what is neither taken nor given back; less than nothing when overdrawn."""
+        """The amount neither taken nor released; negative when overdrawn."""
         return self.in_force - self.taken
 
     @property
@@ -70,17 +70,17 @@ class LineAccount:
 
     @property
     def left(self) -> int:
-        """Return what can be requested: after the final report no more than was used (rule PAY)."""
+        """The requestable amount; after the final report, capped by usage (rule PAY)."""
         return max(self._balance, 0)
 
     @property
     def owed(self) -> int:
-        """Return what has been paid and was not used, or is granted no longer (rule BACK)."""
+        """The amount paid but not used, or no longer granted (rule BACK)."""
         return max(-self._balance - self.approved, 0)
 
     @property
     def spare(self) -> int:
-        """Return what was never paid and can no longer be requested."""
+        """The amount that was never paid and can no longer be requested."""
         return max(self.free - self.left, 0)
 
 
@@ -94,11 +94,11 @@ class GrantedPart(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Account:
-    """All lines of an initiative, the oldest year first.
+    """All of an initiative's budget lines, oldest year first.
 
-    ``grants`` is what each § still stands for, by (application id, year), the oldest first;
-    ``parts`` is everything that has been paid or approved, repayments with a minus; ``raised`` is
-    what each later § has added to a line, by (application id, line).
+    ``grants`` is each decision's remaining amount by (application id, year), oldest first;
+    ``parts`` is everything paid or approved, with repayments negative; ``raised`` is what each
+    later decision has added to a line, by (application id, line).
     """
 
     lines: Sequence[LineAccount]
@@ -107,7 +107,7 @@ class Account:
     raised: Mapping[tuple[int, Key], int] = field(default_factory=dict)
 
     def line(self, key: Key) -> LineAccount:
-        """Return a line; one that no agreement has any more is empty."""
+        """Return a line's balances; empty if no agreement has the line any more."""
         return next((one for one in self.lines if one.key == key), LineAccount(key))
 
     @property
@@ -116,49 +116,48 @@ class Account:
         return sorted({one.key.year for one in self.lines})
 
     def of(self, year: int) -> list[LineAccount]:
-        """Return the lines of one year."""
         return [one for one in self.lines if one.key.year == year]
 
     def room(self, year: int) -> int:
-        """Return what the board's decisions leave; a cut counts before it is signed."""
+        """Return a year's öre still free under the decisions; a cut counts even if unsigned."""
         decided = sum(ore for (_, of), ore in self.grants.items() if of == year)
         return max(decided - sum(one.taken + one.released for one in self.of(year)), 0)
 
     def left_in(self, year: int) -> int:
-        """Return what can be requested for one year."""
+        """Return the öre that can be requested for one year."""
         return min(self.room(year), sum(one.left for one in self.of(year)))
 
     @property
     def left(self) -> int:
-        """Return what can be requested in all."""
+        """The total öre that can be requested."""
         return sum(map(self.left_in, self.years))
 
     @property
     def paid(self) -> int:
-        """Return what the owner has got and kept."""
+        """The öre paid to the owner, net of repayments."""
         return sum(one.paid for one in self.lines)
 
     @property
     def owed(self) -> int:
-        """Return what the owner is to pay back (rule BACK)."""
+        """The öre that the owner must pay back (rule BACK)."""
         return sum(one.owed for one in self.lines)
 
     @property
     def net_left(self) -> int:
-        """Return what can be requested, when what is owed has been set off (rule BACK)."""
+        """The requestable öre after setting off what is owed (rule BACK)."""
         return max(self.left - self.owed, 0)
 
     def standing_for(self, application_id: int) -> int:
-        """Return what one § pays for, now that later ones have lowered or moved amounts."""
+        """Return the öre that one decision still funds, after later cuts and moves."""
         return sum(ore for (one, _), ore in self.grants.items() if one == application_id)
 
     @property
     def unknown(self) -> bool:
-        """Say whether the office has yet to tell what was paid before the upgrade."""
+        """Whether the office has yet to enter what was paid before the upgrade."""
         return any(one.unknown for one in self.lines)
 
     def paying(self, parts: Sequence[GrantedPart]) -> Self:
-        """Return the account as it would be with some parts paid."""
+        """Return a copy of the account with these parts counted as paid."""
         lines = [
             replace(one, paid=one.paid + sum(ore for key, _, ore in parts if key == one.key))
             for one in self.lines
@@ -166,14 +165,14 @@ class Account:
         return replace(self, lines=lines, parts=[*self.parts, *parts])
 
     def if_used(self, used: Mapping[Key, int]) -> Self:
-        """Return the lines as they would be if what a report says was used were final."""
+        """Return a copy of the account that treats the reported usage as final."""
         lines = [
             replace(one, used=used.get(one.key)) if one.used is None else one for one in self.lines
         ]
         return replace(self, lines=lines)
 
     def before(self, approved: Mapping[Key, int]) -> Self:
-        """Return the lines as they would be had these amounts not been approved."""
+        """Return a copy of the account as if these amounts had not been approved."""
         lines = [
             replace(one, approved=one.approved - approved.get(one.key, 0)) for one in self.lines
         ]
@@ -181,7 +180,7 @@ class Account:
 
 
 def standing_grants(decided: Iterable[tuple[int, Mapping[int, int]]]) -> dict[tuple[int, int], int]:
-    """Return what each § stands for in each year: a cut takes from the latest grant before it."""
+    """Return each decision's remaining öre per year; a cut hits the latest earlier grant."""
     found: dict[tuple[int, int], int] = {}
     for application_id, years in decided:
         for year, ore in years.items():
@@ -194,7 +193,7 @@ def standing_grants(decided: Iterable[tuple[int, Mapping[int, int]]]) -> dict[tu
 
 
 def _in_turn(ore: int, sources: Iterable[tuple[int, int]]) -> Iterator[tuple[int, int]]:
-    """Take an amount from (name, what it has) one after the other, as far as they reach."""
+    """Yield (name, share), drawing an amount from each (name, available) source in order."""
     for name, has in sources:
         if (share := min(ore, has)) > 0:
             ore -= share
@@ -221,7 +220,7 @@ def _over(code: str, key: Key, ore: int, left: int, used: int = 0) -> DomainErro
 
 
 def beyond_grant(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:
-    """Return why amounts do not fit in granted − paid + repaid, by line or year (rule PAY)."""
+    """Return errors for amounts above granted − paid + repaid, by line or year (rule PAY)."""
     years, found = sum_by_key((key.year, ore) for key, ore in amounts.items()), _unsound(amounts)
     for key, ore in amounts.items():
         if ore > max(free := account.line(key).free, 0):
@@ -236,7 +235,7 @@ def beyond_grant(account: Account, amounts: Mapping[Key, int]) -> list[DomainErr
 
 
 def unpayable(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:
-    """Return why amounts cannot be paid: beyond the grant, or beyond what was used (rule PAY)."""
+    """Return errors for amounts beyond the grant, or beyond what was used (rule PAY)."""
     return beyond_grant(account, amounts) or [
         _over("payment.over_used", key, ore, line.left, line.used or 0)
         for key, ore in amounts.items()
@@ -245,7 +244,7 @@ def unpayable(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]
 
 
 def beyond_paid(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:
-    """Return why amounts cannot have been paid back."""
+    """Return errors for repayment amounts above what has been paid on a line."""
     return _unsound(amounts) or [
         _over("payment.over_paid", key, ore, paid)
         for key, ore in amounts.items()
@@ -254,9 +253,9 @@ def beyond_paid(account: Account, amounts: Mapping[Key, int]) -> list[DomainErro
 
 
 def drawn(account: Account, amounts: Mapping[Key, int]) -> list[GrantedPart]:
-    """Return which §§ pay amounts that fit: those that granted the line, the oldest first.
+    """Split payable amounts among the decisions that granted each line, oldest first.
 
-    What they lack, as after a move, comes from the year's other §§.
+    Any shortfall, as after a move, comes from the year's other decisions.
     """
     room, wanted = Counter(account.grants), dict(amounts)
     for part in account.parts:
@@ -276,7 +275,7 @@ def drawn(account: Account, amounts: Mapping[Key, int]) -> list[GrantedPart]:
 
 
 def _left_of(account: Account, application_id: int, key: Key) -> int:
-    """Return what one § has granted a line and not yet paid."""
+    """Return the öre that one decision has granted on a line and that is not yet paid."""
     first, *later = [one for one, year in account.grants if year == key.year] or [application_id]
     added = {one: account.raised.get((one, key), 0) for one in later}
     granted = added | {first: account.line(key).granted - sum(added.values())}
@@ -290,7 +289,7 @@ def _summed(parts: Iterable[GrantedPart]) -> list[GrantedPart]:
 
 
 def repaid(account: Account, amounts: Mapping[Key, int]) -> list[GrantedPart]:
-    """Return which §§ get money back: those that paid the line, the latest first."""
+    """Split repayments among the decisions that paid each line, latest first, as negatives."""
     paid: dict[Key, Counter[int]] = {}
     for part in account.parts:
         paid.setdefault(part.key, Counter())[part.application_id] += part.ore
@@ -302,7 +301,7 @@ def repaid(account: Account, amounts: Mapping[Key, int]) -> list[GrantedPart]:
 
 
 def set_off(account: Account) -> list[GrantedPart]:
-    """Return the paid money that covers what is left to request, so that one sum is due (BACK)."""
+    """Return the parts that set off owed against requestable money (rule BACK)."""
     ore, owed = min(account.owed, account.left), [one for one in account.lines if one.owed]
     shares = _in_turn(ore, enumerate(one.owed for one in owed))
     back = repaid(account, {owed[at].key: share for at, share in shares})
@@ -310,7 +309,7 @@ def set_off(account: Account) -> list[GrantedPart]:
 
 
 def releasable(account: Account, amounts: Mapping[Key, int]) -> dict[Key, int]:
-    """Return what the frame can get of amounts: what the board has cut, it has got already."""
+    """Cap amounts to what can go back to the frame; the board's cuts are there already."""
     room = {year: account.room(year) for year in account.years}
     found = {}
     for line in account.lines:
@@ -321,14 +320,14 @@ def releasable(account: Account, amounts: Mapping[Key, int]) -> dict[Key, int]:
 
 
 class Due(NamedTuple):
-    """What the plan has that is not yet requested, and the first day that it was planned for."""
+    """The planned öre not yet requested, and the first date that it was planned for."""
 
     ore: int = 0
     day: date | None = None
 
 
 def due(account: Account, plan: Iterable[tuple[date, int]], today: date) -> Due:
-    """Return what the agreement's plan lets the owner request by now."""
+    """Return the amount that the payment plan lets the owner request by now."""
     reached = [(day, ore) for day, ore in plan if day <= today + AHEAD]
     ore, first = -sum(one.taken + one.released for one in account.lines), None
     agreed = [(year, sum(one.agreed for one in account.of(year))) for year in account.years]
@@ -344,12 +343,12 @@ def due(account: Account, plan: Iterable[tuple[date, int]], today: date) -> Due:
 
 
 def unrecorded(account: Account, planned: Due, today: date) -> bool:
-    """Say whether the money was probably paid outside Klubba: planned long ago, nothing entered."""
+    """Return whether a payment planned long ago was probably made outside Klubba."""
     return not account.parts and today - (planned.day or today) > _LONG_AGO
 
 
 def spread(account: Account, ore: int) -> dict[Key, int]:
-    """Share an amount out, the oldest year first, by what each line has left; in whole kronor."""
+    """Spread an amount over the lines pro rata, oldest year first, in whole kronor."""
     found: dict[Key, int] = {}
     for year, share in _in_turn(ore, [(year, account.left_in(year)) for year in account.years]):
         lines = account.of(year)
@@ -363,7 +362,7 @@ def spread(account: Account, ore: int) -> dict[Key, int]:
 
 
 def ahead(account: Account, planned: Due, amounts: Mapping[Key, int]) -> Counter[int]:
-    """Return by year how much of some amounts the plan has not come to."""
+    """Return, per year, how far the amounts exceed what the plan has made due."""
     found = Counter[int]()
     for sign, these in ((1, amounts), (-1, spread(account, planned.ore))):
         found.update(sum_by_key((key.year, sign * ore) for key, ore in these.items()))
@@ -376,12 +375,12 @@ def move_limit(account: Account, year: int, percent: int) -> int:
 
 
 def moved_in(account: Account, year: int) -> int:
-    """Return how far a year's lines are from the agreement; what was moved back does not count."""
+    """Sum the net öre moved between a year's lines since the agreement."""
     return sum(max(one.moved, 0) for one in account.of(year))
 
 
 def check_move(account: Account, source: Key, target: Key, ore: int, percent: int) -> None:
-    """Refuse a move that is the board's to decide, or of money that is gone (rule MOVE)."""
+    """Refuse a move that needs a board decision, or exceeds the line's money (rule MOVE)."""
     if source == target:
         raise DomainError("payment.move_same", field="target")
     if source.year != target.year:
@@ -399,14 +398,14 @@ def check_move(account: Account, source: Key, target: Key, ore: int, percent: in
 
 
 def rebooked(account: Account, source: Key, target: Key, ore: int) -> list[GrantedPart]:
-    """Return the paid money that follows a move: what was not used, or what the line lacks."""
+    """Return the paid parts that follow a move: unused money, or what the line lacks."""
     line = account.line(source)
     back = repaid(account, {source: max(ore - max(line.free, 0), min(ore, line.owed))})
     return [*back, *(GrantedPart(target, one.application_id, -one.ore) for one in back)]
 
 
 def advances_moved(account: Account, application_id: int) -> list[GrantedPart]:
-    """Return the paid money that follows a § from the lines it lowered to those it raised."""
+    """Return the paid parts to rebook from lines that a decision lowered to those it raised."""
     targets = [key for one, key in account.raised if one == application_id]
     room = [min(account.raised[application_id, key], account.line(key).free) for key in targets]
     over = {one.key: min(-one.free, one.paid) for one in account.lines}
@@ -420,7 +419,7 @@ def advances_moved(account: Account, application_id: int) -> list[GrantedPart]:
 
 
 def committed(account: Account) -> dict[Key, int]:
-    """Return what each agreed line must keep; a year without payments is the board's to change."""
+    """Return the öre each line must keep; the board may change a year without payments."""
     begun = {one.key.year for one in account.lines if one.taken}
     return {
         one.key: ore
@@ -436,7 +435,7 @@ def overruled(account: Account) -> set[int]:
 
 
 def given_way(account: Account, change: Mapping[Key, int]) -> dict[int, int]:
-    """Return by year what the office has given back that a § with these amounts would strike."""
+    """Sum, per year, the office's releases that a decision with these changes would void."""
     lines = [replace(one, cut=one.cut - change.get(one.key, 0)) for one in account.lines]
     years = overruled(replace(account, lines=lines))
     return {year: sum(one.released for one in account.of(year)) for year in years}
@@ -472,7 +471,7 @@ def revise_claim(claimed: int, owed_before: int, owed: int) -> int:
 
 
 def check_struck(before: Account, after: Account, percent: int) -> None:
-    """Refuse to strike an entry that later ones stand on."""
+    """Refuse to void an entry that later entries depend on."""
     for line in after.lines:
         year = line.key.year
         allowed = max(move_limit(after, year, percent), moved_in(before, year))

@@ -1,4 +1,4 @@
-"""What the pages about money share, and money on the pages of others: tasks and panels."""
+"""Shared helpers for the money pages, and money tasks and panels on other pages."""
 
 from __future__ import annotations
 
@@ -33,19 +33,19 @@ if TYPE_CHECKING:
 
 
 def writes(session: Session, actor: Actor, found: Initiative) -> bool:
-    """Say whether somebody may request; one who may only comment on the application may not."""
+    """Return whether the actor may write payment requests; a mere commenter may not."""
     return actor.may(WRITE_REQUEST, reports.writers(session, found))
 
 
 def places(grants: Iterable[Application]) -> dict[int, str]:
-    """Return where this reader reads the § about each application, by its id."""
+    """Map application ids to the URL where the user can read each one's §."""
     cited = {one.id: one.decision_cited for one in grants}
     found = places_of(db.session(), require_actor(), set(cited.values()))
     return {application_id: found.get(one, "") for application_id, one in cited.items()}
 
 
 def tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
-    """Return what somebody has to do about money."""
+    """List the actor's tasks about payments, for the association or as an owner."""
     own = initiatives.initiatives(session, actor, everything=False) if owner(actor, None) else ()
     return [
         *(task for _, task in _of_association(session, actor)),
@@ -112,14 +112,14 @@ def _of_office(session: Session) -> Iterator[tuple[int, Task]]:
 
 
 def _squared(session: Session, found: Initiative) -> bool:
-    """Say whether no money is to go either way."""
+    """Return whether nothing remains to be requested, paid or repaid."""
     states = {one.state for one in queries.requests(session, found)}
     unpaid = RequestState.APPROVED in states or queries.open_request(session, found)
     return not (unpaid or queries.claims(session, found) or queries.account(session, found).left)
 
 
 def _find_approver_task(session: Session, actor: Actor, request_name: str) -> Task | None:
-    """Say what this reader can do about a request that nobody can check or approve."""
+    """Return the user's task, if any, for a request that nobody can check or approve."""
     approvers = list_approvers(session)
     confirmers = find_confirmers(session, approvers)
     for candidate in approvers:
@@ -171,7 +171,7 @@ def _of_owner(session: Session, actor: Actor, found: Initiative) -> Iterator[Tas
 
 
 def summary(session: Session, found: Initiative, actor: Actor) -> dict[str, Any]:
-    """Return what both the initiative's page and its page of money show."""
+    """Build the template values shared by the initiative's page and its money page."""
     money, rows = queries.account(session, found), queries.requests(session, found)
     writer = writes(session, actor, found)
     return {
@@ -192,7 +192,7 @@ def _link(row: PaymentRequest) -> PanelLink:
 
 
 def former_requests(session: Session, application_id: int, actor: Actor) -> list[PanelLink]:
-    """Return the requests that were somebody's own before the initiative changed owner."""
+    """List links to the requests that were the actor's before the initiative changed owner."""
     found = initiatives.initiative_of(session, application_id)
     return [
         _link(row)
@@ -202,7 +202,7 @@ def former_requests(session: Session, application_id: int, actor: Actor) -> list
 
 
 def initiative_panel(session: Session, found: Initiative, actor: Actor) -> InitiativePanel:
-    """Return the money year by year, the requests, and what this reader has to do."""
+    """Build the initiative page's panel with yearly amounts, requests and the user's tasks."""
     to_do = (
         *(task for of, task in _of_association(session, actor) if of == found.id),
         *_of_owner(session, actor, found),
@@ -216,7 +216,7 @@ def initiative_panel(session: Session, found: Initiative, actor: Actor) -> Initi
 
 
 def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
-    """Return the way from a decision to what has been paid on it."""
+    """Build the case page's panel of payments funded by the case's decisions."""
     links = []
     shown = actor.may(domain.SEE_PAYMENTS) and initiatives.granted_in(session, case.id)
     for one in queries.paid_by_case(session, case.id) if shown else ():

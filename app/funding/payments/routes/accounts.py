@@ -1,4 +1,4 @@
-"""Pages of one initiative's money: where each krona is, and what the office enters."""
+"""Pages for one initiative's money: its balances, and the office's adjustments."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ pages = Blueprint("money", __name__, url_prefix="/insatser/<int:initiative_id>/p
 @pages.get("")
 @requires(READ_MONEY)
 def show(initiative_id: int) -> ViewResponse:
-    """Show every line, payment and change, and what has been paid on each §."""
+    """Show an initiative's budget lines, payments and changes, and what each § has paid."""
     session, actor = db.session(), require_actor()
     found = initiatives.initiative_for(session, actor, initiative_id, READ_MONEY)
     grants = [one.application for one in initiatives.grants(session, found)]
@@ -76,7 +76,7 @@ def show(initiative_id: int) -> ViewResponse:
 @pages.get("/betalningar.xlsx")
 @requires(READ_MONEY)
 def workbook(initiative_id: int) -> ViewResponse:
-    """Give the initiative's payments for Excel."""
+    """Download the initiative's payments as an Excel file."""
     session, actor = db.session(), require_actor()
     initiative = initiatives.initiative_for(session, actor, initiative_id, READ_MONEY)
     payments = withhold_notes(session, actor, queries.payments(session, initiative))
@@ -131,7 +131,7 @@ def move(initiative_id: int) -> ViewResponse:
 @pages.route("/tidigare", methods=GET_POST)
 @requires(HANDLE_MONEY)
 def earlier(initiative_id: int) -> ViewResponse:
-    """Enter a payment that was made without a request here."""
+    """Enter a payment that was made without a request in Klubba, or note that none was."""
     found, money = _load(initiative_id)
     if request.form.get("do") == "nothing":
         if _enters(forms.StepForm(), adjusting.nothing_earlier, found):
@@ -151,7 +151,7 @@ def earlier(initiative_id: int) -> ViewResponse:
 @pages.route("/aterfor", methods=GET_POST)
 @requires(HANDLE_MONEY)
 def release(initiative_id: int) -> ViewResponse:
-    """Give the frame back money that will not be requested."""
+    """Release money that will not be requested back to the frame."""
     found, money = _load(initiative_id)
     spare = {one.key: one.spare for one in money.lines}
     form = forms.with_lines(forms.ReleaseForm, money.lines, spare)
@@ -165,7 +165,7 @@ def release(initiative_id: int) -> ViewResponse:
 @pages.route("/aterbetalning", methods=GET_POST)
 @requires(HANDLE_MONEY)
 def repayment(initiative_id: int) -> ViewResponse:
-    """Enter money that has come back."""
+    """Enter a repayment from the owner."""
     found, money = _load(initiative_id)
     claims = queries.claims(db.session(), found)
     expected = all(one.outstanding == money.owed for one in claims)
@@ -200,7 +200,7 @@ def _claim(form: forms.ClaimForm) -> adjusting.Claim:
 @pages.route("/aterkrav", methods=GET_POST)
 @requires(HANDLE_MONEY)
 def claim(initiative_id: int) -> ViewResponse:
-    """Ask the owner for money back."""
+    """Register a claim for repayment from the owner."""
     found, money = _load(initiative_id)
     form = _claim_form(money)
     if form.validate_on_submit() and _enters(form, adjusting.claim_back, found, claim=_claim(form)):
@@ -211,7 +211,7 @@ def claim(initiative_id: int) -> ViewResponse:
 @pages.route("/slutreglera", methods=GET_POST)
 @requires(HANDLE_MONEY)
 def settle(initiative_id: int) -> ViewResponse:
-    """Hold what was paid against the final report, and ask back what was not used."""
+    """Settle payments against the final report, claiming back what was not used."""
     found, money = _load(initiative_id)
     if found not in queries.unsettled(db.session()):
         flash(format_error(DomainError("payment.not_final")), "info")
@@ -243,7 +243,7 @@ def _ask_back(form: forms.StepForm, found: Initiative, **values: Any) -> ViewRes
 @pages.route("/stryk/<kind>/<int:entry_id>", methods=GET_POST)
 @requires(APPROVE_REQUEST)
 def strike(initiative_id: int, kind: str, entry_id: int) -> ViewResponse:
-    """Strike something that the office has entered; a payment takes a second person."""
+    """Void an entry that the office has made; a payment needs a second person."""
     session, actor = db.session(), require_actor()
     found = initiatives.initiative_for(session, actor, initiative_id, APPROVE_REQUEST)
     row = queries.strikable(session, found).get((kind, entry_id))

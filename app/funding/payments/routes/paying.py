@@ -1,4 +1,4 @@
-"""Pages of all payments: what waits, the lists for the accounting firm, and a year's book."""
+"""Pages for all payments: pending requests, lists for the accounting firm, yearly totals."""
 
 from collections.abc import Iterable
 
@@ -35,7 +35,7 @@ def _version_of(rows: Iterable[PaymentRequest]) -> int:
 
 
 def _link(row: PaymentRequest) -> PanelLink:
-    """Return a request as a row of a list, with what holds it up."""
+    """Build a request's list row, noting anything that blocks it."""
     session, (kind, word) = db.session(), row.tag
     note, held = f"{row.amount_words} till {row.payee}, {row.giro.lower()}", []
     note += " (nytt konto)" if row.account_confirmed_by_id else ""
@@ -52,7 +52,7 @@ def _link(row: PaymentRequest) -> PanelLink:
 @pages.get("")
 @requires(SEE_PAYMENTS)
 def index() -> ViewResponse:
-    """Show what waits for somebody, and what was paid during a year."""
+    """Show the pending requests, the payment lists and the payments made during a year."""
     session, year = db.session(), _year()
     waiting = queries.requests_in(session, WITH_ASSOCIATION | {RequestState.RETURNED})
     approved = queries.requests_in(session, {RequestState.APPROVED})
@@ -79,7 +79,7 @@ def index() -> ViewResponse:
 @pages.get("/betalningar.xlsx")
 @requires(SEE_PAYMENTS)
 def workbook() -> ViewResponse:
-    """Give a year's payments for Excel."""
+    """Download a year's payments as an Excel file."""
     year = _year()
     paid = withhold_notes(db.session(), require_actor(), queries.paid_in(db.session(), year))
     content = documents.payments_as_xlsx(f"Betalningar {year}", paid)
@@ -89,7 +89,7 @@ def workbook() -> ViewResponse:
 @pages.get("/insatser")
 @requires(SEE_PAYMENTS)
 def by_initiative() -> ViewResponse:
-    """Show what has become of one year's grants."""
+    """Show the granted, paid and remaining amounts per initiative for a year."""
     session, year = db.session(), _year()
     every, years = queries.of_year(session, year), queries.years(session)
     return render_template(
@@ -105,7 +105,7 @@ def by_initiative() -> ViewResponse:
 @pages.get("/insatser.xlsx")
 @requires(SEE_PAYMENTS)
 def year_workbook() -> ViewResponse:
-    """Give the same for Excel."""
+    """Download a year's amounts per initiative as an Excel file."""
     year = _year()
     title = f"Beviljat och utbetalt {year}"
     content = documents.year_as_xlsx(title, year, queries.of_year(db.session(), year))
@@ -115,7 +115,7 @@ def year_workbook() -> ViewResponse:
 @pages.post("/listor")
 @requires(HANDLE_MONEY)
 def make_list() -> ViewResponse:
-    """Put what is approved on a new list."""
+    """Put the approved requests on a new payment list."""
     approved = queries.requests_in(db.session(), {RequestState.APPROVED})
     listable = [row for row in approved if requesting.can_be_listed(db.session(), row)]
     form = forms.StepForm(version=_version_of(listable))
@@ -131,14 +131,14 @@ def make_list() -> ViewResponse:
 @pages.get("/listor/<int:number>")
 @requires(SEE_PAYMENTS)
 def show_list(number: int) -> ViewResponse:
-    """Show one list."""
+    """Show one payment list."""
     return _list_page(queries.payment_list(db.session(), number), forms.PaidForm())
 
 
 @pages.post("/listor/<int:number>")
 @requires(HANDLE_MONEY)
 def list_paid(number: int) -> ViewResponse:
-    """Note that the accounting firm has paid the list."""
+    """Record that the accounting firm has paid a payment list."""
     listed, form = queries.payment_list(db.session(), number), forms.PaidForm()
     if form.validate_on_submit() and form.run_service(
         requesting.mark_list_paid, actor=require_actor(), listed=listed, day=form.day.data
@@ -159,6 +159,6 @@ def _list_page(listed: PaymentList, form: forms.PaidForm) -> ViewResponse:
 @pages.get("/listor/<int:number>/lista.xlsx")
 @requires(SEE_PAYMENTS)
 def list_workbook(number: int) -> ViewResponse:
-    """Give the list as the accounting firm wants it."""
+    """Download a payment list in Excel, for the accounting firm."""
     content = documents.list_as_xlsx(db.session(), queries.payment_list(db.session(), number))
     return download_xlsx(content, f"Utbetalningslista {number}")

@@ -41,7 +41,7 @@ _E = RequestEvent
 
 @dataclass(frozen=True, slots=True)
 class _Step:
-    """A step as the page offers it; one that ``opens`` is folded away under those words."""
+    """A step offered on the request's page; with ``opens``, it is folded under that label."""
 
     form: type[forms.StepForm]
     act: Callable[..., None]
@@ -86,7 +86,7 @@ _STEPS = {
 
 
 def _load(initiative_id: int, number: int, needed: Permission) -> PaymentRequest:
-    """Return a request; what has never been sent is its writers' own."""
+    """Return a request that the user may access; an unsent one is private to its writers."""
     session = db.session()
     if needed is not domain.ACT_ON_REQUEST:
         for row in queries.requests(session, initiatives.initiative(session, initiative_id)):
@@ -106,7 +106,7 @@ def _was_mine(row: PaymentRequest) -> bool:
 
 
 def _is_closed(row: PaymentRequest) -> bool:
-    """Say whether its texts are secret to one who has no part in it, nor the register (rule O3)."""
+    """Return whether a confidential request's texts are hidden from the user (rule O3)."""
     session, actor = db.session(), require_actor()
     judges = row.state in domain.NEXT_STEP and actor.may(domain.APPROVE_REQUEST)
     own = routes.writes(session, actor, row.initiative) or _was_mine(row)
@@ -116,7 +116,7 @@ def _is_closed(row: PaymentRequest) -> bool:
 @pages.route("/rekvirera", methods=GET_POST)
 @requires(domain.WRITE_REQUEST)
 def write(initiative_id: int) -> ViewResponse:
-    """Write the next request, filled in from the agreement, or change the one that is begun."""
+    """Write a new payment request, prefilled from the agreement, or edit the open one."""
     session, actor = db.session(), require_actor()
     found = initiatives.initiative_for(session, actor, initiative_id, domain.WRITE_REQUEST)
     if not routes.writes(session, actor, found):
@@ -157,7 +157,7 @@ def write(initiative_id: int) -> ViewResponse:
 
 
 def _new_files(form: forms.RequestForm, row: PaymentRequest | None) -> list[tuple[str, bytes]]:
-    """Return the files that are not attached already, as they are when a form is sent twice."""
+    """Return the uploads that are not already attached, as after a double submit."""
     staying = [one for one in (row.files if row else ()) if one.id not in (form.removed.data or ())]
     known = {one.file_version.sha256 for one in staying}
     files = [(one.filename, one.read()) for one in form.uploads]
@@ -197,14 +197,14 @@ def _request_form(
 @pages.get("/rekvisitioner/<int:number>")
 @requires(domain.READ_MONEY)
 def show(initiative_id: int, number: int) -> ViewResponse:
-    """Show a request, with the steps that this reader can take."""
+    """Show a payment request, with the steps that the user can take."""
     return _page(_load(initiative_id, number, domain.READ_MONEY))
 
 
 @pages.post("/rekvisitioner/<int:number>")
 @requires(domain.ACT_ON_REQUEST)
 def step(initiative_id: int, number: int) -> ViewResponse:
-    """Take the step that the button names."""
+    """Apply the step that the pressed button names to a payment request."""
     row = _load(initiative_id, number, domain.ACT_ON_REQUEST)
     event = next((one for one in _STEPS if one == request.form.get("do")), None)
     if event is None or event not in _permitted(row):
@@ -284,7 +284,7 @@ def _page(
 
 
 def _listed(initiative_id: int, faults: list[DomainError]) -> list[dict[str, str]]:
-    """Return faults as lines on a page, each with a link to where it is remedied."""
+    """Format errors as page rows, each linked to where it can be fixed."""
     return [
         {"text": format_error(fault), "href": _remedy(initiative_id, fault)} for fault in faults
     ]
@@ -313,7 +313,7 @@ def _progress(row: PaymentRequest) -> list[dict[str, str]]:
 @pages.get("/rekvisitioner/<int:number>/rekvisition.docx")
 @requires(domain.READ_MONEY)
 def word(initiative_id: int, number: int) -> ViewResponse:
-    """Give the request in Word."""
+    """Download a payment request in Word."""
     row = _load(initiative_id, number, domain.READ_MONEY)
     if _is_closed(row):
         abort(403)
@@ -324,7 +324,7 @@ def word(initiative_id: int, number: int) -> ViewResponse:
 @pages.get("/rekvisitioner/<int:number>/underlag/<int:file_id>")
 @requires(domain.READ_EVIDENCE)
 def evidence(initiative_id: int, number: int, file_id: int) -> ViewResponse:
-    """Give one of the request's files."""
+    """Download one of a payment request's supporting files."""
     row = _load(initiative_id, number, domain.READ_EVIDENCE)
     if _is_closed(row):
         abort(403)
@@ -336,7 +336,7 @@ _OVERDUE = timedelta(days=30)
 
 
 def cautions(session: Session, actor: Actor, row: PaymentRequest, money: Account) -> list[str]:
-    """Return a sentence for each."""
+    """List the warnings about payee, amount and evidence for whoever reviews a request."""
     return [*_payee(session, actor, row), *_amount(session, row, money), *_evidence(session, row)]
 
 

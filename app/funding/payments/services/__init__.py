@@ -1,7 +1,7 @@
-"""What is done with an initiative's money.
+"""Shared services for an initiative's money.
 
-Every act locks the initiative first and counts again, and names the version that its page showed:
-of two who act at once, the second is told that something has changed.
+Every action locks the initiative, recomputes the balances, and checks the version that its page
+showed: of two people acting at once, the second gets an error that something has changed.
 """
 
 from __future__ import annotations
@@ -27,14 +27,14 @@ if TYPE_CHECKING:
 
 
 def lock_request(session: Session, row: PaymentRequest, version: int) -> None:
-    """Lock a request's initiative; raises DomainError unless it is as the person saw it."""
+    """Lock a request's initiative; raise DomainError if the request's version has changed."""
     queries.lock(session, row.initiative)
     if row.version_id != version:
         raise DomainError("payment.changed")
 
 
 def raise_first(faults: Iterable[DomainError]) -> None:
-    """Raise the first of some reasons, if there is any."""
+    """Raise the first of the errors, if there is any."""
     for fault in faults:
         raise fault
 
@@ -42,7 +42,7 @@ def raise_first(faults: Iterable[DomainError]) -> None:
 def advance(
     session: Session, actor: Actor, row: PaymentRequest, event: domain.RequestEvent, sentence: str
 ) -> None:
-    """Take a step of the request's machine and log it."""
+    """Apply an event to a payment request's state machine, and log it."""
     hands = queries.hands(session, row, actor.person_id)
     audit_log.Transitioner(domain.REQUEST_MACHINE)(session, actor, row, event, sentence, hands)
 
@@ -55,7 +55,7 @@ def add_payment(
     parts: Iterable[GrantedPart],
     **more: Any,
 ) -> Payment:
-    """Enter a payment with its parts."""
+    """Create a payment with its parts."""
     made = Payment(
         initiative_id=found.id,
         kind=kind,
@@ -75,7 +75,7 @@ def add_payment(
 def register_letter(
     session: Session, actor: Actor | None, found: Initiative, title: str, text: str
 ) -> None:
-    """Put what the association has written to the owner in the initiative's case (rule O2)."""
+    """Register a text sent to the owner in the initiative's case (rule O2)."""
     register.register_record(
         session,
         actor=actor,

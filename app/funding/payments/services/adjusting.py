@@ -1,4 +1,4 @@
-"""What the office enters itself: moved lines, earlier payments, claims and money back."""
+"""The office's own money entries: moves, earlier payments, claims and repayments."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ _note = audit_log.Recorder("economy")
 
 @dataclass(frozen=True, slots=True)
 class Adjusting:
-    """Who enters something about which initiative and why; ``version`` is ``queries.version``."""
+    """Who adjusts which initiative's money and why, and the account version they saw."""
 
     actor: Actor
     found: Initiative
@@ -107,7 +107,7 @@ def move(session: Session, entry: Adjusting, *, source: Key, target: Key, ore: i
 
 
 def release(session: Session, entry: Adjusting, *, amounts: Mapping[Key, int]) -> None:
-    """Give the frame back what will never be requested; raises DomainError on an amount."""
+    """Return unrequested money to the frame; raises DomainError on an invalid amount."""
     services.raise_first(rules.beyond_grant(_open(session, entry), amounts))
     _change(session, entry, amounts)
     total = format_kronor(sum(amounts.values()))
@@ -131,7 +131,7 @@ def _check_day(found: Initiative, day: date) -> None:
 def enter_earlier(
     session: Session, entry: Adjusting, *, amounts: Mapping[Key, int], day: date
 ) -> Payment:
-    """Enter what was paid without a request here, so that it cannot be requested again.
+    """Record a payment made without a request in Klubba, so it cannot be requested again.
 
     It reaches no list and moves no money, which is why one person is enough.
     """
@@ -150,7 +150,7 @@ def enter_earlier(
 
 
 def nothing_earlier(session: Session, entry: Adjusting) -> None:
-    """Note that nothing has been paid without a request here."""
+    """Record that nothing has been paid without a request in Klubba."""
     _open(session, entry)
     entry.found.payments_missing = False
     _log(session, entry, "nothing_earlier", "registrerade att inget har betalats ut tidigare")
@@ -159,7 +159,7 @@ def nothing_earlier(session: Session, entry: Adjusting) -> None:
 def enter_repayment(
     session: Session, entry: Adjusting, *, amounts: Mapping[Key, int], day: date, to_frame: bool
 ) -> Payment:
-    """Enter money that has come back: the frame gets it or the initiative keeps it, never both."""
+    """Record a repayment; either the frame gets it or the initiative keeps it."""
     money, found = _open(session, entry), entry.found
     services.raise_first(rules.beyond_paid(money, amounts))
     _check_day(found, day)
@@ -229,7 +229,7 @@ def send_claim(
 
 
 def settle(session: Session, entry: Adjusting, *, claim: Claim | None) -> None:
-    """Close the money against the final report (rule BACK).
+    """Settle an initiative's money against its final report (rule BACK).
 
     What is left to request on one line is set off against what is owed on another.
     What was never paid goes back to the frame now, and what is claimed when it has come.
@@ -269,7 +269,7 @@ def settle(session: Session, entry: Adjusting, *, claim: Claim | None) -> None:
 
 
 def ask_to_strike(session: Session, entry: Adjusting, *, row: Payment) -> None:
-    """Ask a second person to strike a payment: its money could be requested again (rule PAY)."""
+    """Ask a second person to void a payment, which frees its money again (rule PAY)."""
     _open(session, entry)
     row.doubted_by_id, row.doubt = entry.actor.person_id, entry.note
     _log(session, entry, "doubted", f"begärde att posten {_named(row)} makuleras")
@@ -277,7 +277,7 @@ def ask_to_strike(session: Session, entry: Adjusting, *, row: Payment) -> None:
 
 
 def let_stand(session: Session, entry: Adjusting, *, row: Payment) -> None:
-    """Keep a payment that somebody wanted struck."""
+    """Keep a payment that somebody asked to have voided."""
     _open(session, entry)
     row.doubted_by_id, row.doubt = None, ""
     _log(session, entry, "kept", f"lät posten {_named(row)} stå kvar")
@@ -288,7 +288,7 @@ def _named(row: Strikable) -> str:
 
 
 def strike(session: Session, entry: Adjusting, *, row: Strikable) -> None:
-    """Strike an entry of ``queries.strikable``; it stays to be read and counts no more.
+    """Void one of the office's entries; it stays visible but no longer counts.
 
     Raises:
         DomainError: for a payment unless another person has asked for it; when it is needed.
@@ -326,13 +326,17 @@ def strike(session: Session, entry: Adjusting, *, row: Strikable) -> None:
 
 
 def follow_decision(session: Session, case_id: int) -> None:
-    """Let a § that lowers a grant take the place of the office's entries that no longer fit."""
+    """Void the office's releases that no longer fit after a § has lowered a grant."""
     for initiative in queries.lowered(session, case_id):
-        give_way(session, None, initiative)  # not the doing of whoever attested last
+        # No actor: the last person to attest did not do this.
+        give_way(session, None, initiative)
 
 
 def follow_agreement(session: Session, actor: Actor, signed: SignedAgreement) -> None:
-    """Do the same at the signature: a § may get its amounts after it was attested."""
+    """Void releases that no longer fit, and rebook advances, when an agreement is signed.
+
+    A § may get its amounts after it was attested.
+    """
     for found in filter(None, [initiatives.initiative_of(session, signed.application_id)]):
         give_way(session, actor, found)
         queries.lock(session, found)
@@ -343,12 +347,14 @@ def follow_agreement(session: Session, actor: Actor, signed: SignedAgreement) ->
 
 
 def give_way(session: Session, actor: Actor | None, found: Initiative) -> None:
+    """Void the office's releases in years where a board decision has overruled them."""
     if not queries.line_changes(session, found):
         return
     queries.lock(session, found)
     years = rules.overruled(queries.account(session, found))
     for one in queries.line_changes(session, found):
-        if one.year in years and not (one.struck_on or one.target):  # a change counts moves in
+        # Moves stay: a change already includes them.
+        if one.year in years and not (one.struck_on or one.target):
             one.struck_on = clock.today()
             did = f"lät styrelsens beslut ersätta {one.name.lower()} på {format_kronor(one.ore)}"
             _note(session, actor, found, "struck", did)

@@ -1,4 +1,4 @@
-"""A request from its draft, by two approvals (rule PAY) and a list, to its payment."""
+"""A payment request from draft, through two approvals (rule PAY) and a list, to payment."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def save(
     uploads: Sequence[tuple[str, bytes]] = (),
     removed: Collection[int] = (),
 ) -> PaymentRequest:
-    """Save the request that the owner has, or with ``version`` 0 begin the next one.
+    """Save the owner's open request, or with ``version`` 0 create the next one.
 
     Raises:
         DomainError: on an amount, the account, a text or a file; while another is dealt with.
@@ -121,7 +121,7 @@ def _attach(session: Session, actor: Actor, row: PaymentRequest, name: str, cont
 
 
 def send(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -> None:
-    """Freeze the request and register it as received; an overdue report only makes it wait.
+    """Freeze a request and register it as received; an overdue report only delays it.
 
     Raises:
         DomainError: when it no longer fits, or the office enters it without the owner's paper.
@@ -157,7 +157,7 @@ def _filename(row: PaymentRequest) -> str:
 def _register(
     session: Session, actor: Actor, row: PaymentRequest, sent: str, direction: RecordDirection
 ) -> None:
-    """Freeze the request as it stands, and put it in the initiative's case (rule O2)."""
+    """Store the request as a Word document, and register it in the case (rule O2)."""
     context, received = (
         documents.request_context(session, row, sent),
         direction is RecordDirection.IN,
@@ -184,7 +184,7 @@ def _register(
 
 
 def in_word(session: Session, row: PaymentRequest) -> tuple[str, bytes]:
-    """Return name and bytes of the request as it was frozen last, or of the draft.
+    """Return the file name and bytes of the request as last frozen, or of the draft.
 
     One that is paid, or will not be, says so; the register keeps it as it was.
     """
@@ -201,9 +201,9 @@ def _refuse_hindered(session: Session, row: PaymentRequest) -> None:
 
 
 def must_confirm_account(session: Session, actor: Actor, row: PaymentRequest) -> bool:
-    """Say whether the actor's step includes comparing a new account with the owner.
+    """Return whether the actor's step includes verifying a new account with the owner.
 
-    Whoever checks does so, unless she may have typed it. Then it falls to the approver.
+    The checker does so, unless she may have entered it. Then it falls to the approver.
     """
     known = queries.payee(session, row.initiative, row.payee).giros
     if row.account_confirmed_by_id or row.giro in known:
@@ -233,7 +233,7 @@ def check(
     confirmed: bool = False,
     project_code: str | None = None,
 ) -> None:
-    """Note that the first person has checked it, and ask for the second (rule PAY).
+    """Record the first person's check, and ask a second person to approve (rule PAY).
 
     Raises:
         DomainError: when it is held, does not fit, or a new account is not ``confirmed``.
@@ -251,7 +251,7 @@ def check(
 def approve(
     session: Session, *, actor: Actor, row: PaymentRequest, version: int, confirmed: bool = False
 ) -> None:
-    """Let a second person make the request a payment, each krona from its § (rule PAY).
+    """Approve a request as the second person, creating its payment by § (rule PAY).
 
     Raises:
         DomainError: for the same person or an unconfirmed login, when it is held or does not
@@ -294,7 +294,7 @@ def approve_strongly(
 def send_back(
     session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str
 ) -> None:
-    """Return the request to its owner; what comes again is checked anew."""
+    """Return a request to its owner; when resubmitted, it is checked again."""
     lock_request(session, row, version)
     _answer(session, actor, row, RequestEvent.RETURN, note)
     row.checked_by_id, row.checked_on, row.returned_on = None, None, clock.today()
@@ -302,7 +302,7 @@ def send_back(
 
 
 def refuse(session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str) -> None:
-    """Say no to the request; the money can be requested anew."""
+    """Refuse a request; the money can be requested again."""
     lock_request(session, row, version)
     _answer(session, actor, row, RequestEvent.REFUSE, note)
 
@@ -316,7 +316,7 @@ def stop(
     note: str,
     confirmed: bool = False,
 ) -> None:
-    """Stop an approved payment; of a listed one the accounting firm has ``confirmed`` it."""
+    """Stop an approved payment; a listed one needs the accounting firm's confirmation."""
     lock_request(session, row, version)
     payment = _payment(row)
     if payment.listed and not confirmed:
@@ -351,7 +351,7 @@ def _answer(
 
 
 def withdraw(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -> None:
-    """Take back a request that is not yet approved."""
+    """Withdraw a request that is not yet approved."""
     lock_request(session, row, version)
     advance(session, actor, row, RequestEvent.WITHDRAW, "återtog rekvisitionen")
     if row.sent_on:
@@ -376,13 +376,13 @@ def _payment(row: PaymentRequest) -> Payment:
 
 
 def can_be_listed(session: Session, row: PaymentRequest) -> bool:
-    """Say whether it is approved, on no list, and still fits what is granted (rule PAY)."""
+    """Return whether a request is approved, unlisted and within the grant (rule PAY)."""
     waits = row.state is RequestState.APPROVED and _payment(row).list_id is None
     return waits and not queries.faults(session, row)
 
 
 def make_list(session: Session, *, actor: Actor) -> PaymentList:
-    """Put what can be paid on a new list; raises DomainError when there is nothing."""
+    """Put all payable requests on a new list; raises DomainError if there are none."""
     rows = list(queries.requests_in(session, {RequestState.APPROVED}))
     _lock_all(session, rows)
     rows = [one for one in rows if can_be_listed(session, one)]
@@ -401,13 +401,13 @@ def make_list(session: Session, *, actor: Actor) -> PaymentList:
 def mark_paid(
     session: Session, *, actor: Actor, row: PaymentRequest, version: int, day: date
 ) -> None:
-    """Note that the money has left, and tell the owner; raises DomainError on ``day``."""
+    """Record that a request is paid and notify the owner; DomainError on ``day``."""
     lock_request(session, row, version)
     _paid(session, actor, row, day)
 
 
 def mark_list_paid(session: Session, *, actor: Actor, listed: PaymentList, day: date) -> None:
-    """Note that what is left of a list has been paid.
+    """Record that a payment list's remaining requests have been paid.
 
     Raises:
         DomainError: on ``day``; when nothing is left; when one of them is not to be paid.
@@ -443,7 +443,7 @@ def _paid(session: Session, actor: Actor, row: PaymentRequest, day: date) -> Non
 def mark_unpaid(
     session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str
 ) -> None:
-    """Take back the word that it was paid, as when the bank refused it; it stays on its list."""
+    """Undo the paid mark, as when the bank refused; the payment stays on its list."""
     lock_request(session, row, version)
     domain.refuse_personal_numbers(note=note)
     advance(session, actor, row, RequestEvent.UNPAY, f"registrerade att den inte är betald: {note}")

@@ -90,7 +90,10 @@ def follow_revision(
 def _stop_payments(
     session: Session, actor: Actor | None, initiative: Initiative, reason: str
 ) -> None:
-    """Stop the latest first. One on a payment list may be paid already, so the office decides."""
+    """Stop approved payments that no longer fit, the latest first.
+
+    One on a payment list may be paid already, so the office decides about it.
+    """
     for request in queries.requests(session, initiative):
         payment = request.payment
         if request.state is not RequestState.APPROVED or payment is None or payment.listed:

@@ -122,7 +122,7 @@ class StanceForm(Form):
         return bool(self.stance.data == domain.RECUSED_WORD)
 
     def validate(self, extra_validators: Any = None) -> bool:
-        """Ask for the ground of a recusal, and about what does not go with the stance."""
+        """Require a recusal's ground, and refuse fields that do not go with the stance."""
         right = bool(super().validate(extra_validators))
         wrong: list[tuple[Any, str]] = []
         if self.recused and not self.ground.data:
@@ -138,7 +138,7 @@ class StanceForm(Form):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was typed, as the services want it."""
+        """The input as service arguments."""
         return super().service_kwargs | {
             "stance": STANCE_BY_WORD.get(self.stance.data or ""),
             "ground": Ground(self.ground.data) if self.recused and self.ground.data else None,
@@ -197,7 +197,7 @@ class RecordOpinionForm(StanceForm, NumbersForm):
 
 
 class PositionForm(NumbersForm, EditForm):
-    """Where the group stands, and what was said."""
+    """The group's position, and the notes from its meeting."""
 
     where = "ställningstagandet"
 
@@ -214,7 +214,7 @@ class PositionForm(NumbersForm, EditForm):
 
     @classmethod
     def for_round(cls, found: Preparation) -> PositionForm:
-        """Return the form filled from the round, or from what the opinions point to."""
+        """Build the form from a round's position, or from the one its opinions suggest."""
         stored = {
             "stance": format_stance(found.position),
             "ore": found.position_ore,
@@ -229,12 +229,12 @@ class PositionForm(NumbersForm, EditForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was typed, as the services want it."""
+        """The input as service arguments."""
         return super().service_kwargs | {"stance": STANCE_BY_WORD.get(self.stance.data or "")}
 
 
 class AgendaForm(forms.Form):
-    """Which meeting, what stands above the proposal, and which papers go with it."""
+    """The meeting, the background text and the attachments for an agenda item."""
 
     meeting_id = RadioField(
         "Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=int, choices={}
@@ -252,7 +252,7 @@ class AgendaForm(forms.Form):
     with_application = BooleanField("Inskickad ansökan", default=True)
 
     def offer(self, meetings: Iterable[MeetingAhead]) -> None:
-        """Let these meetings be chosen; the board's nearest one is preselected."""
+        """Set the meetings to choose among, preselecting the board's nearest one."""
         found = list(meetings)
         self.meeting_id.choices = {
             str(one.meeting_id): f"{one.body_name} {ui.short_date(one.held_on)}" for one in found

@@ -84,7 +84,7 @@ class MeetingPositionForm(PositionForm, InlineConflictForm):
 
 
 class NewMeetingForm(Form):
-    """A group's meeting that is not noted yet."""
+    """A new meeting of a preparatory group."""
 
     body_id = SelectField("Grupp", [InputRequired("Välj grupp.")])
     held_on = DateField("Datum", "Fyll i vilken dag gruppen möts.")
@@ -151,7 +151,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
 
     @classmethod
     def for_meeting(cls, meeting: GroupMeeting, seats: Sequence[SeatRow]) -> GroupMeetingForm:
-        """Return the form filled from a meeting; nobody noted yet means that all were there."""
+        """Build the form from a meeting; with no attendance recorded, everyone is ticked."""
         names = list(dict.fromkeys(_line(seat) for seat in seats))
         noted = f"{meeting.present}\n{meeting.absent}".splitlines()
         new = [name for name in names if name not in noted]
@@ -169,7 +169,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was typed, as the services want it."""
+        """The input as service arguments."""
         choices = [str(name) for name in self.seated.choices or ()]
         chosen = [name for name in choices if name in (self.seated.data or ())]
         others = [line.strip() for line in (self.others.data or "").splitlines() if line.strip()]
@@ -189,7 +189,7 @@ def _line(seat: SeatRow) -> str:
 
 
 def _called_now(line: str, new: Sequence[str]) -> str:
-    """Return the line of a seat whose holder or member has got another name since it was noted."""
+    """Return the current line for an attendee whose name or member has changed since."""
     name, _, member = line.partition(", ")
     for one in new:
         now, _, there = one.partition(", ")

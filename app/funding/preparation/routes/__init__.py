@@ -1,1 +1,1 @@
-"""Pages of rounds, opinions, group meetings and the way to the agenda."""
+"""Pages for rounds, opinions, group meetings and putting an application on the agenda."""

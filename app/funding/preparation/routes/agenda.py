@@ -1,4 +1,4 @@
-"""The office's letter to the board, and the way to and from its agenda."""
+"""The office's letter to the board, and putting an application on or off its agenda."""
 
 from flask import flash
 from sqlalchemy.orm import Session

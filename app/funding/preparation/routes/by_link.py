@@ -20,7 +20,7 @@ _GONE = 410
 
 
 class _RefusedLinkError(Exception):
-    """The link opens nothing. With a ``login_url`` it is valid, but the application is marked."""
+    """The link is refused. With a ``login_url`` it is valid, but the case is confidential."""
 
     def __init__(self, login_url: str = "") -> None:
         super().__init__()
@@ -56,7 +56,7 @@ def _open_link(token: str) -> links.LinkAccess:
 
 
 def _choose_opinion(link: links.LinkAccess) -> Opinion:
-    """Return the opinion of the member in the address, or else the first that waits."""
+    """Return the opinion of the member named in the URL, or else the first open one."""
     if (member_id := request.args.get("medlem", type=int)) is not None:
         return db.or_404({row.member_organisation_id: row for row in link.opinions}.get(member_id))
     return min(link.opinions, key=lambda row: row.state is not OpinionState.OPEN)
@@ -65,7 +65,10 @@ def _choose_opinion(link: links.LinkAccess) -> Opinion:
 @pages.route("", methods=GET_POST)
 @requires(PUBLIC)
 def opinion(token: str) -> ViewResponse:
-    """A GET changes nothing, since mail scanners follow links."""
+    """Show the application behind a personal link, and submit the opinion on POST.
+
+    A GET changes nothing, since mail scanners follow links.
+    """
     session, link = db.session(), _open_link(token)
     chosen, application = _choose_opinion(link), link.round.application
     form = LinkOpinionForm.for_opinion(chosen)

@@ -41,7 +41,7 @@ _ONE = f"{_LIST}/<int:meeting_id>"
 
 
 def _read(meeting_id: int) -> GroupMeeting:
-    """Return a meeting for somebody who may read it; another group's does not exist."""
+    """Return a group meeting that the user may read; 404 for another group's."""
     found = queries.group_meeting(db.session(), meeting_id)
     if not require_actor().may(READ_GROUPS, found.body_id):
         raise NotFound
@@ -49,7 +49,7 @@ def _read(meeting_id: int) -> GroupMeeting:
 
 
 def _hidden(rounds: Iterable[Preparation]) -> frozenset[int]:
-    """Return the rounds whose outcome waits for the person's own opinion (rule PREP)."""
+    """Return the ids of rounds hidden until the user gives an opinion (rule PREP)."""
     session, actor = db.session(), require_actor()
     if actor.may(KEEP_GROUPS):
         return frozenset()
@@ -61,7 +61,7 @@ def _hidden(rounds: Iterable[Preparation]) -> frozenset[int]:
 
 
 def _reported(meeting_id: int) -> GroupMeeting:
-    """Return a meeting whose report the person may read: nothing in it waits for an opinion."""
+    """Return a meeting whose report the user may read; 404 if any round is hidden."""
     found = _read(meeting_id)
     if _hidden(queries.treated(db.session(), meeting_id)):
         raise NotFound
@@ -87,7 +87,7 @@ def group_meetings() -> ViewResponse:
 @routes.pages.route(f"{_LIST}/ny", methods=GET_POST)
 @requires(KEEP_GROUPS)
 def group_meeting_new() -> ViewResponse:
-    """Note a meeting of a group."""
+    """Create a meeting for a preparatory group."""
     form = NewMeetingForm.for_bodies(queries.list_groups(db.session()))
     if form.validate_on_submit() and (
         made := form.run_for_result(
@@ -107,7 +107,7 @@ def group_meeting_new() -> ViewResponse:
 @routes.pages.route(_ONE, methods=GET_POST)
 @requires(READ_GROUPS)
 def group_meeting(meeting_id: int) -> ViewResponse:
-    """One form saves the attendance and every position, or nothing."""
+    """Show a group's meeting; on POST, save attendance and all positions, or nothing."""
     session, meeting = db.session(), _read(meeting_id)
     keeper = require_actor().may(KEEP_GROUPS)
     if request.method == "POST" and not keeper:
@@ -166,7 +166,7 @@ def _after_saving(meeting: GroupMeeting) -> ViewResponse:
 @routes.pages.post(f"{_ONE}/arende")
 @requires(KEEP_GROUPS)
 def group_matter(meeting_id: int) -> ViewResponse:
-    """Take a matter up in the meeting, or off it. Nothing is sent."""
+    """Add an application to a group's meeting, or remove it. No e-mail is sent."""
     do, _, number = request.form.get("do", "").partition(":")
     chosen, actor = number or request.form.get("preparation_id", ""), require_actor()
     with db.transaction() as session:
@@ -184,7 +184,7 @@ def group_matter(meeting_id: int) -> ViewResponse:
 @routes.pages.route(f"{_ONE}/rapport", methods=GET_POST)
 @requires(READ_GROUPS)
 def group_report(meeting_id: int) -> ViewResponse:
-    """Show the group's report as things stand, and make it in Word for the office."""
+    """Preview the group's report; on POST, the office stores it in Word."""
     meeting = _reported(meeting_id)
     keeper = require_actor().may(KEEP_GROUPS)
     form = Form()
@@ -206,5 +206,5 @@ def group_report(meeting_id: int) -> ViewResponse:
 @routes.pages.get(f"{_ONE}/rapport.docx")
 @requires(READ_GROUPS)
 def group_report_file(meeting_id: int) -> ViewResponse:
-    """Give the group's report as it was made."""
+    """Download the group's stored report."""
     return routes.stored(_reported(meeting_id).file_version)

@@ -1,4 +1,4 @@
-"""What the preparing people meet: what they are asked about, and their organisation's opinion."""
+"""Pages for group members: the opinions requested of them, and writing one."""
 
 from dataclasses import dataclass
 from functools import partial
@@ -36,7 +36,7 @@ _ONE = f"{ONE}/beredning/yttrande"
 @pages.get("/yttranden")
 @requires(policies.GIVE_OPINION)
 def opinions() -> ViewResponse:
-    """List what the person is asked to give an opinion about, what waits first."""
+    """List the opinions requested of the user, open ones first."""
     asked = queries.asked_of(db.session(), require_actor().person_id, clock.today())
     waiting = [row for row in asked if row.waits]
     waiting.sort(key=lambda row: (row.by_when is None, row.by_when))
@@ -50,7 +50,7 @@ def opinions() -> ViewResponse:
 
 @dataclass(frozen=True, slots=True)
 class _Desk:
-    """Everything that lies before somebody who writes an opinion."""
+    """The application, round and opinions for a member who writes an opinion."""
 
     application: Application
     access: domain.Access
@@ -72,9 +72,9 @@ class _Desk:
 
 
 def _desk(application_id: int) -> _Desk:
-    """Return what somebody may write in the latest round; raises NotFound without anything.
+    """Load the user's opinions in the latest round; raises NotFound if there are none.
 
-    The page is about the opinion asked for, or the first that waits.
+    The chosen opinion is the one named in the URL, or else the first open one.
     """
     session = db.session()
     application, access = opened(application_id, policies.GIVE_OPINION)
@@ -94,7 +94,8 @@ def opinion(application_id: int) -> ViewResponse:
     """Show the application in short and the person's organisation's opinion, and save it."""
     try:
         desk = _desk(application_id)
-    except NotFound:  # her list and her letter lead here also when another group has taken over
+    # Her list and her e-mail link here even after another group has taken over.
+    except NotFound:
         opened(application_id, policies.GIVE_OPINION)
         now = queries.standing(db.session(), application_id)
         if now is None or wants_json() or policies.sits_in(require_actor(), now.body_id):
@@ -120,7 +121,7 @@ def opinion(application_id: int) -> ViewResponse:
 
 
 def _check_before_reading(application: Application, row: Opinion, form: OpinionForm) -> None:
-    """Say what is missing where it is written; the draft is saved as it stands."""
+    """Show on the form what is missing before sending; the draft stays saved."""
     form.rebase_on(row.version_id)
     if not row.ground:
         with form.catch_domain_errors():
@@ -160,7 +161,7 @@ def _opinion_page(desk: _Desk, form: OpinionForm) -> ViewResponse:
 @pages.route(f"{_ONE}/<int:opinion_id>/skicka", methods=GET_POST)
 @requires(policies.GIVE_OPINION)
 def opinion_send(application_id: int, opinion_id: int) -> ViewResponse:
-    """Show what is about to be sent and locked, and send it."""
+    """Show the opinion for a last review; on POST, send and lock it."""
     desk = _desk(application_id)
     row = db.or_404({one.id: one for one in desk.own}.get(opinion_id))
     form = VersionForm(version=row.version_id)

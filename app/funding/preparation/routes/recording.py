@@ -23,7 +23,10 @@ def _get_opinion(application: Application, opinion_id: int) -> Opinion:
 
 @routes.view(f"{_OPINION}/registrera", HANDLE_APPLICATION, GET_POST)
 def record_opinion(application: Application, _: Access, opinion_id: int) -> ViewResponse:
-    """The form starts empty: a member's draft is not the office's to read."""
+    """Let the office enter an opinion that it received outside Klubba.
+
+    The form starts empty: a member's draft is not the office's to read.
+    """
     opinion = _get_opinion(application, opinion_id)
     form = RecordOpinionForm(data={"received_on": clock.today()})
     record = form.explaining(

@@ -37,7 +37,7 @@ _ASSIGNABLE = frozenset({ApplicationState.REGISTERED, ApplicationState.IN_PREPAR
 @routes.pages.get(_PAGE)
 @requires(READ_PREPARATION)
 def preparation(application_id: int) -> ViewResponse:
-    """Show every round: who has answered, what they said, where the group stands."""
+    """Show every round: who has answered, their opinions and the group's position."""
     return _preparation_page(*routes.opened(application_id, READ_PREPARATION), Form())
 
 
@@ -59,7 +59,7 @@ def _preparation_page(application: Application, access: Access, form: Form) -> V
 
 
 def _in_state(application_id: int, *states: ApplicationState) -> Application:
-    """Return the application when it is where the office's page belongs; raises NotFound."""
+    """Return an application for the office; 404 unless it is in one of the states."""
     application, _ = routes.opened(application_id, HANDLE_APPLICATION)
     if application.state not in states:
         raise NotFound
@@ -108,7 +108,7 @@ def prepare(application_id: int) -> ViewResponse:
 @routes.pages.route(f"{_PAGE}/tid", methods=GET_POST)
 @requires(HANDLE_APPLICATION)
 def preparation_times(application_id: int) -> ViewResponse:
-    """Move the group's meeting or the last day for opinions."""
+    """Change the date of the group's meeting or the due date for opinions."""
     application, standing = _open_round(application_id)
     form = TimesForm(obj=standing)
     if form.run_on_submit(services.reschedule, application_id=application_id):
@@ -118,7 +118,7 @@ def preparation_times(application_id: int) -> ViewResponse:
 
 
 def _open_round(application_id: int) -> tuple[Application, Preparation]:
-    """Return an application that is prepared with the round that goes on; raises NotFound."""
+    """Return an application in preparation with its open round; raises NotFound."""
     application = _in_state(application_id, ApplicationState.IN_PREPARATION)
     standing = queries.standing(db.session(), application_id)
     if standing is None or not standing.open:
@@ -129,7 +129,7 @@ def _open_round(application_id: int) -> tuple[Application, Preparation]:
 @routes.pages.route(f"{_PAGE}/stallningstagande", methods=GET_POST)
 @requires(HANDLE_APPLICATION)
 def position(application_id: int) -> ViewResponse:
-    """Write where the group stands, beside what its members have said."""
+    """Edit the group's position, shown beside its members' opinions."""
     application, standing = _open_round(application_id)
     form = PositionForm.for_round(standing)
     if form.saves(services.set_position, application):
@@ -143,7 +143,7 @@ def position(application_id: int) -> ViewResponse:
 @routes.pages.route(f"{_PAGE}/utan", methods=GET_POST)
 @requires(HANDLE_APPLICATION)
 def preparation_skip(application_id: int) -> ViewResponse:
-    """Ask why, then send the application on to the board without preparation."""
+    """Ask for a reason, then send the application to the board without preparation."""
     application = _in_state(application_id, ApplicationState.REGISTERED)
     form = ReasonForm()
     if form.saves(services.go_without, application):
@@ -175,7 +175,7 @@ def preparation_request_again(application: Application, access: Access) -> ViewR
 
 @routes.view(f"{_PAGE}/ta-tillbaka", HANDLE_APPLICATION, routes.POST)
 def preparation_take_back(application: Application, access: Access) -> ViewResponse:
-    """Take the application back to its group."""
+    """Return an application that is ready for the board to its preparatory group."""
     form = Form()
     if form.run_service(services.take_back, actor=require_actor(), application_id=application.id):
         return routes.see_page("applications.preparation", application.id, "Ansökan bereds igen.")
@@ -185,7 +185,7 @@ def preparation_take_back(application: Application, access: Access) -> ViewRespo
 @routes.pages.route(f"{_PAGE}/underlag", methods=GET_POST)
 @requires(READ_PREPARATION)
 def preparation_brief(application_id: int) -> ViewResponse:
-    """Show the brief to the board as things stand, and make it in Word for the office."""
+    """Preview the brief to the board; on POST, the office stores it in Word."""
     session = db.session()
     application, access = _briefed(application_id)
     office = require_actor().may(HANDLE_APPLICATION, access)
@@ -206,7 +206,7 @@ def preparation_brief(application_id: int) -> ViewResponse:
 
 
 def _briefed(application_id: int) -> tuple[Application, Access]:
-    """Return the application for somebody who may see its members' opinions."""
+    """Return an application and its access facts; 404 unless its opinions are visible."""
     session = db.session()
     application, access = routes.opened(application_id, READ_PREPARATION)
     latest = queries.standing(session, application_id)
@@ -220,6 +220,6 @@ def _briefed(application_id: int) -> tuple[Application, Access]:
 @routes.pages.get(f"{_PAGE}/underlag.docx")
 @requires(READ_PREPARATION)
 def preparation_document(application_id: int) -> ViewResponse:
-    """Give the latest brief as it was made."""
+    """Download the latest stored brief."""
     application, _ = _briefed(application_id)
     return routes.stored(queries.stored_brief(db.session(), application.case_id or 0))

@@ -1,1 +1,1 @@
-"""Rounds, opinions, the brief, and the way to the board's agenda."""
+"""Rounds, opinions, the brief, and putting an application on the board's agenda."""

@@ -1,4 +1,4 @@
-"""The way of a prepared application to and from the board's agenda."""
+"""Put a prepared application on the board's agenda, or take it off."""
 
 from __future__ import annotations
 
@@ -41,10 +41,10 @@ def put_on_agenda(
     papers: Sequence[MatterPaper] = (),
     delegated: bool = False,
 ) -> ApplicationDecision:
-    """Put the case with its proposal on a meeting's agenda, or write its item there anew.
+    """Put the case and its proposal on a meeting's agenda, or rewrite its item there.
 
-    A preparation in which the group has taken its position is closed on the way.
-    Another body than the board only prepares, unless the decision is ``delegated`` to it.
+    A round in which the group has taken its position is closed first. A body other than the board
+    only prepares, unless the decision is ``delegated`` to it.
 
     Raises:
         DomainError: on ``meeting_id``; what the application's machine says no to, above all that
@@ -107,7 +107,7 @@ def take_off_agenda(session: Session, *, actor: Actor, application_id: int) -> A
 
 
 def brief_paper(session: Session, actor: Actor, application: Application) -> MatterPaper:
-    """Make the brief, and return it as a paper to the meeting."""
+    """Store the brief in Word, and return it as a paper for the meeting."""
     made = briefs.make_brief(session, actor=actor, application_id=application.id)
     return MatterPaper("Beredningsunderlag", made.id)
 
@@ -131,7 +131,7 @@ def application_paper(session: Session, application: Application) -> tuple[Matte
 
 
 def background(session: Session, application: Application) -> str:
-    """Return what stands above the proposal on the agenda, to begin from."""
+    """Build the initial background text shown above the proposal on the agenda."""
     answers = application_queries.answers(session, application.id)
     found = queries.standing(session, application.id)
     table = comparison(session, application)
@@ -146,7 +146,7 @@ def background(session: Session, application: Application) -> str:
 
 
 def waiting(session: Session) -> tuple[AgendaMatter, ...]:
-    """Return the cases of the applications that are ready for the board, the oldest first."""
+    """List agenda matters for the applications ready for the board, oldest first."""
     return tuple(
         AgendaMatter(
             case_id=row.case_id,

@@ -1,4 +1,4 @@
-"""What is written to the board: the brief, and the office's letter."""
+"""Documents for the board: the brief, and the office's letter."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
 
 def official_letter(session: Session, application: Application) -> Context:
-    """Return the office's letter to the board as it stands now; nothing is kept.
+    """Build the template data for the office's letter to the board, without storing it.
 
     Raises:
         DomainError: ``application.no_proposal``.
@@ -45,7 +45,7 @@ _DECIDED = frozenset({ApplicationState.DECIDED, ApplicationState.CLOSED})
 
 
 def brief(session: Session, application: Application) -> Context:
-    """Return the data of the brief as things stand now, or as the board had it when it decided.
+    """Build the brief's template data; once decided, return what the board had.
 
     The frame shows what the proposed grant would take, or a grant in full when none is proposed
     (rule FRAME).

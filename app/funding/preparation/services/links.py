@@ -97,7 +97,7 @@ class LinkAccess:
 
 
 def resolve_link(session: Session, token: str) -> LinkAccess | None:
-    """Return what a link opens today, or None."""
+    """Return the round and opinions that a token now gives access to, or None."""
     link = queries.find_link(session, hash_token(token))
     if link is None or queries.has_closed_login(session, link.person_id):
         return None

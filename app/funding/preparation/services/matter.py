@@ -69,7 +69,7 @@ class ApplicationMatter(Matter):
         return _STAGES.get(self.application.state, MatterStage.PREPARING)
 
     def _has_group_position(self) -> bool:
-        """Tell whether all that is left of the preparation is to close it."""
+        """Return whether the group has taken its position and the round only needs closing."""
         if self.application.state is not ApplicationState.IN_PREPARATION:
             return False
         latest = preparation_queries.standing(self.session, self.application.id)
@@ -157,7 +157,7 @@ class ApplicationMatter(Matter):
         )
 
     def on_placed(self, actor: Actor | None, held_on: date) -> None:
-        """What is waited for was looked at before the item was made."""
+        """Move the application onto the agenda; open completions were checked beforehand."""
         if proposal := queries.proposal(self.session, self.application.id):
             proposal.meeting_on = held_on
         if self._has_group_position():
@@ -231,7 +231,7 @@ class ApplicationMatter(Matter):
         return [*self.list_printed_rulings(), *proposed]
 
     def await_ruling(self, signed: DecisionRecorded | None) -> None:
-        """A § of the round waits for as long as it has had no ruling."""
+        """Do nothing: a § of the round waits for as long as it has no ruling."""
 
     def find_awaiting(self) -> DecisionRecorded | None:
         if self.stage is not MatterStage.ON_AGENDA:

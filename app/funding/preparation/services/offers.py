@@ -18,7 +18,10 @@ if TYPE_CHECKING:
 def offer_group_reports(
     session: Session, meeting: Meeting, items: Sequence[ItemRow]
 ) -> list[AnnexOffer]:
-    """The report is not masked, so the annex inherits the marks of secrecy on its applications."""
+    """Offer each group's latest report as an annex to a meeting's group report items.
+
+    The report is not masked, so the annex inherits its applications' secrecy marks.
+    """
     item_ids = [item.id for item in items if item.kind is ItemKind.GROUP_REPORT]
     offers = []
     for report in queries.list_latest_reports(session, until=meeting.held_on) if item_ids else ():

@@ -40,7 +40,7 @@ if TYPE_CHECKING:
 
 
 def going_on(preparation: Preparation | None) -> Preparation:
-    """Return the round when it and its application's preparation go on.
+    """Return the round if it is open and its application is in preparation.
 
     Raises:
         DomainError: ``preparation.none_open``.
@@ -73,10 +73,10 @@ def save_opinion(
     text: str = "",
     ground: Ground | None = None,
 ) -> Opinion:
-    """Save what somebody has written so far; ``ground`` when the organisation means to recuse.
+    """Save a draft opinion; ``ground`` is set when the organisation means to recuse.
 
-    ``ore`` is the amount of a grant in part, in öre. What is not complete is kept: only
-    :func:`send_opinion` asks for everything.
+    ``ore`` is the amount of a partial grant, in öre. An incomplete draft is accepted: only
+    :func:`send_opinion` requires everything.
 
     Raises:
         EditConflict: when a colleague saved first; carries both texts.
@@ -108,7 +108,7 @@ def save_opinion(
 def send_opinion(
     session: Session, *, actor: Actor | LinkHolder, opinion_id: int, version: int
 ) -> Opinion:
-    """Send what has been saved: it is locked, and the others' opinions show (rule PREP).
+    """Send and lock a saved opinion, which reveals the others' opinions (rule PREP).
 
     Raises:
         DomainError: ``opinion.changed``; as :func:`save_opinion`, and on ``stance``, ``ore`` or
@@ -123,7 +123,7 @@ def send_opinion(
 
 
 def check_whole(found: Opinion, application: Application) -> int | None:
-    """Return the amount of an opinion that can be sent.
+    """Validate that an opinion can be sent, and return its amount.
 
     Raises:
         DomainError: on ``stance``, ``ore`` or ``text`` when something is missing.
@@ -160,10 +160,10 @@ def recuse(
 
 
 def may_see(session: Session, *, actor: Actor, access: Access, round_: Preparation) -> bool:
-    """Say whether a person may see what the organisations said in a round (rule PREP).
+    """Return whether a person may see the organisations' opinions in a round (rule PREP).
 
-    Whoever speaks for an organisation in the group is bound until it has answered, whatever else
-    the person is; the office and the auditor give no opinion.
+    A person who represents an organisation in the group must wait until it has answered, whatever
+    other roles they have; the office and the auditor give no opinion.
     """
     mine = _members(session, actor, round_.body_id)
     # Nobody is kept waiting for opinions that will never be written.
@@ -195,7 +195,7 @@ def _writable(
 
 
 def _attribute(actor: Actor | LinkHolder, sentence: str) -> tuple[Actor | None, str]:
-    """Return who the log names, and its sentence. The holder of a link is not a logged-in user."""
+    """Return the audit log's actor and text; a link holder is not a logged-in user."""
     if isinstance(actor, LinkHolder):
         return None, f"registrerade att {actor.name} {sentence} via sin personliga länk"
     return actor, sentence
@@ -206,7 +206,7 @@ def _word(stance: Stance | None, ground: str) -> str:
 
 
 def shown(value: Stance | int | str | None) -> str:
-    """Return a stance, an amount or a text as it stands beside somebody else's."""
+    """Format a stance, an amount or a text for the edit conflict page."""
     if isinstance(value, Stance):
         return domain.STANCE_WORDS[value]
     return format_kronor(value, unit=False) if isinstance(value, int) else value or ""
@@ -225,7 +225,7 @@ def _give(
     application: Application,
     event: OpinionEvent,
 ) -> None:
-    """Lock the opinion; the application's log says that it came, never what it says."""
+    """Lock an opinion or recusal and notify the office; the log omits its content."""
     found.given_by_id, found.given_by = actor.person_id, actor.name
     found.sent_at = clock.now()
     member = found.organisation
@@ -250,14 +250,14 @@ _LABELS = {
 
 
 def notes_place(meeting_id: int) -> str:
-    """Return where a number in the notes of a group's meeting stands."""
+    """Return the screening key for personnummer in a group meeting's notes."""
     return f"{GroupMeeting.__tablename__}:{meeting_id}"
 
 
 def meeting_of_day(
     session: Session, *, actor: Actor, body: Body, day: date | None
 ) -> GroupMeeting | None:
-    """Return the group's meeting of a day, made when there is none; None without a day."""
+    """Return the group's meeting on a date, creating it if needed; None without a date."""
     if day is None:
         return None
     found = queries.group_meeting_of(session, body_id=body.id, held_on=day)
@@ -265,7 +265,7 @@ def meeting_of_day(
 
 
 def move_matter(session: Session, actor: Actor, found: Preparation, day: date | None) -> None:
-    """Move a matter to the group's meeting of a day; one that was there for it alone goes along."""
+    """Move a round to the group's meeting on a date; a meeting only for it moves along."""
     old = found.meeting
     if (
         old
@@ -284,7 +284,7 @@ def move_matter(session: Session, actor: Actor, found: Preparation, day: date | 
 def create_meeting(
     session: Session, *, actor: Actor, body_id: int, held_on: date, place: str = ""
 ) -> GroupMeeting:
-    """Note a meeting of a preparatory group on a day.
+    """Create a preparatory group's meeting on a date.
 
     Raises:
         DomainError: on ``body_id`` or ``held_on``.
@@ -339,7 +339,7 @@ def save_meeting(
 def add_matter(
     session: Session, *, actor: Actor, meeting_id: int, preparation_id: int
 ) -> Preparation:
-    """Take a matter up in a group's meeting.
+    """Add a round to a group's meeting.
 
     Raises:
         DomainError: ``group.matter_elsewhere``, ``preparation.none_open``.
@@ -356,7 +356,7 @@ def add_matter(
 def remove_matter(
     session: Session, *, actor: Actor, meeting_id: int, preparation_id: int
 ) -> Preparation:
-    """Take a matter off a group's meeting; what is written about it stays with the matter.
+    """Remove a round from a group's meeting; its notes stay with the round.
 
     Raises:
         DomainError: ``group.matter_elsewhere``, ``preparation.none_open``.
@@ -371,7 +371,7 @@ def remove_matter(
 
 
 def leave_meeting(preparation: Preparation) -> None:
-    """Take a round that ends untreated off the meeting that the group was to treat it in."""
+    """Remove a round that ends undiscussed from the group's upcoming meeting."""
     meeting = preparation.meeting
     treated = preparation.notes or preparation.position
     if meeting is not None and meeting.held_on >= clock.today() and not treated:

@@ -1,4 +1,4 @@
-"""Preparing an application in a group: assign, ask, the position, on to the board (PREP)."""
+"""A preparation round: assign, request opinions, set the position, close (PREP)."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 
 
 def request_opinions(session: Session, round_: Preparation) -> int:
-    """Mail those who have not answered, each with a link of their own; return how many."""
+    """E-mail a personal link to each member who has not answered; return how many."""
     application = round_.application
     summary = asked(matter_of(application), application.applied_ore)
     is_extension = application.kind is application_domain.ApplicationKind.EXTENSION
@@ -71,7 +71,7 @@ def request_again(session: Session, *, actor: Actor, application_id: int) -> int
 
 
 def call_off(session: Session, *, application: Application, preparation: Preparation) -> None:
-    """Tell the same people that the application has been taken back."""
+    """E-mail the group's members that the application has been withdrawn."""
     if preparation.meeting_only:
         return
     email = render_email(
@@ -101,12 +101,12 @@ def assign(
     meeting_only: bool = False,
     notify: bool = False,
 ) -> Preparation:
-    """Give an application to a group: one opinion per member with a seat there today (PREP).
+    """Start a round in a group, with one opinion per member seated there today (PREP).
 
-    ``meets_on`` is the day of the group's meeting, ``due_on`` the last day for opinions. A round
-    that goes on in another group is laid aside; what has been sent there stays. With ``notify``
-    the group's people get a mail. With ``meeting_only`` the group
-    takes its position at a meeting, which may have been held, and nobody is asked.
+    ``meets_on`` is the date of the group's meeting, ``due_on`` the due date for opinions. An open
+    round in another group is closed; its sent opinions stay. With ``notify`` the group's people get
+    an e-mail. With ``meeting_only`` the group takes its position at a meeting, which may already
+    have been held, and nobody is asked.
 
     Raises:
         DomainError: on ``body_id`` or ``due_on``; ``transition.not_allowed`` or
@@ -163,7 +163,7 @@ def assign_to_meeting(
 
 
 def _begin(session: Session, actor: Actor, application: Application, body: Body) -> None:
-    """Take the application into preparation, or lay aside the round that goes on."""
+    """Move the application into preparation, or close its open round if it is there."""
     sentence = f"gav ansökan till {body.name} för beredning"
     if application.state is not application_domain.ApplicationState.IN_PREPARATION:
         advance(session, actor, application, application_domain.ApplicationEvent.PREPARE, sentence)
@@ -184,7 +184,7 @@ def reschedule(
     meets_on: date | None,
     due_on: date | None,
 ) -> Preparation:
-    """Move the last day for opinions, and the matter to the group's meeting of another day.
+    """Change a round's due date for opinions, and the date of its group meeting.
 
     Raises:
         DomainError: on ``due_on``; ``preparation.none_open``.
@@ -217,9 +217,9 @@ def set_position(
     text: str = "",
     notes: str = "",
 ) -> Preparation:
-    """Write where the group stands and what was said; without a stance only the notes are kept.
+    """Save the group's position and meeting notes; without a stance, only the notes.
 
-    ``ore`` is the amount of a grant in part, in öre.
+    ``ore`` is the amount of a partial grant, in öre.
 
     Raises:
         EditConflict: when somebody else saved first; carries both texts.
@@ -297,7 +297,7 @@ def go_without(session: Session, *, actor: Actor, application_id: int, reason: s
 
 
 def take_back(session: Session, *, actor: Actor, application_id: int) -> Application:
-    """Take an application that waits for the board back to its group; the last round goes on.
+    """Return an application that is ready for the board to its group's last round.
 
     Raises:
         DomainError: ``transition.not_allowed``.
@@ -312,7 +312,7 @@ def take_back(session: Session, *, actor: Actor, application_id: int) -> Applica
 
 
 def board_hints(session: Session, case_id: int) -> tuple[RecusalHint, ...]:
-    """Return who of today's board may be recused in an application's case (rule K12, rule K13)."""
+    """List the board members who may be recused in an application (rule K12, rule K13)."""
     application = queries.application_of_case(session, case_id)
     if application is None:
         return ()
@@ -334,7 +334,7 @@ def board_hints(session: Session, case_id: int) -> tuple[RecusalHint, ...]:
 def own_hints(
     session: Session, *, access: application_domain.Access, person_id: int, member: str
 ) -> tuple[str, ...]:
-    """Return what points to a recusal of a member organisation or of who writes for it."""
+    """List what suggests that a member organisation, or the person writing, is recused."""
     about = domain.involved(queries.answers(session, access.application_id))
     person = accounts.person(session, person_id)
     sitting = Sitting(person.name, person.email, person.organisation)
@@ -343,5 +343,5 @@ def own_hints(
 
 
 def _written_by(person_id: int, writing: Collection[int]) -> tuple[str, ...]:
-    """Whoever writes an application stands close to it (rule K12, KL 6:28)."""
+    """Return a recusal ground if the person writes the application (rule K12, KL 6:28)."""
     return ("skriver på ansökan",) if person_id in writing else ()

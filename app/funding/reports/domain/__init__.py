@@ -101,7 +101,7 @@ class Period:
 
     @property
     def span(self) -> str:
-        """Return the time that it is about."""
+        """The reporting period as text."""
         if self.final and self.starts_on == self.ends_on:  # ended within time that is reported
             return "tiden efter förra rapporten"
         return f"{self.starts_on} – {self.ends_on}"
@@ -117,11 +117,11 @@ class Period:
         return self.unsent or self.state is ReportState.RETURNED
 
     def late(self, today: date) -> bool:
-        """Say whether it is owed after its last day (rule LATE)."""
+        """Return whether the report is still owed after its deadline (rule LATE)."""
         return self.owed and self.deadline < today
 
     def tag(self, today: date) -> tuple[str, str]:
-        """Return its mark and its word."""
+        """Return the report's status as (icon, label)."""
         return ("late", "Sen") if self.unsent and self.late(today) else _TAGS[self.state]
 
 
@@ -132,7 +132,7 @@ _COUNTED_FROM = {2: 1, 3: 1, 8: 7}
 
 
 def _last_day(due_on: date, starts_on: date) -> date:
-    """Return the turn of the month that a report is about, or its own day when there is none."""
+    """Return the month end that a report covers up to, or its due date if there is none."""
     month = (due_on + _DAY).replace(day=1)
     turns = (month.replace(month=_COUNTED_FROM.get(month.month, month.month)), month)
     return next((turn - _DAY for turn in turns if turn > starts_on), due_on)
@@ -141,10 +141,10 @@ def _last_day(due_on: date, starts_on: date) -> date:
 def periods(
     settled: Sequence[Period], days: Sequence[ReportDay], *, starts_on: date, ends_on: date
 ) -> list[Period]:
-    """Return what is sent or waived as it was, then what the agreements ask for today.
+    """List the settled reports unchanged, then those that the agreements now require.
 
-    Each period begins the day after the one before, so nobody is counted twice or not at all; the
-    time of a waived report goes to the next.
+    Each period begins the day after the previous one, so nobody is counted twice or missed; a
+    waived report's time goes to the next.
     """
     found = list(settled)
     if found and found[-1].final and found[-1].ends_on >= ends_on:
@@ -167,7 +167,7 @@ def periods(
 
 
 def before(every: Sequence[Period], today: date) -> Period | None:
-    """Return the reports whose last day has passed as one, made elsewhere; None without any."""
+    """Merge the periods already due into one, reported elsewhere; None if there are none."""
     passed = [one for one in every if one.due_on < today]
     if not passed:
         return None
@@ -175,7 +175,7 @@ def before(every: Sequence[Period], today: date) -> Period | None:
 
 
 def check_extension(period: Period, day: date | None, today: date) -> date:
-    """Return the new last day of a report, if the office may give it."""
+    """Validate and return a report's extended deadline."""
     if not period.owed:
         raise DomainError("report.closed")
     earliest = max(period.due_on, today)
@@ -186,7 +186,7 @@ def check_extension(period: Period, day: date | None, today: date) -> date:
 
 
 def closed(period: Period, every: Sequence[Period], today: date) -> str:
-    """Return the code of why a report cannot be written in; nothing when it can."""
+    """Return the error code for why a report cannot be edited; empty if it can."""
     if period.state not in {None, *WRITTEN_IN}:
         return "report.closed"
     if any(one.unsent for one in every[: period.number - 1]):

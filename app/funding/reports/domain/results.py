@@ -1,4 +1,4 @@
-"""What the reports come to together, for a year or since the start. Pure."""
+"""Participant totals across reports, for a year or since the start. Pure."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -65,14 +65,14 @@ class ParticipantResults:
 
     @property
     def hidden_note(self) -> str:
-        """Return why something is hidden, when anything is."""
+        """The note that explains hidden groups; empty when nothing is hidden."""
         values = [line[name] for line in self.lines.values() for name in COLUMNS]
         if None not in [*values, *(one.value for one in (*self.reasons, *self.referrers))]:
             return ""
         return why_hidden(self.least)
 
     def summary(self, before: int | None = None) -> str:
-        """Return the table in words, from the same numbers; ``before`` is last year's total."""
+        """Summarise the table in Swedish sentences; ``before`` is last year's total."""
         everybody, women = self.whole["participants"], self.whole["women"]
         ended, to_work = self.whole["ended"], self.whole["to_work"]
         volume = self.whole["volume"]
@@ -121,9 +121,9 @@ def results(
     year: int | None = None,
     least: int = 0,
 ) -> ParticipantResults:
-    """Add up the figures of some initiatives, without groups under ``least`` (rule SMALL).
+    """Sum some initiatives' participants, hiding groups under ``least`` (rule SMALL).
 
-    The participants of a year are those who were there when it began and those who came.
+    A year's participants are those who were there when it began and those who joined.
     """
     work = domain.keys_of(choices, domain.WORK_OR_STUDIES)
     before = {key: [c for c in own if c.ends_on.year < (year or 0)] for key, own in counts.items()}
@@ -172,7 +172,7 @@ def results(
 
 
 def _bars(values: Mapping[str, int | None]) -> list[Bar]:
-    """Return a chart; none when all is hidden, since its labels would tell of those few."""
+    """Build a chart's bars; none if all are hidden, as the labels would reveal those few."""
     longest = max(value or 0 for value in values.values())
     return [
         Bar(label, value, (percent(value or 0, longest),), (number(value),))

@@ -1,4 +1,4 @@
-"""One report: what it asks, the figures that its answers are, and what is wrong with them. Pure."""
+"""One report's questions, the figures that its answers give, and their validation. Pure."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -21,7 +21,7 @@ from app.kernel.core.money import format_kronor
 
 
 class Sort(Enum):
-    """What an answer is."""
+    """The type of answer that a report question takes."""
 
     COUNT = auto()
     MONEY = auto()
@@ -62,7 +62,7 @@ _FINAL = {
 
 
 def _key(*texts: object) -> str:
-    """Name a goal or a line by its words: a decision may change their order under a draft."""
+    """Key a goal or line by its text, since a decision may reorder them under a draft."""
     return sha256(repr(texts).encode()).hexdigest()[:8]
 
 
@@ -73,7 +73,7 @@ def is_prose(name: str) -> bool:
 
 @dataclass(frozen=True)
 class Sheet:
-    """A report with everything around it; ``earlier`` and ``later`` hold figures by report."""
+    """A report's answers with their context; ``earlier`` and ``later`` are figures by report."""
 
     period: Period
     individual: bool
@@ -204,13 +204,13 @@ class Sheet:
         }
 
     def carried_over(self, previous: Mapping[str, Any], until: date) -> dict[str, Any]:
-        """Return what it begins with from the report before: measures, and years that were over."""
+        """Return the answers copied from the previous report: measures and finished years."""
         names = [f"{key}-measure" for key in self.goals]
         names += [name for name, line in self.lines.items() if date(line.year, 12, 31) <= until]
         return {name: previous[name] for name in names if name in previous}
 
     def count(self, name: str) -> int:
-        """Return a number that is answered; an empty field is nought."""
+        """Return a numeric answer; an empty field is zero."""
         return self.answers.get(name) or 0
 
     def text(self, name: str) -> str:
@@ -274,7 +274,7 @@ class Sheet:
         return judging.typed(self.text(f"{key}-result"))
 
     def outcome(self, key: str) -> JudgedGoal:
-        """Return a goal with what is said of it."""
+        """Return a goal with its reported result, verdict and comment."""
         goal, result, verdict = self.goals[key], self.result(key), self.text(f"{key}-verdict")
         return JudgedGoal(
             text=goal["goal"],
@@ -292,12 +292,12 @@ class Sheet:
 
 
 def used(counts: Sequence[FigureCount]) -> dict[tuple[str, int], int]:
-    """Return what one report says is used so far, in öre by granted line and year."""
+    """Return the öre that one report states as used so far, by granted line and year."""
     return {(c.breakdown, c.ends_on.year): c.value for c in counts if c.measure is Measure.USED}
 
 
 def faults(sheet: Sheet) -> list[DomainError]:
-    """Return everything that is wrong or missing, each on its field, in the order of the page."""
+    """Return all of a report's errors, each with its field, in page order."""
     counted = [*_nobody(sheet), *_flow(sheet), *_reasons(sheet), *_referrers(sheet)]
     return [
         *(counted if sheet.individual else ()),
@@ -316,13 +316,13 @@ def faults(sheet: Sheet) -> list[DomainError]:
 
 
 def _nobody(sheet: Sheet) -> Iterator[DomainError]:
-    """Tell a table that was forgotten from a period when nobody began."""
+    """Require an answer on new participants, to tell a forgotten table from zero."""
     if not any(name.startswith(("new-", "volume")) for name in sheet.answers):
         yield DomainError("report.nobody", field="new-women")
 
 
 def _flow(sheet: Sheet) -> Iterator[DomainError]:
-    """Let nobody end who was not there, now or in a later report (rule FLOW)."""
+    """Check that no more end than were there, now or in a later report (rule FLOW)."""
     rows = sheet.rows
     for at, (gender, who) in enumerate(domain.GENDERS.items()):
         left, ended, field = rows["ongoing"][at], rows["ended"][at], f"ended-{gender}"
@@ -349,7 +349,7 @@ def _apart(whole: int, parts: int) -> dict[str, str]:
 
 
 def _reasons(sheet: Sheet) -> Iterator[DomainError]:
-    """Let the reasons add up to those who ended, gender by gender (rule ENDS)."""
+    """Check that the reasons add up to those who ended, per gender (rule ENDS)."""
     for at, (gender, who) in enumerate(domain.GENDERS.items()):
         whole, parts = sheet.rows["ended"][at], sheet.rows["reasons"][at]
         if whole != parts:
@@ -358,7 +358,7 @@ def _reasons(sheet: Sheet) -> Iterator[DomainError]:
 
 
 def _referrers(sheet: Sheet) -> Iterator[DomainError]:
-    """Let the referrals add up to the new (rule ENDS)."""
+    """Check that the referrals add up to the new participants (rule ENDS)."""
     whole, parts = sum(sheet.rows["new"]), domain.total(sheet.counts, Measure.REFERRED)
     if whole != parts:
         field = f"from-{sheet.referrers[0].key}"
@@ -366,7 +366,7 @@ def _referrers(sheet: Sheet) -> Iterator[DomainError]:
 
 
 def _goal(sheet: Sheet, key: str) -> Iterator[DomainError]:
-    """Ask for a result and a verdict, and for words when the goal is not met (rule GOAL)."""
+    """Require a goal's result and verdict, and a comment when it is not met (rule GOAL)."""
     goal, result = sheet.outcome(key), sheet.result(key)
     about = {
         "number": list(sheet.goals).index(key) + 1,
@@ -397,7 +397,7 @@ def _forecast(sheet: Sheet) -> Iterator[DomainError]:
 
 
 def money_remarks(sheet: Sheet) -> Iterator[str]:
-    """Yield what may be true but is worth a second look."""
+    """Yield warnings for amounts above the grant, or below the previous report's."""
     for name, line in sheet.lines.items():
         before = sheet.used_before.get((line.text, line.year), 0)
         if (over := sheet.count(name) - line.ore) > 0:
@@ -411,7 +411,7 @@ def money_remarks(sheet: Sheet) -> Iterator[str]:
 
 
 def remarks(sheet: Sheet, today: date) -> list[str]:
-    """Return what whoever sends or accepts the report should see first."""
+    """List the warnings that the sender or reviewer of a report should see first."""
     left = sum(sheet.rows["ongoing"]) if sheet.period.final else 0
     found = [
         "Rapporten är skriven innan perioden var slut." if today < sheet.period.ends_on else "",
@@ -430,9 +430,9 @@ _TABLES = {
 
 
 def live_texts(sheet: Sheet, unread: Mapping[str, str]) -> dict[str, str]:
-    """Return the sums and sentences that stand in the form while it is written, by place.
+    """Build the sums and messages that update in the form as it is typed, by slot.
 
-    ``unread`` says by field why what was typed could not be read.
+    ``parse_errors`` says, by field, why the input could not be parsed.
     """
     found: dict[str, str] = {}
     for name, row in sheet.rows.items():
@@ -466,11 +466,11 @@ def live_texts(sheet: Sheet, unread: Mapping[str, str]) -> dict[str, str]:
 
 
 def changes(sheet: Sheet, before: Mapping[str, Any]) -> list[tuple[str, str, str]]:
-    """Return what differs from an earlier version: the question, then and now."""
+    """List (question, old, new) for each answer that differs from an earlier version."""
     goals = {key: f"Mål {at}: " for at, key in enumerate(sheet.goals, start=1)}
     return [
         (goals.get(name.rpartition("-")[0], "") + one.label, then or "–", now or "–")
         for name, one in sheet.questions.items()
         if (then := one.show(before.get(name))) != (now := one.show(sheet.answers.get(name)))
-        and (before.get(name) or sheet.answers.get(name))  # empty is nought
+        and (before.get(name) or sheet.answers.get(name))  # Empty equals zero.
     ]

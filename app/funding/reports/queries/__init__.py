@@ -1,4 +1,4 @@
-"""Questions about reports: which an initiative owes, and what those that are sent come to."""
+"""Queries for the reports that an initiative owes, and the totals of those sent."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -80,7 +80,7 @@ class Schedule:
 
 
 def schedules(session: Session, initiatives: Sequence[Initiative]) -> list[Schedule]:
-    """Return the reports of each initiative."""
+    """Load the report schedule of each initiative."""
     rows: dict[int, dict[int, ProgressReport]] = {initiative.id: {} for initiative in initiatives}
     for row in db.execute(session, _select_reports(initiative_ids=list(rows))).unique().scalars():
         rows[row.initiative_id][row.number] = row
@@ -125,23 +125,23 @@ def _schedule(
 
 
 def schedule(session: Session, found: Initiative) -> Schedule:
-    """Return the reports of one initiative."""
+    """Return one initiative's report schedule; memoized."""
     return db.memoize(session, f"schedule {found.id}", lambda: schedules(session, [found])[0])
 
 
 def every_schedule(session: Session) -> list[Schedule]:
-    """Return the reports of all initiatives, by name."""
+    """List all initiatives' report schedules, by name; memoized."""
     return db.memoize(session, "schedules", lambda: list_schedules(session))
 
 
 def list_schedules(session: Session, *where: ColumnElement[bool]) -> list[Schedule]:
-    """Return the reports of some initiatives, by name."""
+    """List the report schedules of the matching initiatives, by name."""
     rows = initiatives.list_with_extensions(session, *where)
     return schedules(session, sorted(rows, key=lambda row: (row.name.casefold(), row.id)))
 
 
 def behind(session: Session, today: date) -> list[Schedule]:
-    """Return the initiatives that may have a late report, without loading all the others."""
+    """List the schedules that may have a late report, without loading all the others."""
     candidates = db.execute(session, _select_behind(today=today)).unique().scalars().all()
     return schedules(session, candidates) if candidates else []
 
@@ -168,7 +168,7 @@ def _select_behind(*, today: date) -> db.Statement:
 
 
 def overdue(session: Session, found: Initiative, today: date) -> list[Period]:
-    """Return the reports whose last day has passed and that are not sent, or are sent back."""
+    """List an initiative's reports that are unsent or returned after their deadline."""
     return [one for one in schedule(session, found).periods if one.late(today)]
 
 
@@ -213,21 +213,21 @@ def _list_writers(session: Session, every: Sequence[Initiative]) -> dict[int, li
 
 
 def writers(session: Session, found: Initiative) -> InitiativeAccess:
-    """Return those on the owner's side who may do more than comment."""
+    """Return access facts for those on the owner's side who may do more than comment."""
     return InitiativeAccess(
         frozenset(row.person_id for row in _list_writers(session, [found])[found.id])
     )
 
 
 def recipients(session: Session, found: Initiative) -> list[tuple[str, str]]:
-    """Return names and addresses of those who report, or else of the application's contacts."""
+    """List (name, e-mail) of the report writers, or else of the application's contacts."""
     return list_recipients(session, [found])[found.id]
 
 
 def list_recipients(
     session: Session, every: Sequence[Initiative]
 ) -> dict[int, list[tuple[str, str]]]:
-    """Return :func:`recipients` of each initiative."""
+    """Return :func:`list_initiative_recipients` for several initiatives, by id."""
     if not every:
         return {}
     people = {
@@ -248,7 +248,7 @@ def list_recipients(
 
 
 def to_review(session: Session) -> list[tuple[ProgressReport, str]]:
-    """Return what waits for the office, each with the name of its initiative."""
+    """List the sent reports that await the office, each with its initiative's name."""
     return [(row, name) for row, name in db.execute(session, _select_to_review())]
 
 
@@ -284,7 +284,7 @@ def _select_if_marked(*, initiative_id: int, file_ids: list[int]) -> db.Statemen
 
 
 def marked() -> ColumnElement[bool]:
-    """Hold for the reports of which :func:`is_marked` says so, joined with their initiatives."""
+    """Build the SQL condition for confidential reports; requires a join to the initiative."""
     records = (
         select(ReportVersion.report_id)
         .join(RecordFile, RecordFile.file_version_id == ReportVersion.file_version_id)
@@ -308,7 +308,7 @@ class InitiativeYear:
 
 @dataclass(frozen=True, slots=True)
 class Situation:
-    """Läget i insatserna."""
+    """A year's overview of all initiatives (Läget i insatserna)."""
 
     year: int
     standings: Sequence[InitiativeYear]
@@ -329,7 +329,7 @@ def years_of(own: Schedule) -> range:
 def situation(
     session: Session, every: Sequence[Schedule], *, year: int, today: date, least: int
 ) -> Situation:
-    """Return what the latest version of each sent report says about a year."""
+    """Build a year's overview from the latest version of each sent report."""
     near = [own for own in every if {year - 1, year} & set(years_of(own))]
     batches = [one.batch_id for own in near for one in own.sent.values()]
     counts, goals = figures.counts(session, batches), figures.goals(session, batches)
@@ -377,7 +377,7 @@ def situation(
 def reported(
     session: Session, every: Sequence[Schedule], year: int
 ) -> dict[int, list[FigureCount]]:
-    """Return by initiative all figures of those that have reported participants of a year."""
+    """Map each initiative that has reported participants for a year to all its figures."""
     near = [own for own in every if _sent_about(own, year)]
     batches = [one.batch_id for own in near for one in own.sent.values()]
     return _reported(near, figures.counts(session, batches), year)
@@ -394,7 +394,7 @@ def _reported(
 
 
 def awaited(every: Sequence[Schedule], year: int) -> list[str]:
-    """Return the initiatives that have participants of a year still to report."""
+    """List the names of initiatives that have yet to report a year's participants."""
     return [
         own.initiative.name
         for own in every
@@ -418,7 +418,7 @@ def _sent_about(own: Schedule, year: int) -> list[Period]:
 
 
 def _reporting(own: Schedule, year: int, today: date) -> Iterator[str]:
-    """Yield how far the year's figures can be trusted."""
+    """Yield Swedish notes on how complete and reliable a year's figures are."""
     sent = _sent_about(own, year)
     yield f"Till och med {format_day(sent[-1].ends_on)}." if sent else "Ingen rapport."
     if sent and sent[0].starts_on != max(date(year, 1, 1), own.initiative.starts_on):
@@ -433,7 +433,7 @@ def _reporting(own: Schedule, year: int, today: date) -> Iterator[str]:
 
 @dataclass(frozen=True, slots=True)
 class SoFar:
-    """One initiative since its start."""
+    """One initiative's results since its start."""
 
     since: date
     until: date
@@ -446,7 +446,7 @@ class SoFar:
 def so_far(
     session: Session, own: Schedule, versions: Mapping[int, ReportVersion], *, least: int
 ) -> SoFar | None:
-    """Return what some versions, by report, say together; None without any."""
+    """Sum some report versions into an initiative's results; None without any."""
     if not versions:
         return None
     batches = [one.batch_id for one in versions.values()]
@@ -474,10 +474,10 @@ def _compute_year_table(session: Session, year: int, least: int) -> ParticipantR
 
 
 def openly(session: Session, own: Schedule, *, least: int) -> SoFar | None:
-    """Return what everybody may read of an initiative's accepted reports (rules SMALL, O3).
+    """Return the publishable results of an initiative's accepted reports (rules SMALL, O3).
 
     What a year's table of all initiatives hides is hidden here too, since its sums may be public.
-    Why people ended tells of health, also in a large group and from one report to the next.
+    Reasons for ending reveal health, even in a large group and from one report to the next.
     """
     found = so_far(session, own, own.accepted, least=least)
     if found is None or is_marked(session, own.initiative, list(own.accepted.values())):

@@ -1,6 +1,6 @@
-"""A report as it is being written, with what the owner may use on each line.
+"""Build a report's editable sheet, with the amount that the owner may use per line.
 
-It stands apart from the other queries because it asks the payments, which in turn ask those.
+It is separate from the other queries because it uses the payment queries, which use those.
 """
 
 from collections import Counter
@@ -19,7 +19,7 @@ from app.funding.reports.queries import Schedule
 
 
 def build_sheet(session: Session, own: Schedule, number: int) -> Sheet:
-    """Return a report as it is being written."""
+    """Build a report's sheet from its draft, or prefilled if it is not begun."""
     sent = own.sent
     counts = figures.counts(session, [one.batch_id for one in sent.values()])
     found = Sheet(

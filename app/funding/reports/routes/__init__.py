@@ -1,4 +1,4 @@
-"""Pages of one report: written, checked and sent, read, accepted or sent back."""
+"""Pages to write, check, send, read, accept or return one report."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import replace
@@ -44,7 +44,7 @@ _EXTENSION = "extension"
 
 
 def _opened(initiative_id: int, *, to_write: bool = False) -> Schedule:
-    """Return the reports of an initiative; somebody else's do not exist."""
+    """Return an initiative's report schedule; 404 if the user may not read it."""
     session = db.session()
     found = initiatives.initiative_for(session, require_actor(), initiative_id, READ_INITIATIVE)
     if to_write:
@@ -71,7 +71,7 @@ def _does(form: Form, act: Callable[..., None], own: Schedule, number: int, **mo
 
 
 def _readable(own: Schedule, number: int) -> list[ReportVersion]:
-    """Return the sent versions; what may be secret is for the owner and the register (rule O3)."""
+    """List a report's sent versions; secret ones only for owner and register (rule O3)."""
     versions = own.rows[number].versions if number in own.rows else []
     opens = require_actor().may(READ_REGISTER) or _writes(own)
     return (
@@ -82,7 +82,7 @@ def _readable(own: Schedule, number: int) -> list[ReportVersion]:
 @pages.get("")
 @requires(READ_INITIATIVE)
 def report(initiative_id: int, number: int) -> ViewResponse:
-    """Show a report; the owner who comes from a letter lands in the form."""
+    """Show a report; an owner who owes it is redirected to the form."""
     own = _opened(initiative_id)
     awaited = own.period(number).owed and not _closed(own, number)
     if awaited and _writes(own) and not require_actor().may(HANDLE_REPORTS):
@@ -123,7 +123,7 @@ def _page(
 @pages.route("/skriv", methods=GET_POST)
 @requires(WRITE_REPORT)
 def write(initiative_id: int, number: int) -> ViewResponse:
-    """Let a report be written; each save is answered with its sums and what does not add up."""
+    """Edit a report; each save responds with its sums and any mismatches."""
     own = _opened(initiative_id, to_write=True)
     here = {"initiative_id": initiative_id, "number": number}
     if request.method != "POST" and _closed(own, number):
@@ -175,7 +175,7 @@ def write(initiative_id: int, number: int) -> ViewResponse:
 @pages.route("/skicka", methods=GET_POST)
 @requires(WRITE_REPORT)
 def check(initiative_id: int, number: int) -> ViewResponse:
-    """Show the report as it will be read, with what is missing, and send it."""
+    """Preview a report with its errors; on POST, send it."""
     own = _opened(initiative_id, to_write=True)
     here = {"initiative_id": initiative_id, "number": number}
     if _closed(own, number):
@@ -206,7 +206,7 @@ def check(initiative_id: int, number: int) -> ViewResponse:
 @pages.post("/ratta")
 @requires(WRITE_REPORT)
 def correct(initiative_id: int, number: int) -> ViewResponse:
-    """Begin a correction, or give it up."""
+    """Begin a correction of a sent report, or cancel it."""
     own, form = _opened(initiative_id, to_write=True), ActForm()
     drops = request.form.get("do") == "drop"
     act = services.drop_correction if drops else services.correct
@@ -220,7 +220,7 @@ def correct(initiative_id: int, number: int) -> ViewResponse:
 @pages.post("")
 @requires(HANDLE_REPORTS)
 def handle(initiative_id: int, number: int) -> ViewResponse:
-    """Accept a report, send it back, do without it or ask for it again."""
+    """Accept, return or waive a report, or request a waived one again."""
     own, form = _opened(initiative_id), ActForm()
     read, why = {"version": form.expected_version}, {"reason": form.reason.data}
     acts: dict[str, tuple[Callable[..., None], Mapping[str, object], str]] = {
@@ -240,7 +240,7 @@ def handle(initiative_id: int, number: int) -> ViewResponse:
 @pages.post("/mer-tid")
 @requires(HANDLE_REPORTS)
 def extend(initiative_id: int, number: int) -> ViewResponse:
-    """Give the owner more time."""
+    """Extend a report's deadline."""
     own, form = _opened(initiative_id), ExtensionForm(prefix=_EXTENSION)
     if form.validate_on_submit() and _does(
         form, services.extend_deadline, own, number, day=form.day.data, reason=form.reason.data
@@ -256,6 +256,6 @@ def extend(initiative_id: int, number: int) -> ViewResponse:
 @pages.get("/version-<int:serial>.docx")
 @requires(READ_INITIATIVE)
 def word(initiative_id: int, number: int, serial: int) -> ViewResponse:
-    """Give a version as it was registered."""
+    """Download one sent version of a report, as it was registered."""
     files = {one.number: one.file_version for one in _readable(_opened(initiative_id), number)}
     return web.download_stored(db.or_404(files.get(serial)))

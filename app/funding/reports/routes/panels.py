@@ -1,4 +1,4 @@
-"""What reports put on the pages of others: an initiative's, its public one, and "Att göra"."""
+"""Report panels for an initiative's pages, and report tasks for "Att göra"."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ _RESULTS, _REPORTS = 40, 50  # in the places of the page's own goals and report 
 
 
 def tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return what the office has to read or remind of, or an owner to send."""
+    """List the office's reports to review or chase, or an owner's reports to send."""
     if actor.may(HANDLE_REPORTS):
         late = [
             one.deadline
@@ -75,7 +75,7 @@ def _to_send(session: Session, actor: Actor, every: Iterable[Schedule], today: d
 
 
 def reports_panel(session: Session, found: Initiative, actor: Actor) -> InitiativePanel:
-    """Return the initiative's reports, each with its state."""
+    """Build the panel that lists an initiative's reports with their states."""
     own, today = queries.schedule(session, found), clock.today()
     to_do = () if actor.may(HANDLE_REPORTS) else tuple(_to_send(session, actor, [own], today))
     return InitiativePanel(
@@ -84,7 +84,7 @@ def reports_panel(session: Session, found: Initiative, actor: Actor) -> Initiati
 
 
 def results_panel(session: Session, found: Initiative, actor: Actor) -> InitiativePanel | None:
-    """Return the results since the start: whole for those who may read the reports."""
+    """Build the panel of results since the start; small groups are hidden if secret."""
     own = queries.schedule(session, found)
     opens = actor.may(READ_REGISTER) or _writes(session, actor, found)
     secret = not opens and queries.is_marked(session, found, list(own.sent.values()))
@@ -93,7 +93,7 @@ def results_panel(session: Session, found: Initiative, actor: Actor) -> Initiati
 
 
 def public_panel(session: Session, found: Initiative) -> InitiativePanel | None:
-    """Return what accepted reports say, without small groups (rule SMALL) or secrets (rule O3)."""
+    """Build the public results panel, without small groups (rule SMALL) or secrets (rule O3)."""
     least = organisation.charter(session).smallest_group
     return _results(openly(session, queries.schedule(session, found), least=least))
 
@@ -101,7 +101,7 @@ def public_panel(session: Session, found: Initiative) -> InitiativePanel | None:
 def _results(found: SoFar | None) -> InitiativePanel | None:
     if found is None:
         return None
-    # What an owner wrote of a goal can tell of a few people, and no program can see that.
+    # An owner's text about a goal can identify a few people, which no program can detect.
     shown = {"mal", "varde", "bedomning"} | (
         set() if found.results.least else {"resultat", "kommentar"}
     )
@@ -110,7 +110,7 @@ def _results(found: SoFar | None) -> InitiativePanel | None:
         for row in map(documents.goal_row, found.goals)
     ]
     if found.results.least:
-        # Why people ended tells of health, also in a large group and from one report to the next.
+        # Reasons for ending reveal health, even in a large group and from one report to the next.
         found = replace(found, results=replace(found.results, reasons=(), referrers=()))
     labels = results.COLUMNS | ({"ongoing": "Kvar när insatsen slutade"} if found.final else {})
     counted = {labels[name]: number(n) for name, n in found.results.whole.items() if n != 0}

@@ -37,7 +37,7 @@ def _years(every: Sequence[queries.Schedule]) -> list[int]:
 
 
 def _year(every: Sequence[queries.Schedule]) -> int:
-    """Return the year that is asked for; in January that is still the one that is reported on."""
+    """Return the year in the URL, or else the latest one with a finished period."""
     wanted, today = request.args.get("ar", 0, type=int), clock.today()
     if wanted in _years(every):
         return wanted
@@ -57,7 +57,7 @@ def _year_nav(every: Sequence[queries.Schedule], endpoint: str) -> list[dict[str
 @pages.get("")
 @requires(SEE_ALL)
 def index() -> ViewResponse:
-    """Show initiatives by periods, and for the office what to read and whom to remind."""
+    """Show each initiative's reports by quarter, and what the office must review or chase."""
     session, today = db.session(), clock.today()
     every, handles = queries.every_schedule(session), require_actor().may(HANDLE_REPORTS)
     year = _year(every)
@@ -120,7 +120,10 @@ def remind() -> ViewResponse:
 
 
 def _situation(every: Sequence[queries.Schedule], *, exact: bool = False) -> queries.Situation:
-    """Return the year; files are passed on, so they hide small groups for all (rule SMALL)."""
+    """Load the selected year's overview, hiding small groups unless ``exact`` (rule SMALL).
+
+    Files are passed on, so they hide small groups from everybody.
+    """
     session = db.session()
     least = 0 if exact else organisation.charter(session).smallest_group
     return queries.situation(session, every, year=_year(every), today=clock.today(), least=least)
@@ -137,7 +140,7 @@ def _context(found: queries.Situation) -> documents.Context:
 @pages.get("/laget")
 @requires(SEE_ALL)
 def situation() -> ViewResponse:
-    """Show Läget i insatserna."""
+    """Show the year's overview of all initiatives (Läget i insatserna)."""
     every, handles = queries.every_schedule(db.session()), require_actor().may(HANDLE_REPORTS)
     found = _situation(every, exact=handles)
     return render_template(
@@ -154,7 +157,7 @@ def situation() -> ViewResponse:
 @pages.get("/laget.docx")
 @requires(SEE_ALL)
 def word() -> ViewResponse:
-    """Give Läget i insatserna as a paper for the board."""
+    """Download the year's overview (Läget i insatserna) in Word, for the board."""
     context = _context(_situation(queries.every_schedule(db.session())))
     made = files.render_document(db.session(), LAGET, context)
     return download(made.content, filename=documents.filename(context["rubrik"]), media_type=DOCX)
@@ -169,7 +172,7 @@ def _workbook(title: str, table: Iterable[Row]) -> ViewResponse:
 @pages.get("/laget.xlsx")
 @requires(SEE_ALL)
 def excel() -> ViewResponse:
-    """Give a row for each initiative."""
+    """Download the year's overview in Excel, a row per initiative."""
     found = _situation(queries.every_schedule(db.session()))
     return _workbook(
         f"Insatsuppföljning {found.year}",
@@ -180,7 +183,7 @@ def excel() -> ViewResponse:
 @pages.get("/diagram.xlsx")
 @requires(SEE_ALL)
 def charts() -> ViewResponse:
-    """Give the tables of the charts."""
+    """Download the data of the overview's charts in Excel."""
     found = _situation(queries.every_schedule(db.session()))
     return _workbook(f"Orsaker och remittenter {found.year}", documents.charts_table(found))
 
@@ -188,7 +191,7 @@ def charts() -> ViewResponse:
 @pages.get("/siffror.xlsx")
 @requires(HANDLE_REPORTS)
 def every_figure() -> ViewResponse:
-    """Give the office every figure of all years, with nothing hidden."""
+    """Download every figure of all years in Excel, with nothing hidden; for the office."""
     session = db.session()
     every = queries.every_schedule(session)
     counts = figures.counts(session, [one.batch_id for own in every for one in own.sent.values()])

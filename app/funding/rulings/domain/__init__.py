@@ -1,7 +1,8 @@
-"""What a board can decide about an application, to be counted, and in official Swedish. Pure.
+"""The board's rulings on an application: their amounts and their Swedish wording. Pure.
 
-Amounts are whole öre by (calendar year, line); a line is a cost that the association alone pays,
-its part of the costs that are paid together, or the whole amount when the budget parts nothing.
+Amounts are whole öre by (calendar year, line). A line is a cost that the association alone pays,
+its share of the costs that are paid together, or the whole amount when the budget does not divide
+it.
 
 Every clause is written without its leading "att".
 """
@@ -183,11 +184,11 @@ def _sums(pairs: Iterable[tuple[int, int]]) -> dict[int, int]:
 
 
 def applied_lines(budget: ApplicationBudget, *, in_one: bool = False) -> tuple[AppliedLine, ...]:
-    """Return what is applied for, by cost as far as the budget says so.
+    """Split the amount applied for into lines by cost, as far as the budget allows.
 
-    The costs that name the association as the one who pays are lines of their own; what remains is
-    its part of those that are paid together. All is one line when they come to more than is
-    applied for any year, or ``in_one`` asks for it.
+    Costs that name the association as payer are their own lines; the remainder is its share of the
+    costs that are paid together. It is all one line when those costs exceed the amount applied for
+    in any year, or with ``in_one``.
     """
     applied = {year: ore for year, ore in sorted(budget.applied.items()) if ore}
     own = _own_lines(budget)
@@ -215,13 +216,13 @@ def _own_lines(budget: ApplicationBudget) -> tuple[AppliedLine, ...]:
 
 
 def _shared(budget: ApplicationBudget) -> str:
-    """Return the words for the costs that are paid together: the cost's own when it is one."""
+    """Return the label for the costs paid together: the cost's own if there is only one."""
     shared = [cost for cost in budget.costs if cost.financier == TOGETHER and cost.total]
     return shared[0].words if len(shared) == 1 else SHARED_COSTS
 
 
 def changed_lines(moved: Mapping[Line, int]) -> tuple[AppliedLine, ...]:
-    """Return what a change applies for: the differences only (rule CHANGE)."""
+    """Build the lines that a change applies for: the differences only (rule CHANGE)."""
     years: dict[str, dict[int, int]] = {}
     for (text, year), ore in moved.items():
         years.setdefault(text, {})[year] = ore
@@ -229,7 +230,7 @@ def changed_lines(moved: Mapping[Line, int]) -> tuple[AppliedLine, ...]:
 
 
 def can_be_parted(lines: Iterable[AppliedLine]) -> bool:
-    """Say whether money is only asked for: half of a move or of nothing has no meaning."""
+    """Return whether every amount is positive; part of a move or of nothing is meaningless."""
     return min(in_full(lines).values(), default=0) > 0
 
 
@@ -239,7 +240,7 @@ def in_full(lines: Iterable[AppliedLine]) -> dict[Cell, int]:
 
 
 def cell_errors(lines: Iterable[AppliedLine], amounts: Amounts) -> dict[Cell, DomainError]:
-    """Return what is wrong with each amount: no line and year above what is applied (rule PART)."""
+    """Return an error for each amount that is negative or above the applied (rule PART)."""
     applied = in_full(lines)
     return {
         cell: DomainError(
@@ -264,7 +265,7 @@ def cell_name(year: int, position: int) -> str:
 
 
 def check_ruling(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> None:
-    """Refuse a ruling that does not say what its kind asks for (rules PART, A5).
+    """Refuse a ruling that lacks what its kind requires (rules PART, A5).
 
     Raises:
         DomainError: on the field that is wrong, the first amount first.
@@ -289,7 +290,7 @@ def _check_in_part(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> None:
 
 
 def tidied(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> Ruling:
-    """Return the ruling with what its kind has no use for left out, and a grant filled in."""
+    """Drop the fields that a ruling's kind does not use, and fill in a full grant."""
     kind = ruling.kind
     amounts: Amounts = {}
     if kind is DecisionKind.GRANT:
@@ -335,7 +336,7 @@ class Matter:
 def granted_after(
     change: Change, matter: Matter, ruling: Ruling, lines: Sequence[AppliedLine]
 ) -> Grant:
-    """Return what holds when a ruling has granted a change, whole or in part."""
+    """Compute the grant that results when a ruling grants a change, fully or in part."""
     texts = {line.position: line.text for line in lines}
     # A proposal from before a completion may have lines that are no longer asked for.
     amounts = in_full(lines) if ruling.kind is DecisionKind.GRANT else ruling.amounts
@@ -350,9 +351,9 @@ def granted_after(
 
 
 def with_end(ruling: Ruling, matter: Matter, *, attested: bool = False) -> Ruling:
-    """Return the ruling with an end of its own only when that is another than was asked.
+    """Validate a ruling's end date, and keep it only if it differs from the requested one.
 
-    What an ``attested`` § has granted is entered also when it has money after its end.
+    An ``attested`` § is accepted even if it grants money after its end.
 
     Raises:
         DomainError: on ``ends_on``.
@@ -371,7 +372,7 @@ def with_end(ruling: Ruling, matter: Matter, *, attested: bool = False) -> Rulin
 
 
 def clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine] = ()) -> tuple[str, ...]:
-    """Return the att-satser that say what the ruling says, ready for agenda and minutes."""
+    """Word a ruling as att-satser for the agenda and the minutes."""
     if matter.change and ruling.kind in GRANTING:
         after = granted_after(matter.change, matter, ruling, lines)
         in_part = ruling.kind is DecisionKind.GRANT_IN_PART or ruling.ends_on
@@ -388,7 +389,7 @@ def clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine] = ()) -
 
 
 def _change(change: Change, after: Grant, name: str) -> Iterable[str]:
-    """Yield att-satser that can be read alone: each says what held and what holds instead."""
+    """Yield self-contained att-satser for a change, each giving the old and new terms."""
     before, what = change.before, f"insatsen {name}"
     if change.topic is Topic.CANCEL:
         first = format_day(before.starts_on)
@@ -492,7 +493,7 @@ def _table(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> It
 
 
 def asked(matter: Matter, applied_ore: int) -> str:
-    """Return what is applied for in a sentence."""
+    """Describe in one Swedish sentence who applies for what."""
     if matter.change:
         what = changes.TOPIC_WORDS[matter.change.topic].lower()
         return f"{matter.applicant}, huvudman för insatsen {matter.name}, ansöker om {what}."

@@ -61,7 +61,7 @@ class FrameYear:
 
 
 def frame_years(facts: FrameFacts, *, first: int, years: Iterable[int] = ()) -> list[FrameYear]:
-    """Return this year and the next three, and the further years that money is asked for in.
+    """Compute the frame for this year, the next three, and any further years given.
 
     room = frame − decided − reserved for pending; ``if_agenda`` what is left when all on the
     agenda is granted; ``if_here`` when the application on the page is granted too (rule FRAME).
@@ -90,9 +90,9 @@ def _year(facts: FrameFacts, year: int) -> FrameYear:
 
 @dataclass(frozen=True, slots=True)
 class YearWith:
-    """One year of the frame before an application and with it; they differ by what it takes.
+    """One year's remaining frame before and after an application.
 
-    What is decided, reserved or on an agenda for others is counted off in both.
+    What is decided, reserved or on an agenda for others is deducted in both.
     """
 
     year: int
@@ -105,9 +105,10 @@ class YearWith:
 def with_and_without(
     found: Iterable[FrameYear], *, takes: Mapping[int, int], counted: Mapping[int, int]
 ) -> list[YearWith]:
-    """Return the years with what an application ``takes`` (rule FRAME).
+    """Compute each year's remaining frame before and after an application (rule FRAME).
 
-    ``counted`` is what of it stands in ``if_here`` already.
+    ``takes`` is the application's öre by year; ``counted`` is the part already deducted in
+    ``if_here``.
     """
     return [_with(one, takes.get(one.year, 0), counted.get(one.year, 0)) for one in found]
 

@@ -15,17 +15,17 @@ CURRENCY = "SEK"
 
 
 def amount_stands(ore: int, text: str) -> bool:
-    """Say whether a text tells an amount, and not only a longer one that holds its figures."""
+    """Return whether a text states an amount, and not just a longer one with its digits."""
     figures = r"\s?".join(format_kronor(abs(ore), unit=False).split())
     return not ore or bool(re.search(rf"(?<!\d)(?<!\d\s){figures}(?!\s?\d)", text))
 
 
 @dataclass(frozen=True, slots=True)
 class Granted:
-    """One granted application as everybody may see it; persons are never part of it.
+    """One granted application as the public may see it; it never includes persons.
 
-    ``open`` is false for a case with a confidentiality mark, or a name that the minutes mask:
-    then who and what is left out (rule O2). An amount is None when a masked § does not tell it.
+    ``open`` is false for a confidential case, or a name that the minutes mask: then the recipient
+    and subject are left out (rule O2). An amount is None when a masked § does not state it.
     """
 
     number: str
@@ -96,18 +96,18 @@ CSV_HEAD = (
 
 
 def identifier(organisation_number: str) -> str:
-    """Return an organisation's identity: the country and the ten digits."""
+    """Format an organisation's identifier: the country code and the ten digits."""
     digits = "".join(sign for sign in organisation_number if sign.isdigit())
     return f"SE-{digits}" if digits else ""
 
 
 def grant_identifier(funder: Funder, number: str) -> str:
-    """Return an identity for the grant that is the same in every publication."""
+    """Format a grant's identifier, which is the same in every publication."""
     return f"{identifier(funder.organisation_number)}-{number}"
 
 
 def csv_row(one: Granted, funder: Funder) -> tuple[Cell, ...]:
-    """Return one row by ``CSV_HEAD``."""
+    """Build one grant's row, in the order of ``CSV_HEAD``."""
     return (
         grant_identifier(funder, one.number),
         one.name,

@@ -1,4 +1,4 @@
-"""A preparatory group's position, as the start of a proposal and as its yardstick. Pure."""
+"""A preparatory group's position, to draft a proposal from and compare it with. Pure."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -17,7 +17,7 @@ _KINDS = {
 
 @dataclass(frozen=True, slots=True)
 class Position:
-    """Where a group stands; only a grant in part has an amount."""
+    """A group's position; only a partial grant has an amount."""
 
     group: str
     stance: Stance

@@ -63,7 +63,7 @@ def list_fields(matter: Matter, lines: Sequence[AppliedLine]) -> tuple[TermField
 def from_terms(
     verdict: Verdict, terms: Terms, matter: Matter, lines: Sequence[AppliedLine]
 ) -> Ruling:
-    """Return the ruling of some terms. Other amounts than those applied for grant in part."""
+    """Build a ruling from a §'s terms; amounts other than those applied for grant in part."""
     if verdict is Verdict.TABLE:
         return Ruling(DecisionKind.TABLE, table_to=_day(terms.get("until")))
     if verdict is Verdict.REFER_BACK:

@@ -1,4 +1,4 @@
-"""What is proposed, decided and written about one application."""
+"""Queries for one application's proposals, decisions and decision letters."""
 
 from collections.abc import Sequence
 from datetime import date
@@ -62,9 +62,9 @@ def current_round(session: Session, application_id: int) -> int:
 
 
 def rulings(session: Session, application_id: int) -> Sequence[ApplicationDecision]:
-    """Return every proposal and decision, superseded ones too, the latest round first.
+    """List every proposal and decision, including superseded ones, latest round first.
 
-    A round's proposal comes before its decision. A page that only reads asks for them once.
+    A round's proposal comes before its decision. Memoized for pages that only read.
     """
     asked = (
         select(ApplicationDecision)
@@ -130,7 +130,7 @@ def find_agreed_decision(session: Session, application_id: int) -> ApplicationDe
 
 
 def get_correction(session: Session, application_id: int) -> str:
-    """Return the cause of a revision that kept its §, which then no longer tells it alone."""
+    """Return the cause of a revision that kept the same §; empty if there is none."""
     current = latest_in_effect(session, application_id)
     former_records = {row.former_record_id for row in rulings(session, application_id)}
     return current.cause if current and current.record_id in former_records else ""
@@ -144,9 +144,9 @@ def get_cause_since_signing(session: Session, application_id: int) -> str:
 
 
 def find_ground(session: Session, decision: ApplicationDecision) -> str:
-    """Return the log's sentence about a decision that release 2 let differ from its §.
+    """Return the audit log's text about a decision that release 2 let differ from its §.
 
-    The ground was stored nowhere else: it was appended to a sentence that is otherwise fixed.
+    The ground was stored nowhere else: it was appended to an otherwise fixed sentence.
     """
     entry = session.scalar(
         select(AuditEntry)
@@ -182,7 +182,7 @@ def find_replaced_letter(
 
 
 def ruling_of(row: ApplicationDecision) -> domain.Ruling:
-    """Return a row as a value."""
+    """Convert a proposal or decision row to a Ruling value."""
     return domain.Ruling(
         kind=row.kind,
         amounts={(line.year, line.position): line.ore for line in row.lines},
@@ -195,12 +195,12 @@ def ruling_of(row: ApplicationDecision) -> domain.Ruling:
 
 
 def matter_of(application: Application) -> domain.Matter:
-    """Return what a ruling about the application names."""
+    """Build the facts about an application that a ruling's wording names."""
     return db.from_row(domain.Matter, application, change=application.form.change)
 
 
 def lines_of(session: Session, application_id: int) -> tuple[domain.AppliedLine, ...]:
-    """Return what is applied for, by line and year; a page that only reads asks once."""
+    """Return the lines applied for, with öre by year; memoized."""
     return db.memoize(
         session, f"lines of {application_id}", lambda: _lines(session, application_id)
     )
@@ -221,7 +221,7 @@ def _lines(session: Session, application_id: int) -> tuple[domain.AppliedLine, .
 
 
 def after_change(session: Session, application: Application, change: Change) -> Grant:
-    """Return what holds by the § that granted a change, as its agreement has or will have it."""
+    """Return the grant as a change's § leaves it, and as its agreement has or will have it."""
     row = find_agreed_decision(session, application.id)
     if row is None:
         raise RuntimeError(f"The change {application.id} has no decision in effect")
@@ -278,7 +278,7 @@ def sent_letter(session: Session, application_id: int) -> models.DecisionLetter 
 
 
 def granted_lines() -> Select[*tuple[Any, ...]]:
-    """Return the statement of what rulings grant, by year."""
+    """Select the öre that granting rulings sum to, by year."""
     return (
         select(models.GrantLine.year, func.sum(models.GrantLine.ore))
         .join(ApplicationDecision, ApplicationDecision.id == models.GrantLine.decision_id)
@@ -292,12 +292,12 @@ def select_granted_years() -> Select[*tuple[int]]:
 
 
 def by_year(session: Session, statement: Select[*tuple[Any, ...]]) -> dict[int, int]:
-    """Return the öre of each year in a statement; years without money are left out."""
+    """Run a (year, öre) query into a dict, omitting years without money."""
     return {year: int(ore) for year, ore in session.execute(statement) if ore}
 
 
 def granted_by_year(session: Session, application_ids: Sequence[int]) -> dict[int, int]:
-    """Return what attested §§ have granted these applications, in öre by calendar year."""
+    """Sum the öre that attested §§ have granted these applications, by calendar year."""
     own = granted_lines().where(ApplicationDecision.application_id.in_(application_ids), IN_EFFECT)
     return by_year(session, own.order_by(models.GrantLine.year))
 
@@ -309,7 +309,7 @@ def comparison(
     ruling: Ruling | None = None,
     content: Content | None = None,
 ) -> ShownTable | None:
-    """Return a change beside what held: as a ruling or the board grants it, or else as it is asked.
+    """Build a change's before/after table: as ruled or granted, or else as applied for.
 
     None for an application that is no change.
     """

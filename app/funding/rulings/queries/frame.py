@@ -43,10 +43,11 @@ def room(
     ruling: Ruling | None = None,
     also: Iterable[int] = (),
 ) -> list[FrameYear]:
-    """Return the room this year and the next three, with what a ruling would take (rule FRAME).
+    """Return the frame's remaining room per year, with a ruling's effect (rule FRAME).
 
-    An ``application`` that is on an agenda is counted by its proposal there; ``ruling`` is what
-    its page is about to say. An association that keeps no budget here weighs it against no frame.
+    It covers this year and the next three. An ``application`` that is on an agenda is counted by
+    its proposal there; ``ruling`` is the one being edited on its page. For an association that
+    keeps no budget in Klubba, an application gets no frame rows.
     """
     if application and Feature.MONEY in hidden_features(session):
         return []
@@ -58,7 +59,7 @@ def room(
 
 @dataclass(frozen=True, slots=True)
 class DecidedRow:
-    """What one § takes of one year's frame, or below zero gives back."""
+    """One decision's öre from one year's frame; negative when it gives money back."""
 
     year: int
     application: Application
@@ -66,7 +67,7 @@ class DecidedRow:
 
 
 def decided_for(session: Session, years: Sequence[int]) -> list[DecidedRow]:
-    """Return the §§ that the decided sums of some years are made of, the oldest first."""
+    """List the decisions behind some years' decided sums, oldest first."""
     entries = read_grants(session, years).list_entries(Measure.GRANTED)
     ids = {entry.application_id for entry in entries}
     rows = session.scalars(select(Application).where(Application.id.in_(ids)))
@@ -78,7 +79,7 @@ def decided_for(session: Session, years: Sequence[int]) -> list[DecidedRow]:
 
 
 def takes(session: Session, application: Application, ruling: Ruling) -> dict[int, int]:
-    """Return what a ruling would take of each year's frame, or below zero give it (rule FRAME)."""
+    """Return the öre a ruling would take from each year's frame, or return (rule FRAME)."""
     found = dict(ruling.by_year)
     if application.extends_id and any(ore < 0 for ore in ruling.amounts.values()):
         texts = {one.position: one.text for one in queries.lines_of(session, application.id)}
@@ -89,7 +90,7 @@ def takes(session: Session, application: Application, ruling: Ruling) -> dict[in
 
 
 def _on_agendas(session: Session) -> dict[int, int]:
-    """Return what the proposals on agendas would take; those that give back are looked into."""
+    """Sum the öre that proposals on agendas would take, recomputing those that give back."""
     rows = session.execute(_proposed().add_columns(func.min(GrantLine.ore))).all()
     found = Counter({year: int(ore) for year, ore, _ in rows})
     if any(least < 0 for *_, least in rows):
@@ -108,9 +109,9 @@ def frame_facts(
     application: Application | None = None,
     ruling: Ruling | None = None,
 ) -> FrameFacts:
-    """Return the sums of some years or of all, in four statements however many there are.
+    """Load the frame's sums for some years or all, in four queries however many years.
 
-    A fifth asks for what is reserved for the application on the page.
+    A fifth loads what is reserved for the application on the page.
     """
     reserved, ledger = _reserved(session), read_grants(session, years)
     here: dict[int, int] = {}
@@ -158,7 +159,7 @@ def _applied() -> Select[*tuple[Any, ...]]:
 
 
 def _proposed() -> Select[*tuple[Any, ...]]:
-    """The proposals on agendas: of each application the one of its latest round."""
+    """Select the öre by year of each on-agenda application's latest proposal."""
     latest = (
         select(func.max(ApplicationDecision.round))
         .where(ApplicationDecision.application_id == Application.id)

@@ -1,4 +1,4 @@
-"""What has been granted, as the public reads it."""
+"""Granted applications as they are published, with secret parts masked."""
 
 from collections.abc import Mapping, Sequence
 from typing import Any
@@ -30,10 +30,10 @@ def years(session: Session) -> list[int]:
 def granted(
     session: Session, year: int | None = None, *, among: Sequence[int] | None = None
 ) -> list[Granted]:
-    """Return the grants of a year, or all, the latest first.
+    """List a year's grants, or all, in their public form, the latest first.
 
-    Starts from attested decisions, never from drafts: an application without an outcome cannot
-    be reached from here (rule DEC). What is told is what was sent last.
+    Starts from attested decisions, never from drafts: an application without an outcome cannot be
+    reached from here (rule DEC). The texts come from the last submission.
     """
     last = (
         select(func.max(Submission.number))
@@ -79,18 +79,18 @@ def granted(
 
 
 def unnamed(session: Session) -> set[int]:
-    """Return the applications whose name or applicant is masked in the minutes (rule GDPR)."""
+    """Return the ids of applications whose name or applicant the minutes mask (rule GDPR)."""
     left = _left_to_read(session)
     return {one.id for one in left if not _is_named(one, left)}
 
 
 def masked(session: Session) -> set[int]:
-    """Return the applications whose § has masks: a sum over them could give an amount away."""
+    """Return the ids of applications whose § is masked; a sum could reveal their amounts."""
     return {one.id for one in _left_to_read(session)}
 
 
 def _left_to_read(session: Session) -> dict[Application, str]:
-    """Return the applications that a masked § decided, with the text of that §.
+    """Map each application decided by a masked § to the masked text of that §.
 
     What was masked in a § stays masked when a later § replaces its decision.
     """
@@ -123,7 +123,7 @@ def _load_masked(session: Session) -> dict[Application, str]:
 
 
 def _stands(words: str, application: Application, left: Mapping[Application, str]) -> bool:
-    """Say whether words may be told: of a masked §, only what it still says itself."""
+    """Return whether a text may be published: for a masked §, only if it is still in it."""
     return application not in left or " ".join(words.split()) in " ".join(left[application].split())
 
 
@@ -140,7 +140,7 @@ def _is_named(application: Application, left: Mapping[Application, str]) -> bool
 
 
 def goes_on_from_marked(application: Application) -> bool:
-    """Say whether a change would tell what the mark on an earlier case keeps back (rule O2)."""
+    """Return whether an application continues one whose case is confidential (rule O2)."""
     earlier = application.extends
     if earlier is None:
         return False

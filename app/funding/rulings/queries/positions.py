@@ -1,4 +1,4 @@
-"""The position that a proposal is held against."""
+"""The preparatory group's position that a proposal is compared with."""
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session, joinedload

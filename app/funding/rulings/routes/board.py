@@ -1,4 +1,4 @@
-"""The office's proposal, and the way to the § that decides."""
+"""The page for the office's proposal, and the redirect to the § that decides."""
 
 from flask import flash, request, url_for
 
@@ -43,7 +43,7 @@ def proposal(found: Application, _: Access) -> ViewResponse:
 
 
 def _saves(form: RulingForm) -> bool:
-    """Say whether the form is to be saved, rather than only shown as att-satser."""
+    """Return whether a valid form was posted to be saved, not just previewed."""
     return form.validate_on_submit() and request.form.get("do") == "save"
 
 
@@ -60,7 +60,7 @@ def _form(
 def _ruling_page(
     template: str, application: Application, form: RulingForm, **values: object
 ) -> ViewResponse:
-    """Show the form with the att-satser and the room in the frame that it would mean."""
+    """Render the form with a preview of its att-satser and its effect on the frame."""
     session = db.session()
     ruling = _previewed(application, form)
     years = frame_queries.room(session, application=application, ruling=ruling)
@@ -93,6 +93,6 @@ def _previewed(application: Application, form: RulingForm) -> Ruling | None:
 
 @view(f"{ONE}/beslut", HANDLE_APPLICATION, GET_POST)
 def decision(found: Application, _: Access) -> ViewResponse:
-    """Lead to the §, where the ruling is entered (rule DEC)."""
+    """Redirect to the § in the minutes, where the ruling is entered (rule DEC)."""
     workspace = url_for("applications.workspace", application_id=found.id, _anchor="styrelsen")
     return redirect_to_paragraph(found.case_id, workspace)

@@ -18,7 +18,7 @@ from app.kernel.http.web import ViewResponse, flash_and_redirect
 @pages.get("/ram")
 @requires(SEE_MONEY)
 def frame() -> ViewResponse:
-    """Show the room this year and the next three; the office writes the frames."""
+    """Show the frame's remaining room for this year and the next three."""
     year = request.args.get("ar", type=int) or clock.today().year
     row = frame_queries.frame_of(db.session(), year)
     return _page(FrameForm(obj=row, year=year, version=row.version_id if row else 0))

@@ -1,1 +1,1 @@
-"""Proposing, stating what the board decided, telling the applicant, setting the frame."""
+"""Save proposals, apply the board's decisions, send decision letters, set the frame."""

@@ -17,7 +17,7 @@ from app.kernel.core.actor import Actor
 def keep_paragraph(
     session: Session, application: Application, signed: DecisionRecorded, *, counts: bool
 ) -> RecordedDecision:
-    """Keep a § about the case as it was attested. One that ``counts`` belongs to this round."""
+    """Record an attested § about the case; one that ``counts`` belongs to this round."""
     if kept := queries.recorded_by(session, signed.record_id):
         return kept
     paragraph = RecordedDecision(
@@ -42,7 +42,7 @@ def apply_ruling(
     ruling: Ruling,
     paragraph: RecordedDecision,
 ) -> None:
-    """Let the ruling of an attested § be the decision of the present round."""
+    """Store an attested §'s ruling as the current round's decision, and put it in effect."""
     stated = queries.decision(session, application.id)  # as releases 1 and 2 kept it beforehand
     version = stated.version_id if stated else 0
     row = write_ruling(session, actor, application, Stage.DECISION, ruling, version)
@@ -56,7 +56,7 @@ def _apply(
     row: ApplicationDecision,
     paragraph: RecordedDecision,
 ) -> None:
-    """Let the attested § take effect: the only way to an outcome (rule DEC)."""
+    """Put an attested § in effect; this is the only path to an outcome (rule DEC)."""
     row.record_id, row.meeting_on = paragraph.record_id, paragraph.meeting_on
     session.flush()
     total = queries.ruling_of(row).total
@@ -83,7 +83,7 @@ def _apply(
 
 
 def _propose_again(session: Session, application: Application, earlier: int) -> None:
-    """Give the new round of a tabled case the proposal that the board had."""
+    """Copy a tabled case's proposal into its new round."""
     before = queries.ruling_row(session, application.id, Stage.PROPOSAL, earlier)
     if before is None:
         return

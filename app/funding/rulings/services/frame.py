@@ -24,14 +24,14 @@ def set_frame(
     source: str = "",
     version: int = 0,
 ) -> FundFrame:
-    """Type the frame of a year that has no adopted budget here; raises as :func:`write_frame`."""
+    """Set the frame of a year without an adopted budget; raises as :func:`write_frame`."""
     for decision in filter(None, frame_queries.budgeted(session, year)):
         raise DomainError("frame.budgeted", field="year", year=year, decision=decision)
     return write_frame(session, actor=actor, year=year, ore=ore, source=source, version=version)
 
 
 def remove_frame(session: Session, *, actor: Actor | None, found: FundFrame) -> None:
-    """Leave a year without a frame, since the decision that gave it no longer holds."""
+    """Delete a year's frame, since the decision that set it no longer applies."""
     sentence = f"tog bort ramen för {found.year}, som kom från {found.source}"
     _note(session, actor, found, "removed", sentence, before=found.ore)
     session.delete(found)

@@ -1,4 +1,4 @@
-"""The letter that tells the applicant what the board decided."""
+"""The decision letter to the applicant."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ _REFUSED = {DecisionKind.REJECT, DecisionKind.GRANT_IN_PART}
 
 
 def letter(session: Session, application: Application) -> tuple[ApplicationDecision, Context]:
-    """Return the latest decision in effect and its letter: as sent, or as it would be now.
+    """Return the decision in effect and its letter's template data, as sent or built now.
 
     Raises:
         DomainError: ``agreement.nothing_decided`` before a § has been attested (rule DEC).
@@ -55,9 +55,9 @@ def _get_unquoted_reasons(context: Context, row: ApplicationDecision) -> str:
 
 
 def send_letter(session: Session, *, actor: Actor, application_id: int) -> DecisionLetter:
-    """Freeze the letter, register it as outgoing and mail it to those on the applicant's side.
+    """Store the decision letter, register it as outgoing and e-mail it to the applicant.
 
-    What was rejected ends with its letter.
+    A rejected application is closed by its letter.
 
     Raises:
         DomainError: ``agreement.nothing_decided``; ``agreement.letter_sent`` the second time.

@@ -1,4 +1,4 @@
-"""The office's proposal to the board, and the meetings that it can stand on."""
+"""The office's proposal to the board, and the meetings whose agenda it can be on."""
 
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
@@ -29,9 +29,9 @@ PROPOSABLE = (application_domain.PENDING - {ApplicationState.SUBMITTED}) | {
 def save_proposal(
     session: Session, *, actor: Actor, application_id: int, version: int, wanted: Ruling
 ) -> ApplicationDecision:
-    """Write what the office proposes; amounts are öre by (year, line of what is applied for).
+    """Save the office's proposal; amounts are öre by (year, applied line).
 
-    What has been put on an agenda already is not touched: put it there again.
+    An item already on an agenda is not updated: put it there again.
 
     Raises:
         DomainError: on the field that is wrong (rules PART, A5, F3, F4); ``board.no_proposal_now``.
@@ -49,10 +49,10 @@ def save_proposal(
 
 
 def checked(session: Session, application: Application, wanted: Ruling) -> Ruling:
-    """Return the ruling without what its kind has no use for, or refuse it.
+    """Normalise and validate a ruling for an application, and return it.
 
-    What looks like a personnummer is stopped, since it will be public (rule F4), and only what
-    serves a purpose in 7 § of the law is granted (rule F3).
+    Anything like a personnummer is refused, since it will be public (rule F4), and a grant must
+    serve a purpose in 7 § of the law (rule F3).
 
     Raises:
         DomainError: on the field that is wrong (rules PART, A5, F3, F4).
@@ -75,7 +75,7 @@ def checked(session: Session, application: Application, wanted: Ruling) -> Rulin
         refer_to=ruling.refer_to,
     )
     purpose = application_queries.answers(session, application.id).get("purpose", {})
-    # A short change keeps the purpose, which for a grant from before the move was tried then.
+    # A short change keeps the purpose; for an imported grant it was assessed back then.
     tried = application.topic and application_queries.chain(session, application)[-1].moved_in
     if ruling.kind in domain.GRANTING and not (purpose.get("purposes") or tried):
         raise DomainError("grant.no_purpose", field="kind")
@@ -90,7 +90,7 @@ def write_ruling(
     ruling: Ruling,
     version: int,
 ) -> ApplicationDecision:
-    """Keep a ruling as the proposal or decision of the present round; rows are reused.
+    """Store a ruling as the current round's proposal or decision, reusing its row.
 
     Raises:
         EditConflict: when the stored one is another than ``version`` was.
@@ -136,14 +136,14 @@ def meetings_ahead(session: Session) -> tuple[MeetingAhead, ...]:
 
 
 def standing_on(session: Session, application: Application) -> tuple[MeetingAhead, ...]:
-    """Return the meetings on whose agenda the case stands, the latest first."""
+    """List the meetings that have the application's case on their agenda, latest first."""
     if application.case_id is None:
         return ()
     return agenda_queries.list_meetings_for_case(session, application.case_id)
 
 
 def meeting_has_begun(session: Session, application: Application) -> bool:
-    """Say whether the case stands on an agenda that can no longer be written."""
+    """Return whether the case is only on agendas that can no longer be edited."""
     ahead = {one.meeting_id for one in meetings_ahead(session)}
     standing = {one.meeting_id for one in standing_on(session, application)}
     return bool(standing) and not standing & ahead
@@ -159,7 +159,7 @@ def worded(
 def agenda_notices(
     session: Session, application: Application, done: str, *, placed: bool = False
 ) -> list[tuple[str, str]]:
-    """Say what was done, and who still reads an earlier proposal, as (text, category)."""
+    """Build (text, category) flash messages, warning where an older proposal is shown."""
     written = meetings_ahead(session)
     standing = [one for one in standing_on(session, application) if one in written]
     if standing and not placed:
@@ -174,6 +174,6 @@ def agenda_notices(
 
 
 def to_matter_ruling(session: Session, application: Application, ruling: Ruling) -> MatterRuling:
-    """Return a tidied ruling as an agenda item or a § holds it."""
+    """Convert a normalised ruling to the form that an agenda item or a § holds."""
     lines = queries.lines_of(session, application.id)
     return terms.to_matter_ruling(ruling, queries.matter_of(application), lines)

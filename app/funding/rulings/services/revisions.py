@@ -212,7 +212,7 @@ def _changes_more_than_money(session: Session, application: Application) -> bool
 
 
 def _revives(application: Application, current: ApplicationDecision, ruling: Ruling) -> bool:
-    """Say whether a rejected or declined application would be under way again."""
+    """Return whether a ruling would reopen a rejected or declined application."""
     if ruling.kind is DecisionKind.REJECT:
         return False
     if application.declined_on:
@@ -235,7 +235,7 @@ def _check_change_is_current(session: Session, application: Application) -> None
 
 
 def _check_later_changes(session: Session, application: Application, *, is_revoked: bool) -> None:
-    """Refuse other amounts beneath a change that restates them, and revoking beneath any change."""
+    """Refuse new amounts under a later restating change, and revoking under any change."""
     initiative = initiative_queries.initiative_of(session, application.id)
     ids = initiative_queries.application_ids(initiative) if initiative else [application.id]
     for later_id in ids[ids.index(application.id) + 1 :]:

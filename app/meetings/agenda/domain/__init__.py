@@ -1,4 +1,4 @@
-"""A meeting's life: its states, when and where it is held, and what the rules say no to. Pure."""
+"""A meeting's states, its hours, and the error messages of its rules. Pure."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ class MeetingEvent(StrEnum):
 
 
 class InviteePart(StrEnum):
-    """In which column of the summons somebody outside the body stands."""
+    """The column of the summons that lists an invitee from outside the body."""
 
     OTHER = "other"
     FOR_INFORMATION = "for_information"
@@ -100,7 +100,7 @@ SUMMONS_WORDS = {
 
 @dataclass(frozen=True, slots=True)
 class MeetingFacts:
-    """What the guards of the meeting's machine look at."""
+    """The facts that the guards of the meeting's state machine check."""
 
     items: int = 0
     recipients: int = 0
@@ -225,32 +225,35 @@ def last_summons_day(meeting_day: date, summons_days: int) -> date:
 
 
 def agenda_is_shared(state: MeetingState, calendar_sequence: int) -> bool:
-    """Say whether the agenda has left the office: a draft is nobody else's (rule O5)."""
+    """Return whether people outside the office may read the agenda; not a draft (rule O5)."""
     if state in UNSENT | {MeetingState.CANCELLED}:
         return calendar_sequence > 0  # a cancellation followed a summons, which is still read
     return True
 
 
 def check_link(link: str) -> str:
-    """Return the link; raises DomainError on ``digital_link`` unless it is a web address."""
+    """Return the link; raises DomainError on ``digital_link`` unless it is a web URL."""
     if link and not re.fullmatch(r"https?://[^\s<>\"]+", link):
         raise DomainError("meeting.link_unreadable", field="digital_link")
     return link
 
 
 def summons_is_late(meeting_day: date, sent_day: date, summons_days: int) -> bool:
-    """Say whether a summons sent that day comes later than the rules of procedure ask (SUM)."""
+    """Return whether a summons sent on ``sent_day`` misses the notice period (rule SUM)."""
     return sent_day > last_summons_day(meeting_day, summons_days)
 
 
 _DAY = 24 * 60
-# An ending earlier on the clock than the beginning lies in the night after, if that is near.
+# An end time before the start time means the next day, if it is at most this much later.
 _NIGHT = 12 * 60
 _LONGEST = timedelta(days=14)
 
 
 def minutes_after(first: time, later: time) -> int | None:
-    """Return how long after one time another comes, past midnight when that is near; else None."""
+    """Return the minutes from one time to a later one, or None if it is not later.
+
+    A time past midnight counts as later when it is at most twelve hours away.
+    """
     minutes = (later.hour - first.hour) * 60 + later.minute - first.minute
     if minutes >= 0:
         return minutes
@@ -259,7 +262,7 @@ def minutes_after(first: time, later: time) -> int | None:
 
 @dataclass(frozen=True, slots=True)
 class Hours:
-    """From when to when; ``ends_on`` is None when it ends on the day that it begins."""
+    """The start and end of a meeting; ``ends_on`` is None when it ends the same day."""
 
     held_on: date
     starts_at: time
@@ -270,7 +273,7 @@ class Hours:
     def of(
         cls, held_on: date, starts_at: time, ends_at: time, ends_on: date | None = None
     ) -> Hours:
-        """Return the hours that somebody means; "18.00–01.30" ends the day after.
+        """Build validated hours from user input; "18.00–01.30" ends the next day.
 
         Raises:
             DomainError: on ``ends_at`` or ``ends_on`` when they end before they begin.
@@ -286,7 +289,7 @@ class Hours:
     def as_it_was(
         self, opened_at: time | None, closed_at: time | None, closed_on: date | None
     ) -> Hours:
-        """Return when the meeting really was held, and as planned for what has not been yet."""
+        """Return the actual hours, using the planned start or end where none is recorded."""
         starts_at = opened_at or self.starts_at
         if closed_at is None:
             return Hours(self.held_on, starts_at, self.ends_at, self.ends_on)
@@ -294,12 +297,12 @@ class Hours:
 
     @property
     def last_day(self) -> date:
-        """Return the day that it ends."""
+        """The date on which the meeting ends."""
         return self.ends_on or self.held_on
 
     @property
     def several_days(self) -> bool:
-        """Say whether it goes on for days, and not only past midnight."""
+        """Whether the meeting spans several days, rather than just running past midnight."""
         if self.ends_on is None:
             return False
         night = self.ends_at < self.starts_at and minutes_after(self.starts_at, self.ends_at)
@@ -307,7 +310,7 @@ class Hours:
 
     @property
     def other_day(self) -> date | None:
-        """Return the day that has to be told for it to be understood, if any."""
+        """The end date of a meeting that spans several days, else None."""
         return self.ends_on if self.several_days else None
 
     @property
@@ -328,15 +331,15 @@ class Hours:
 
     @property
     def minutes(self) -> int:
-        """Return how long it is."""
+        """The length of the meeting in minutes."""
         return int((self.ends - self.begins).total_seconds() // 60)
 
     def ahead(self, now: datetime) -> bool:
-        """Say whether it ends later than a moment, which is told as clocks in Sweden show it."""
+        """Return whether the meeting ends after ``now``, given in Swedish local time."""
         return self.ends > now
 
     def until(self, now: datetime) -> Hours:
-        """Return the hours as they are if it ends at a moment before the planned end."""
+        """Return the hours cut short at ``now``, if that is before the planned end."""
         moment = now.replace(second=0, microsecond=0)
         if moment <= self.begins or self.begins < self.ends <= moment:
             return self
@@ -344,17 +347,17 @@ class Hours:
         return Hours(self.held_on, self.starts_at, moment.time(), ends_on)
 
     def overlaps(self, other: Hours) -> bool:
-        """Say whether both go on at the same moment."""
+        """Return whether the two meetings overlap in time."""
         return self.begins < other.ends and other.begins < self.ends
 
     @property
     def begins(self) -> datetime:
-        """Return the moment that it begins."""
+        """The start as a datetime in Swedish time."""
         return datetime.combine(self.held_on, self.starts_at, STOCKHOLM)
 
     @property
     def ends(self) -> datetime:
-        """Return the moment that it ends."""
+        """The end as a datetime in Swedish time."""
         return datetime.combine(self.last_day, self.ends_at, STOCKHOLM)
 
     @property
@@ -388,7 +391,10 @@ class AnnexOffer:
 
 @dataclass(frozen=True, slots=True)
 class PanelLack:
-    """One thing that another package misses; ``kind`` is missing, warning or late."""
+    """A missing prerequisite reported by another package.
+
+    ``kind`` is missing, warning or late.
+    """
 
     text: str
     href: str
@@ -397,10 +403,10 @@ class PanelLack:
 
 @dataclass(frozen=True, slots=True)
 class Panel:
-    """What another package shows on the meeting's page.
+    """A panel that another package adds to the meeting's page.
 
-    ``next_label`` and ``next_text`` take the place of what the button of the next step says, and
-    of the sentence beside it, when they are not empty.
+    ``next_label`` and ``next_text``, when set, replace the label of the next-step button and the
+    text beside it.
     """
 
     heading: str = ""
@@ -413,9 +419,9 @@ class Panel:
 
 @dataclass(frozen=True, slots=True)
 class PaperPanel:
-    """What another package shows beside the summons: links, and one thing that can be done."""
+    """A panel that another package adds beside the summons: links and one action."""
 
     heading: str
     links: tuple[PanelLink, ...] = ()
     act_label: str = ""
-    act_href: str = ""  # where the act is posted
+    act_href: str = ""  # the URL that the action posts to

@@ -1,4 +1,4 @@
-"""The agenda's own words: items and their numbers, att-satser, what waits to come up. Pure."""
+"""Agenda rules: item kinds and numbering, att-satser and waiting matters. Pure."""
 
 import re
 from collections import Counter
@@ -30,7 +30,7 @@ KIND_WORDS = {
 
 
 class StandingPart(StrEnum):
-    """The part that a standing item plays; the minutes write their usual sentences from it."""
+    """The role of a standing item, which decides its standard wording in the minutes."""
 
     NONE = "none"
     OPENING = "opening"
@@ -41,7 +41,7 @@ class StandingPart(StrEnum):
     CLOSING = "closing"
 
 
-# How the charter's lines are understood; the first that fits decides.
+# Patterns for the charter's standing headings; the first match wins.
 _STANDING = (
     (r"öppn", StandingPart.OPENING),
     (r"dagordning", StandingPart.AGENDA),
@@ -73,10 +73,10 @@ _OWN_NUMBER = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class ItemDetails:
-    """What goes with an item besides its text; columns, form and queries follow these fields.
+    """An item's fields besides its text; columns, form and queries follow these fields.
 
-    How long it is thought to take; in an election what to, how many and for what term; the
-    provision on secrecy that may apply to it.
+    They are the planned duration, an election's position, count and term, and the secrecy provision
+    that may apply.
     """
 
     planned_minutes: int | None = None
@@ -105,14 +105,14 @@ class StandingItem:
 
 
 def standing_of(heading: str) -> StandingPart:
-    """Return the part that a heading from the charter plays on the agenda."""
+    """Return which standing part (opening, closing, ...) a charter heading denotes."""
     lowered = heading.casefold()
     found = (part for sign, part in _STANDING if re.search(sign, lowered))
     return next(found, StandingPart.NONE)
 
 
 def named(held: Sequence[tuple[date, time]]) -> tuple[str, ...]:
-    """Return "den 24 februari 2017" for each meeting of a body; a day with two tells the hour."""
+    """Return "den 24 februari 2017" for each meeting, with the time if two share a day."""
     times = Counter(day for day, _ in held)
     return tuple(
         f"den {format_day(day)}" + (f" kl. {starts_at:%H.%M}" if times[day] > 1 else "")
@@ -121,9 +121,10 @@ def named(held: Sequence[tuple[date, time]]) -> tuple[str, ...]:
 
 
 def standing_items(lines: str, previous: str) -> tuple[StandingItem, ...]:
-    """Return the fixed items that the charter lists, one a line.
+    """Build the standing items that the charter lists, one per line.
 
-    ``previous`` names the meeting whose minutes are laid to the files, if known: see ``named``.
+    ``previous_meeting`` names the meeting whose minutes are to be filed, if known; see
+    ``format_meeting_dates``.
     """
     headings = [line.strip() for line in lines.splitlines() if line.strip()]
     return tuple(_standing_item(heading, previous) for heading in headings)
@@ -137,7 +138,7 @@ def _standing_item(heading: str, previous: str) -> StandingItem:
 
 
 def usual_proposal(standing: StandingPart, previous: str) -> tuple[str, ...]:
-    """Return the att-satser that a standing item begins with, without the word "att"."""
+    """Return the default att-satser of a standing item, without the word "att"."""
     if standing is StandingPart.AGENDA:
         return ("godkänna dagordningen",)
     if standing is StandingPart.PREVIOUS_MINUTES:
@@ -149,16 +150,16 @@ def usual_proposal(standing: StandingPart, previous: str) -> tuple[str, ...]:
 
 
 def clean_heading(heading: str) -> str:
-    """Return the heading without a number of its own: items and §§ are numbered by their place."""
+    """Remove a typed leading number from a heading; items and §§ are numbered by position."""
     text = heading.strip()
     return _OWN_NUMBER.sub("", text, count=1) or text
 
 
 def follow_previous(clause: str, *, before: str, now: str, held: Collection[str]) -> str:
-    """Return the usual att-sats on the previous minutes, naming the meeting that comes before now.
+    """Point the default att-sats on the previous minutes at the new previous meeting.
 
-    It named the one that came ``before``, or a meeting that is not held any more. Another wording
-    stays, and so does the name of another meeting, which somebody has chosen.
+    Only a clause that names ``old_previous``, or a meeting that is no longer held, changes. A
+    custom wording is kept, and so is another meeting that somebody has chosen.
     """
     if not _PREVIOUS.fullmatch(clause):
         return clause
@@ -185,10 +186,10 @@ def moved(order: Sequence[int], item_id: int, step: int) -> tuple[int, ...]:
 
 
 def item_labels(subordinate: Sequence[bool], sent: Sequence[str] = ()) -> tuple[str, ...]:
-    """Return the numbers 1, 2, 2 a, 2 b, 3; a subordinate item is lettered under the one before.
+    """Number the items 1, 2, 2 a, 2 b, 3; a subordinate item is lettered under the one before.
 
-    ``sent`` has the number that each item was summoned with, empty for one that is new since
-    then: sent numbers stand, and a new item is lettered under the one that it comes after ("4 a").
+    ``sent_labels`` has each item's number in the summons, empty for an item added since. Those
+    numbers are kept, and a new item is lettered under the one it follows ("4 a").
     """
     if any(sent):
         return _labels_after_summons(sent)
@@ -246,7 +247,7 @@ def starting_times(starts_at: time, minutes: Sequence[int | None]) -> tuple[str,
 
 
 def planned_beyond(room: int, minutes: Sequence[int | None]) -> int:
-    """Return how many minutes the items are planned to take beyond the meeting's own; 0 or more."""
+    """Return by how many minutes the items exceed the meeting's length; 0 or more."""
     return max(0, sum(planned or 0 for planned in minutes) - room)
 
 

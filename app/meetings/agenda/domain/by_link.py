@@ -1,4 +1,4 @@
-"""What of a summons may be read without logging in, and for how long (rules O3, GDPR). Pure."""
+"""Which parts of a summons are readable without login, and how long (O3, GDPR). Pure."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
@@ -6,8 +6,8 @@ from datetime import timedelta
 from typing import Any
 
 LASTS = timedelta(days=30)  # after the meeting
-LARGEST_PACKET = 10_000_000  # bytes; a third more in a letter, which most mail servers take
-PACKET_WAIT = timedelta(minutes=15)  # after that the letters go without it
+LARGEST_PACKET = 10_000_000  # a third larger in an e-mail, which most mail servers accept
+PACKET_WAIT = timedelta(minutes=15)  # then the e-mails are sent without it
 
 
 _CLOSED = "läses efter inloggning"
@@ -32,9 +32,9 @@ def annexes_in(context: Mapping[str, Any]) -> list[Mapping[str, str]]:
 
 
 def without(context: Mapping[str, Any], withheld: Withheld) -> dict[str, Any]:
-    """Return a summons with only the numbers left of what is withheld.
+    """Return the summons context with withheld items and annexes reduced to their numbers.
 
-    What has changed is told in words that name items and annexes, so that goes too.
+    The list of changes names items and annexes, so it is removed too.
     """
 
     def annexes(named: Iterable[Mapping[str, str]]) -> list[Mapping[str, str]]:

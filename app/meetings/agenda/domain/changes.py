@@ -1,4 +1,4 @@
-"""What a revised summons changes, told in sentences (rule SUM). Pure, on frozen contexts."""
+"""Describe in Swedish what a revised summons changes (rule SUM). Pure, on frozen contexts."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
@@ -25,7 +25,7 @@ _TIME_PARTS = (
     ("detaljer", "Detaljerna om sammanträdet är ändrade."),
     ("lank", "Länken till det digitala mötet är ändrad."),
 )
-COLUMNS = ("ledamoter", "ersattare", "ovriga", "for_kannedom")  # of those who are convened
+COLUMNS = ("ledamoter", "ersattare", "ovriga", "for_kannedom")  # the lists of convened people
 _CALLED = ("sammankallande", *COLUMNS)
 
 
@@ -42,7 +42,7 @@ def mark_changes(old: Context, new: Context) -> dict[int, str]:
 
 
 def change_sentences(old: Context, new: Context) -> list[str]:
-    """Return what is new since the earlier summons, one sentence each; empty when nothing is."""
+    """Return one Swedish sentence for each change since the earlier summons."""
     return [
         *_time_sentences(old.get("tid", {}), new.get("tid", {})),
         *_item_sentences(old, new),
@@ -52,7 +52,7 @@ def change_sentences(old: Context, new: Context) -> list[str]:
 
 
 def only_called_changed(old: Context, new: Context) -> bool:
-    """Say whether nothing but who is called differs, so that it concerns only them."""
+    """Return whether the summonses differ only in who is convened."""
     alike = old.get("sammankallande") == new.get("sammankallande")
     return alike and change_sentences(old, new) == list(_called_sentences(old, new))
 
@@ -66,7 +66,7 @@ def _changed_parts(old: Mapping[str, Any], new: Mapping[str, Any]) -> list[str]:
 
 
 def _same(old: Any, new: Any) -> bool:
-    """Say whether two parts are alike; what only one of them tells of an annex is no change."""
+    """Compare two parts of an item, ignoring annex fields that only one of them has."""
     if not (old and new and isinstance(old[0], Mapping) and "nr" in old[0]):
         return (old or "") == (new or "")
     return len(old) == len(new) and all(
@@ -116,7 +116,7 @@ def _paper_sentences(old: Context, new: Context) -> Iterable[str]:
 
 
 def since_read(read: Context, now: Context) -> Context:
-    """Return the summons marked for one who has read an earlier one (rule SUM)."""
+    """Mark the items that changed since the summons that the user last read (rule SUM)."""
     marks = mark_changes(read, now)
     items = [
         {**item, "andrad": f"{mark} sedan du läste" if (mark := marks.get(item["id"])) else ""}

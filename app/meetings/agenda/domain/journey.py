@@ -1,4 +1,4 @@
-"""The way of a meeting: its steps, the next one, what is missing before it is sent. Pure."""
+"""A meeting's progress: its steps, the next step, and what is missing. Pure."""
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -16,7 +16,7 @@ from app.meetings.agenda.domain.agenda import ItemKind
 _S, _E = MeetingState, MeetingEvent
 
 
-# The label of each step, and the event whose day stands under it when it has been taken.
+# Each step's label, and the event whose date is shown under it once it has happened.
 _STEPS: tuple[tuple[str, MeetingEvent | None], ...] = (
     ("Planerat", None),
     ("Dagordning", _E.BEGIN_AGENDA),
@@ -48,7 +48,7 @@ def steps(
     summons_days: int | None,
     taken: Mapping[MeetingEvent, date],
 ) -> tuple[Step, ...]:
-    """Return the eight steps with their days; ``taken`` has the last day of each event."""
+    """Build the eight steps of the stepper; ``event_days`` has each event's latest date."""
     if state is _S.CANCELLED:
         return _cancelled_steps(planned_on, taken)
     known: dict[str, date | None] = {"Planerat": planned_on, "Sammanträde": held_on}
@@ -68,7 +68,7 @@ def steps(
 def _cancelled_steps(
     planned_on: date | None, taken: Mapping[MeetingEvent, date]
 ) -> tuple[Step, ...]:
-    """Return what was done before the meeting was cancelled; the rest is skipped."""
+    """Build a cancelled meeting's steps: done up to the cancellation, the rest skipped."""
     days = {label: taken.get(event) if event else None for label, event in _STEPS}
     days["Planerat"] = planned_on
     return tuple(
@@ -78,7 +78,7 @@ def _cancelled_steps(
 
 @dataclass(frozen=True, slots=True)
 class NextStep:
-    """The one thing to do now: what the button says, where it leads, and why."""
+    """The next action on a meeting: its button label, endpoint and explanation."""
 
     label: str
     endpoint: str
@@ -175,14 +175,14 @@ LEAD = NextStep(
 
 
 def can_be_led(state: MeetingState, held_on: date, today: date) -> bool:
-    """Say whether a meeting goes on, or waits to be opened today."""
+    """Return whether the meeting is in session, or is summoned for today."""
     return state is _S.IN_SESSION or (state is _S.SUMMONED and held_on == today)
 
 
 def next_step(state: MeetingState, *, office: bool, called_off: bool = False) -> NextStep | None:
-    """Return the one next step for the office, or for those who read.
+    """Return the meeting's next step, for the office or for a reader.
 
-    ``called_off`` when the last that people heard of the meeting is that it was cancelled.
+    ``cancellation_sent`` means that the latest notice sent was a cancellation.
     """
     if called_off and office and state is _S.DRAFTING:
         return _SUMMON_AGAIN
@@ -191,7 +191,7 @@ def next_step(state: MeetingState, *, office: bool, called_off: bool = False) ->
 
 @dataclass(frozen=True, slots=True)
 class Lack:
-    """One thing that is missing; ``place`` names where: item:<id>, agenda, invitees, summons.
+    """A missing prerequisite; ``place`` says where: item:<id>, agenda, invitees, summons.
 
     ``kind`` is missing (must), warning (should) or late.
     """
@@ -203,14 +203,14 @@ class Lack:
 
 @dataclass(frozen=True, slots=True)
 class ItemFacts:
-    """What the lists of missing things look at in one agenda item."""
+    """The facts about one agenda item that the checks for missing things need."""
 
     id: int
     label: str
     kind: ItemKind = ItemKind.DECISION
     has_proposal: bool = True
     fixed: bool = False
-    elects: bool = True  # an election says what it is to
+    elects: bool = True  # an election names the position to be filled
     numbered: bool = False  # the heading has what looks like a personnummer
     text: str = ""
     has_annex: bool = False
@@ -218,7 +218,7 @@ class ItemFacts:
 
 @dataclass(frozen=True, slots=True)
 class AgendaFacts:
-    """What the lists of missing things look at in a meeting before it is held."""
+    """The facts about an upcoming meeting that the checks for missing things need."""
 
     state: MeetingState
     held_on: date
@@ -230,11 +230,11 @@ class AgendaFacts:
     regulars: int
     without_address: Sequence[tuple[int, str]] = ()  # (person id, name) of those on paper
     changed_since: bool = False
-    unsummoned: Sequence[str] = ()  # those who are called since the summons was sent
+    unsummoned: Sequence[str] = ()  # people convened after the summons was sent
 
 
 def lacks(facts: AgendaFacts) -> tuple[Lack, ...]:
-    """Return what is missing before the meeting, the most pressing first; nothing once it began."""
+    """List what is missing before the meeting, most urgent first; nothing once it has begun."""
     if facts.state not in domain.AGENDA_OPEN:
         return ()
     if awaits_record(facts.state, facts.held_on, facts.today):
@@ -244,7 +244,7 @@ def lacks(facts: AgendaFacts) -> tuple[Lack, ...]:
 
 
 def before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
-    """Return what to see to before the summons is sent, the most pressing first (rule SUM)."""
+    """List what to fix before the summons is sent, most urgent first (rule SUM)."""
     found = (
         *(() if facts.state is _S.SUMMONED else _late(facts, "send", ". Den kan skickas ändå")),
         *_time_and_place(facts),
@@ -257,7 +257,7 @@ def before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
 
 
 def summarize_before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
-    """Return ``before_sending`` with one line for all decisions that have no proposal."""
+    """Like ``check_before_sending``, with one line for all decisions that lack a proposal."""
     bare = [
         item for item in facts.items if item.kind is ItemKind.DECISION and not item.has_proposal
     ]
@@ -269,7 +269,7 @@ def summarize_before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
 
 
 def _late(facts: AgendaFacts, place: str, more: str) -> Iterator[Lack]:
-    """Say that the summons is late (rule SUM)."""
+    """Yield a finding if the summons is late (rule SUM)."""
     days = facts.summons_days
     if days is not None and domain.summons_is_late(facts.held_on, facts.today, days):
         day = domain.last_summons_day(facts.held_on, days).isoformat()
@@ -347,12 +347,12 @@ _NO_TEXT = {"id", "sekretess", "sha256", "dnr", "bilagor"}
 
 
 def annex_files(papers: Iterable[Any]) -> dict[str, str]:
-    """Return annexes by the SHA-256 of their files, as people call them."""
+    """Return each annex's display name ("Bilaga 1, title") by the SHA-256 of its file."""
     return {paper.sha256: f"Bilaga {paper.number}, {paper.title}" for paper in papers}
 
 
 def finds_in_summons(context: Mapping[str, Any]) -> Iterator[SensitiveFinding]:
-    """Yield the marks on secrecy and the personnummer of a summons, from its data."""
+    """Yield the secrecy marks and personnummer found in a summons context."""
     for item in context.get("arenden", ()):
         place, where = f"agenda_item:{item['id']}", f"Ärende {item['nr']}"
         yield from secrecy_findings(item.get("sekretess", ""), place=place, where=where)

@@ -46,7 +46,7 @@ class OutsideSending:
         return f"utanför Klubba {self.sent_on.isoformat()}, {METHOD_WORDS[self.method]}"
 
     def check(self, *, held_on: date, today: date, previous_on: date | None = None) -> None:
-        """Refuse a day in the future, after the meeting, or before the previous summons."""
+        """Refuse a sending date in the future, after the meeting or before the last summons."""
         last_day = min(held_on, today)
         if self.sent_on > last_day:
             raise DomainError(

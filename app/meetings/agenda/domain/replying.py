@@ -7,11 +7,12 @@ from datetime import date, timedelta
 from app.meetings.agenda.domain import ANSWER_WORDS, MeetingState, ReplyAnswer
 
 COMING = frozenset({ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE})
-NEAR = timedelta(days=7)  # from then on a missing quorum is something for the office to see to
+# this close to the meeting, the office is warned of a missing quorum
+NEAR = timedelta(days=7)
 
 
 def answer_words(answer: ReplyAnswer | None) -> tuple[str, str]:
-    """Return the mark and the word of an answer: "Kommer", "Inget svar än"."""
+    """Return the status mark and the label for an answer: "Kommer", "Inget svar än"."""
     if answer is None:
         return "coming", "Inget svar än"
     return "rejected" if answer is ReplyAnswer.ABSENT else "done", ANSWER_WORDS[answer]
@@ -19,7 +20,7 @@ def answer_words(answer: ReplyAnswer | None) -> tuple[str, str]:
 
 @dataclass(frozen=True, slots=True)
 class Called:
-    """One who is called and what the person has answered.
+    """A summoned person and their answer.
 
     ``order`` is the place among the seats: chair first, substitutes by their order of call.
     ``serves_for`` is the regular that a substitute is asked to serve for.
@@ -35,7 +36,7 @@ class Called:
 
     @property
     def comes(self) -> bool:
-        """Say whether the person has answered to be there, in the room or at a distance."""
+        """Whether the person has answered that they attend, in the room or remotely."""
         return self.answer in COMING
 
 
@@ -49,10 +50,10 @@ class Shift:
 
 
 def next_substitute(people: Iterable[Called], regular: Called) -> Called | None:
-    """Return who is to be asked to serve for a regular (rule SUB, the rules of procedure).
+    """Return the substitute to ask to serve for a regular (rule SUB, rules of procedure).
 
-    First those of the same member organisation, then the others, each in the order of call; those
-    who have said no or already are to serve for somebody are passed over.
+    Substitutes from the same member organisation come first, then the others, each in call order.
+    Anyone who has declined or already serves for somebody is skipped.
     """
     free = [
         one
@@ -67,10 +68,10 @@ def _same_member(one: Called, other: Called) -> bool:
 
 
 def shift(people: Sequence[Called]) -> Shift:
-    """Return who is to be asked and who is released as the answers stand (rule SUB).
+    """Work out which substitutes to ask and to release, given the answers (rule SUB).
 
-    A substitute keeps the task while the regular is away and the substitute has not said no; so
-    the same answers never ask or release anybody twice.
+    A substitute keeps serving while the regular is away and the substitute has not declined, so the
+    same answers never ask or release anybody twice.
     """
     by_id = {one.person_id: one for one in people}
     released = tuple(
@@ -119,12 +120,12 @@ class Forecast:
 
     @property
     def reached(self) -> bool:
-        """Say whether more than half of the seats will be filled (rule F13/K11)."""
+        """Whether more than half of the seats will be filled (rule F13/K11)."""
         return 2 * self.coming > self.seats
 
     @property
     def possible(self) -> bool:
-        """Say whether there is a quorum if everybody who is silent comes."""
+        """Whether there is a quorum if everyone who has not answered attends."""
         return 2 * (self.coming + self.silent) > self.seats
 
     @property
@@ -137,7 +138,7 @@ class Forecast:
 
 
 def forecast(people: Iterable[Called], seats: int) -> Forecast:
-    """Return the forecast for a body with so many ordinary seats by its charter (rule F13/K11).
+    """Forecast the quorum for a body whose charter has ``seats`` regular seats (rule F13/K11).
 
     Vacant seats count in the total; never fewer seats than there are regulars.
     """
@@ -151,10 +152,10 @@ def forecast(people: Iterable[Called], seats: int) -> Forecast:
 
 
 def worries(found: Forecast, held_on: date, today: date) -> bool:
-    """Say whether the office should see to the quorum: out of reach, or the day is near."""
+    """Return whether the quorum is not reached and is either out of reach or due soon."""
     return not found.reached and (not found.possible or held_on - today <= NEAR)
 
 
 def may_answer(state: MeetingState, held_on: date, today: date) -> bool:
-    """Say whether answers are taken: from the summons until the meeting opens or its day ends."""
+    """Return whether replies are open: from the summons until the meeting opens or its day ends."""
     return state is MeetingState.SUMMONED and today <= held_on

@@ -1,4 +1,4 @@
-"""What other packages may ask about meetings, agendas and summonses."""
+"""Queries on meetings, agendas and summonses that other packages may use."""
 
 from app.meetings.agenda.queries.agenda import (
     annex_of_document,

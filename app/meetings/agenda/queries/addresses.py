@@ -22,12 +22,15 @@ class Addressee(NamedTuple):
 
     @property
     def is_unchanged(self) -> bool:
-        """Say whether there has been e-mail, and all of it has gone to the present address."""
+        """Whether e-mail has been sent, and all of it to the current address."""
         return set(self.sent_to) == {self.present}
 
 
 def list_addressees(session: Session, meeting_id: int) -> dict[int, Addressee]:
-    """Return them by person id. An e-mail that was redirected before it left counts as it went."""
+    """Return the summoned people's current and used e-mail addresses, by person id.
+
+    An e-mail that was redirected before sending counts under the address it went to.
+    """
     is_theirs = or_(
         OutboxMessage.id == SummonsRecipient.outbox_message_id,
         and_(

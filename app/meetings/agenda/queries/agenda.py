@@ -1,4 +1,4 @@
-"""Questions about the agenda: items, annexes, cases, writers, what waits and what is gone."""
+"""Agenda queries: items, annexes, cases, co-authors, waiting matters and removed items."""
 
 from collections.abc import Iterable, Sequence
 from datetime import date
@@ -64,18 +64,17 @@ def _annexes(*, meeting_id: int) -> Statement:
 
 
 def numbered(rows: Iterable[AnnexRow], number: int) -> AnnexRow | None:
-    """Return the annex with a number, or None."""
     return next((row for row in rows if row.number == number), None)
 
 
 def annex(session: Session, *, meeting_id: int, number: int) -> Annex:
-    """Return one annex as a row that can be changed; raises NotFound."""
+    """Return a meeting's annex by its number, as an ORM entity; raises NotFound."""
     wanted = select(Annex).where(Annex.meeting_id == meeting_id, Annex.number == number)
     return db.or_404(session.scalar(wanted))
 
 
 def annex_entities(session: Session, meeting_id: int) -> Sequence[Annex]:
-    """Return the annexes as rows, by the place of their item and then as they were added."""
+    """Return the annexes as ORM entities, in agenda order and then in the order added."""
     return session.scalars(
         select(Annex)
         .outerjoin(AgendaItem, AgendaItem.id == Annex.agenda_item_id)
@@ -175,7 +174,7 @@ def agenda(
 
 
 def item(session: Session, *, meeting_id: int, item_id: int) -> AgendaItem:
-    """Return one item of this very meeting with its proposal; raises NotFound."""
+    """Return an agenda item by id if it belongs to the meeting; raises NotFound."""
     own = AgendaItem.meeting_id == meeting_id
     return db.or_404(next(iter(_found(session, AgendaItem.id == item_id, own)), None))
 
@@ -187,7 +186,7 @@ def item_of_body(session: Session, *, body_id: int, item_id: int) -> AgendaItem:
 
 
 def _found(session: Session, *wanted: ColumnElement[bool]) -> Sequence[AgendaItem]:
-    """Return the items that are wanted with their meetings, meeting by meeting in order."""
+    """Return the matching items with their meetings, by meeting and agenda order."""
     return session.scalars(_select_items(*wanted)).all()
 
 
@@ -202,21 +201,22 @@ def _select_items(*wanted: ColumnElement[bool]) -> Select[AgendaItem]:
 
 
 def item_of_form(session: Session, meeting: Meeting, once: str) -> AgendaItem | None:
-    """Return the item that a form has made already, as long as it is on the agenda."""
+    """Return the item that an earlier submit of the same form created, if it still exists."""
     rows = audit_log.list_entries(session, meeting) if once else ()
     made = next((row.details["item"] for row in rows if row.details.get("form") == once), None)
     return session.get(AgendaItem, made) if made else None
 
 
 def items(session: Session, meeting_id: int) -> Sequence[AgendaItem]:
-    """Return the items as rows that can be changed, in order."""
+    """Return a meeting's items as ORM entities, in agenda order."""
     return _found(session, AgendaItem.meeting_id == meeting_id)
 
 
 def cases_for_items(session: Session, item: AgendaItem | None = None) -> dict[str, str]:
-    """Return the open cases that an item can point at, newest first, and the one it points at.
+    """Return labels by id for the cases that an item can link to, newest first.
 
-    They are labels by id. A meeting's own case holds its papers; no item is about it.
+    They are the open cases and the item's current one. A meeting's own case only holds its papers,
+    so it is left out.
     """
     own = select(Meeting.case_id)
     choosable = and_(Case.state == CaseState.OPEN, Case.id.not_in(own))
@@ -230,9 +230,9 @@ def cases_for_items(session: Session, item: AgendaItem | None = None) -> dict[st
 
 
 def item_events(session: Session, item: AgendaItem) -> Sequence[AuditEntry]:
-    """Return what has been done to an item, newest first.
+    """Return an item's audit log entries, newest first.
 
-    Of what autosave stored only the first after somebody else's: the rest is one's own writing.
+    An autosave is included only when the entry before it is another user's.
     """
     rows = (
         select(
@@ -301,10 +301,10 @@ def annex_of_document(session: Session, *, item_id: int, file_version_id: int) -
 
 
 def waiting(session: Session, *, body_id: int, day: date) -> Sequence[WaitingMatter]:
-    """Return what waits for a meeting of a body on a day, in the order to take it up.
+    """Return the matters waiting for a body's meeting on a day, in priority order.
 
-    First what was put off until that day or before it, then what waits for the next meeting,
-    then what is put off until later; the oldest first in each.
+    First those postponed until that day or earlier, then those waiting for the next meeting, then
+    those postponed until later; the oldest first in each group.
     """
     return execute(session, _waiting(body_id=body_id, day=day)).scalars().all()
 
@@ -327,18 +327,18 @@ def _waiting(*, body_id: int, day: date) -> Statement:
 
 
 def waiting_matter(session: Session, waiting_id: int) -> WaitingMatter:
-    """Return one matter, held for this transaction, whatever became of it; raises NotFound."""
+    """Lock and return a matter, even if it no longer waits; raises NotFound."""
     wanted = select(WaitingMatter).where(WaitingMatter.id == waiting_id).with_for_update()
     return db.or_404(session.scalar(wanted))
 
 
 def matter_from(session: Session, source: str) -> WaitingMatter | None:
-    """Return the matter that a source ("paragraph:12") has made, or None."""
+    """Return the waiting matter created from a source ("paragraph:12"), or None."""
     return session.scalar(select(WaitingMatter).where(WaitingMatter.source == source))
 
 
 def taken_up_at(session: Session, meeting_id: int) -> Sequence[WaitingMatter]:
-    """Return the matters that stand as items on a meeting's agenda."""
+    """Return the waiting matters that have become items on a meeting's agenda."""
     own = select(AgendaItem.id).where(AgendaItem.meeting_id == meeting_id)
     return _matters(session, WaitingMatter.agenda_item_id.in_(own))
 
@@ -358,7 +358,7 @@ def possible_authors(session: Session) -> dict[int, str]:
 
 
 def author_ids(session: Session, item_id: int) -> Sequence[int]:
-    """Return the persons (ids) who may write an item with the office."""
+    """Return the person ids of an item's co-authors."""
     return sorted(session.scalars(select(ItemAuthor.person_id).filter_by(agenda_item_id=item_id)))
 
 
@@ -388,7 +388,7 @@ _PUT_BACK = "meeting.put_back"
 
 
 def removed(session: Session, meeting_id: int) -> list[AuditEntry]:
-    """Return the log rows of what was removed from a meeting and not put back, newest first."""
+    """Return the audit entries of a meeting's removed, unrestored items and §§, newest first."""
     rows = session.scalars(
         select(AuditEntry)
         .where(
@@ -404,7 +404,7 @@ def removed(session: Session, meeting_id: int) -> list[AuditEntry]:
 
 
 def heading_of(entry: AuditEntry) -> str:
-    """Return what was removed; older rows have it in their sentence only."""
+    """Return the removed heading from an audit entry; older entries have it only in the text."""
     return str(entry.details.get("heading") or entry.sentence.partition("”")[2].rstrip("”"))
 
 
@@ -414,7 +414,7 @@ def list_meetings_ahead(session: Session, day: date) -> tuple[MeetingAhead, ...]
 
 
 def list_meetings_for_case(session: Session, case_id: int) -> tuple[MeetingAhead, ...]:
-    """Return the meetings on whose agenda a case stands, the latest first."""
+    """Return the meetings that have a case on their agenda, the latest first."""
     return _as_ahead(meetings_about(session, case_id))
 
 

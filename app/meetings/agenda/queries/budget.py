@@ -11,6 +11,6 @@ budget_cases: Hook[[], Select[*tuple[int | None]]] = Hook()
 
 
 def adopts_budget() -> ColumnElement[bool]:
-    """Hold for a decision item that has the case of a budget."""
+    """Build the SQL condition that an item is a decision in a budget's case."""
     has_case = or_(false(), *(AgendaItem.case_id.in_(cases) for cases in budget_cases()))
     return and_(AgendaItem.kind == ItemKind.DECISION, has_case)

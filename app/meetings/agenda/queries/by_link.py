@@ -1,4 +1,4 @@
-"""Who reads the papers without logging in, and what they may not read there (rules O3, GDPR)."""
+"""Who may read the papers without logging in, and what is withheld (rules O3, GDPR)."""
 
 from collections.abc import Collection, Mapping, Sequence
 from datetime import date
@@ -27,12 +27,15 @@ marked_documents: Hook[[Session, Collection[str]], set[str]] = Hook()
 
 
 def readers(session: Session, meeting: Meeting) -> set[int]:
-    """Return the persons whose links hold today without a login."""
+    """Return the ids of the people who may read the papers by link today, without a login."""
     return entitled(session, meeting) if organisation.charter(session).papers_by_link else set()
 
 
 def entitled(session: Session, meeting: Meeting) -> set[int]:
-    """Return who has a link: those who sit in the body or are guests, unless a login is closed."""
+    """Return the ids of the body's members and guests who are entitled to a link.
+
+    People whose login is closed are left out.
+    """
     today = clock.today()
     if today > meeting.hours.last_day + LASTS:
         return set()
@@ -48,12 +51,12 @@ def entitled(session: Session, meeting: Meeting) -> set[int]:
 
 
 def _guests(session: Session, meeting: Meeting) -> set[int]:
-    """Return the invited outside the office, which logs in."""
+    """Return the ids of the invitees outside the office; office staff log in instead."""
     return {row.person_id for row in invitees(session, meeting) if row.office_role is None}
 
 
 def last_day(session: Session, meeting: Meeting, person_id: int) -> date:
-    """Return the last day of a reader's link: the person's seats may end before its time does."""
+    """Return the last day that a reader's link is valid; earlier if their seat ends first."""
     if person_id in _guests(session, meeting):
         return meeting.hours.last_day + LASTS
     seats = organisation.every_seat_of(session, person_id)
@@ -65,15 +68,16 @@ def last_day(session: Session, meeting: Meeting, person_id: int) -> date:
 
 
 def can_log_in(session: Session) -> set[int]:
-    """Return the persons who have a way in to a login that is open."""
+    """Return the ids of the people who have an activated login that is not closed."""
     able = select(User.person_id).where(User.closed_at.is_(None), User.is_activated)
     return set(session.scalars(able))
 
 
 def withheld(session: Session, meeting: Meeting, context: Mapping[str, Any]) -> Withheld:
-    """Return what a summons holds that was marked as secret then or is now, or is to be tried.
+    """Return the items and annexes of a summons that need a login to read.
 
-    A mark holds also when somebody has let the summons itself go by mail.
+    They were marked as secret when sent, are marked now, or have unapproved findings. A secrecy
+    mark applies even when somebody has approved e-mailing the summons itself.
     """
     sent, papers = context.get("arenden", ()), annexes_in(context)
     names = {one.get("sha256", ""): one["text"] for one in papers}
@@ -98,7 +102,7 @@ def withheld(session: Session, meeting: Meeting, context: Mapping[str, Any]) -> 
 
 
 def _marked_files(session: Session, among: Collection[str], items: Collection[int]) -> set[str]:
-    """Return the files that are marked as annexes, by their items, in the register or by source."""
+    """Return the files marked as secret: as annex, by item, in the register or by source."""
     as_annex = select(Annex.file_version_id).where(
         (Annex.secrecy != "") | Annex.agenda_item_id.in_(items)
     )
@@ -114,7 +118,7 @@ def _marked_files(session: Session, among: Collection[str], items: Collection[in
 
 
 def waiting_for_packet(session: Session, meeting_id: int) -> Sequence[OutboxMessage]:
-    """Return the letters of the summons that were put off before anybody had tried to send them."""
+    """Lock and return the summons e-mails that were delayed before any sending attempt."""
     return session.scalars(
         select(OutboxMessage)
         .where(

@@ -1,4 +1,4 @@
-"""Questions about meetings, and the frozen rows that all questions here answer with."""
+"""Meeting queries, and the immutable row types that this package's queries return."""
 
 import json
 import re
@@ -45,7 +45,7 @@ class MeetingRow(NamedTuple):
 
     @property
     def hours(self) -> domain.Hours:
-        """Return from when to when it is planned to be held."""
+        """The planned start and end."""
         return domain.Hours(self.held_on, self.starts_at, self.ends_at, self.ends_on)
 
 
@@ -102,7 +102,7 @@ class ItemRow(NamedTuple):
 
     @property
     def numbers(self) -> tuple[str, ...]:
-        """Return what looks like a personnummer in the heading, which goes into open lists."""
+        """Anything that looks like a personnummer in the heading, which is shown publicly."""
         return sensitive.truncated_personal_numbers(self.heading)
 
     @property
@@ -113,7 +113,7 @@ class ItemRow(NamedTuple):
 
     @property
     def election(self) -> str:
-        """Return what an election is to, in words, or nothing."""
+        """What the election is for, in Swedish; empty if the item is no election."""
         if self.frozen:
             return self.details.election_of
         if self.kind is not domain.ItemKind.ELECTION:
@@ -152,7 +152,7 @@ class Convened(NamedTuple):
 
 
 class RecipientRow(NamedTuple):
-    """One who got a sending: how the mail has gone, and when it was first opened in the tool."""
+    """A recipient of a summons: delivery status, and when they first opened it in Klubba."""
 
     person_id: int
     name: str
@@ -166,7 +166,7 @@ class RecipientRow(NamedTuple):
 
     @property
     def letter(self) -> DeliveryStatus:
-        """Return how far the mail has come."""
+        """The delivery status of the e-mail."""
         return derive_status(self.gone_at, self.failed_at, self.last_error)
 
 
@@ -201,14 +201,14 @@ class StoryRow(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Story:
-    """What happened, newest first, and the last moment of every event of the machine."""
+    """A meeting's history, newest first, and the latest time of each state machine event."""
 
     events: tuple[StoryRow, ...]
     taken: dict[domain.MeetingEvent, datetime]
 
 
 class SentPapers(NamedTuple):
-    """One sending as pages show it."""
+    """The contents of one sent summons, as pages show them."""
 
     version: int
     time: Mapping[str, str]  # dag, klockslag, plats, detaljer, lank
@@ -219,7 +219,7 @@ class SentPapers(NamedTuple):
 
 
 class Papers(NamedTuple):
-    """What somebody reads of a meeting, and the sending that it comes from, if any."""
+    """The items and annexes that a user reads, and the summons they come from, if any."""
 
     items: tuple[ItemRow, ...]
     annexes: tuple[AnnexRow, ...]
@@ -248,7 +248,7 @@ def meeting(session: Session, meeting_id: int) -> Meeting:
 
 
 def meetings(session: Session, *wanted: ColumnElement[bool]) -> Sequence[Meeting]:
-    """Return the meetings that are wanted with their bodies, in the order of their hours."""
+    """Return the meetings that match the conditions, with their bodies, by start time."""
     return session.scalars(
         select(Meeting)
         .where(*wanted)
@@ -258,7 +258,7 @@ def meetings(session: Session, *wanted: ColumnElement[bool]) -> Sequence[Meeting
 
 
 class MovedMeeting(NotFound):
-    """The meeting that was to be held that day is held on another."""
+    """The meeting once planned for that day has been moved to another."""
 
     def __init__(self, meeting: Meeting) -> None:
         super().__init__()
@@ -268,9 +268,9 @@ class MovedMeeting(NotFound):
 def meeting_on(
     session: Session, day: date, body_id: int | None = None, *, hold: bool = False
 ) -> Meeting:
-    """Return the meeting that an address names: of a plain day, the board's first.
+    """Return the meeting for the day in a URL; a plain date means the board's first.
 
-    With a body it is that body's first meeting of the day. ``hold`` keeps others from changing
+    With ``body_id`` it is that body's first meeting of the day. ``lock`` keeps others from changing
     it until the commit.
 
     Raises:
@@ -320,9 +320,9 @@ def _first(*, hold: bool) -> Select[Meeting]:
 
 
 def moves(session: Session, *, told: bool = False) -> list[tuple[int, MeetingDate]]:
-    """Return each meeting (id) that has been moved with the day that it had, the latest first.
+    """Return (meeting id, old day) for every move of a meeting, the latest first.
 
-    With ``told`` only those whose summons had been sent, so that letters have the old address.
+    ``only_summoned`` keeps the moves made after the summons, whose e-mails have the old URL.
     """
     rows = session.execute(
         select(AuditEntry.subject_id, AuditEntry.details)
@@ -339,9 +339,9 @@ def moves(session: Session, *, told: bool = False) -> list[tuple[int, MeetingDat
 def free_occasion(
     session: Session, body: Body, held_on: date, own_id: int | None = None
 ) -> MeetingDate:
-    """Return how addresses name a meeting of a body that day; the board's first has the plain day.
+    """Return an unused URL date for a body's meeting; the board's first gets the plain date.
 
-    What stands in letters about another meeting is not free, also when that has been moved.
+    A URL that has been e-mailed for another meeting stays reserved, even after a move.
     """
     others = session.scalars(
         select(Meeting.day).where(Meeting.held_on == held_on, Meeting.id != (own_id or 0))
@@ -359,17 +359,17 @@ def free_occasion(
 
 
 def own_cases() -> Select[int]:
-    """Ask for the cases in which meetings have their own records."""
+    """Select the ids of the cases that hold the meetings' own records."""
     return select(Meeting.case_id)
 
 
 def meeting_of_case(session: Session, case_id: int) -> Meeting | None:
-    """Return the meeting whose own records lie in a case, with its body, or None."""
+    """Return the meeting whose own records are in a case, with its body, or None."""
     return next(iter(meetings(session, Meeting.case_id == case_id)), None)
 
 
 def lock_meeting(session: Session, meeting_id: int) -> None:
-    """Hold the meeting for this transaction, so that two people do not number or send at once."""
+    """Lock the meeting's row, so that two people cannot number or send at the same time."""
     session.execute(select(Meeting.id).where(Meeting.id == meeting_id).with_for_update())
 
 

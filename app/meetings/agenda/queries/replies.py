@@ -1,4 +1,4 @@
-"""Questions about who has answered the summons, and with what."""
+"""Queries on the replies to a summons."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from app.meetings.agenda.queries.meetings import Convened
 
 
 class ReplyRow(NamedTuple):
-    """One who has been asked; ``answer`` is None until there is one."""
+    """A person asked to reply; ``answer`` is None until they have."""
 
     person_id: int
     name: str
@@ -39,7 +39,10 @@ class ReplyRow(NamedTuple):
 def _still_called(
     person_id: ColumnExpressionArgument[Any] = Reply.person_id,
 ) -> ColumnElement[bool]:
-    """Hold for those whom the meeting still calls: a seat may end after the letter."""
+    """Build the SQL condition that the person still has a seat or an invitation.
+
+    A seat may end after the summons is sent.
+    """
     seated = exists().where(
         Seat.person_id == person_id,
         Seat.body_id == Meeting.body_id,
@@ -80,7 +83,7 @@ def replies(session: Session, meeting_id: int) -> tuple[ReplyRow, ...]:
 
 
 def reply_rows(session: Session, meeting_id: int) -> Sequence[Reply]:
-    """Return the replies as rows that can be changed, as the database has them now."""
+    """Return a meeting's replies as ORM entities, refreshed from the database."""
     return session.scalars(
         select(Reply)
         .where(Reply.meeting_id == meeting_id)
@@ -91,7 +94,7 @@ def reply_rows(session: Session, meeting_id: int) -> Sequence[Reply]:
 
 
 def reply_with(session: Session, **wanted: object) -> Reply | None:
-    """Return the reply with these values as it is now, with its person and the one served for."""
+    """Return the reply that matches the filters, refreshed, with its related people."""
     return session.scalar(
         select(Reply)
         .filter_by(**wanted)
@@ -106,7 +109,7 @@ def reply_of(session: Session, *, meeting_id: int, person_id: int) -> Reply:
 
 
 def is_called(session: Session, row: Reply) -> bool:
-    """Say whether the meeting still calls the person who was asked."""
+    """Return whether the person behind a reply still has a seat or an invitation."""
     query = select(Reply.id).join(Meeting, Meeting.id == Reply.meeting_id)
     return session.scalar(query.where(Reply.id == row.id, _still_called())) is not None
 
@@ -124,7 +127,7 @@ def left_by_substitutes(session: Session, today: date) -> Sequence[Meeting]:
 
 
 def called_by_seats(seats: Iterable[SeatRow], rows: Iterable[Reply | AheadRow]) -> list[Called]:
-    """Return everybody who has been asked, with the seat of the meeting's day and the answer."""
+    """Combine each reply with the person's seat on the day of the meeting."""
     held: dict[int, tuple[int, SeatRow]] = {}
     for order, seat in enumerate(seats):
         held.setdefault(seat.person_id, (order, seat))
@@ -145,7 +148,7 @@ def _seated(row: Reply | AheadRow, order: int, seat: SeatRow | None) -> Called:
 
 
 def called_by_column(convened: Convened, rows: Iterable[ReplyRow]) -> list[Called]:
-    """Return the same from who is called, for a page that has asked for them already."""
+    """Combine the convened regulars and substitutes with their replies, without a query."""
     by_person = {row.person_id: row for row in rows}
     columns = ((convened.regulars, True), (convened.substitutes, False))
     return [

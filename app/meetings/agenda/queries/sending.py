@@ -1,4 +1,4 @@
-"""Questions about who is called, what was sent, how each mail has gone and who has opened it."""
+"""Queries on who is convened, sent summonses, their delivery and who has opened them."""
 
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import date, datetime
@@ -55,7 +55,7 @@ from app.meetings.agenda.queries.meetings import (
 from app.meetings.agenda.queries.sent import papers
 
 EVENTS_SHOWN = 60
-# How a mail has gone, in the order of a RecipientRow.
+# Recipient and delivery columns, in the order of RecipientRow's fields.
 _GOT = (
     SummonsRecipient.person_id,
     SummonsRecipient.name,
@@ -153,14 +153,14 @@ def _invitees(*, meeting_id: int, held_on: date) -> Statement:
 
 
 def invitee_rows(session: Session, meeting_id: int) -> Sequence[Invitee]:
-    """Return the invitees as rows that can be changed."""
+    """Return a meeting's invitees as ORM entities."""
     return session.scalars(
         select(Invitee).where(Invitee.meeting_id == meeting_id).order_by(Invitee.id)
     ).all()
 
 
 def summonses(session: Session, meeting_id: int) -> tuple[SummonsRow, ...]:
-    """Return every sending with its recipients and how far each mail has come, newest first."""
+    """Return a meeting's summonses with recipients and delivery status, newest first."""
     newest = (Summons.version.desc(), SummonsRecipient.id)
     once = func.row_number().over(order_by=newest) == 1  # it is large, and each row has a recipient
     rows = session.execute(
@@ -193,7 +193,7 @@ def summonses(session: Session, meeting_id: int) -> tuple[SummonsRow, ...]:
 
 
 def last_summons(session: Session, meeting_id: int, *wanted: ColumnElement[bool]) -> Summons | None:
-    """Return the newest sending, of those that are wanted, with its document."""
+    """Return the meeting's newest summons that matches the conditions, with its document."""
     return session.scalar(
         select(Summons)
         .where(Summons.meeting_id == meeting_id, *wanted)
@@ -208,7 +208,7 @@ def has_sent_from_klubba(session: Session, meeting_id: int) -> bool:
 
 
 def last_invitation(session: Session, meeting_id: int) -> str | None:
-    """Return the calendar of the newest letter about the meeting."""
+    """Return the iCalendar text of the newest summons e-mail about the meeting."""
     return session.scalar(
         select(OutboxMessage.calendar)
         .join(SummonsRecipient, SummonsRecipient.outbox_message_id == OutboxMessage.id)
@@ -220,12 +220,12 @@ def last_invitation(session: Session, meeting_id: int) -> str | None:
 
 
 def last_document(session: Session, meeting_id: int) -> Summons | None:
-    """Return the newest sending that had a document, cancellations left out."""
+    """Return the meeting's newest summons that has a document; a cancellation has none."""
     return last_summons(session, meeting_id, Summons.file_version_id.is_not(None))
 
 
 def summons(session: Session, *, meeting_id: int, version: int) -> Summons:
-    """Return one sending of the meeting with its document; raises NotFound for a cancellation."""
+    """Return one version of the summons with its document; a cancellation is NotFound."""
     found = last_summons(session, meeting_id, Summons.version == version)
     return db.or_404(found if found and found.file_version else None)
 
@@ -268,7 +268,7 @@ def _story(*, meeting_id: int) -> Statement:
 
 
 def story(session: Session, meeting: Meeting) -> Story:
-    """Return what has happened and the last moment of every event, in one statement."""
+    """Return a meeting's audit events and the latest time of each state change; one query."""
     happened: list[StoryRow] = []
     taken: dict[MeetingEvent, datetime] = {}
     for row in db.fetch_rows(session, _story(meeting_id=meeting.id)):
@@ -282,7 +282,7 @@ def story(session: Session, meeting: Meeting) -> Story:
 def meeting_whole(session: Session, meeting: Meeting, *, written: bool = True) -> MeetingWhole:
     """Return everything that the meeting's page needs, in at most eight statements.
 
-    ``written``: the agenda as it is being written, and not as it was sent.
+    ``as_draft`` gives the agenda as it is being written rather than as it was sent.
     """
     return MeetingWhole(
         meeting,
@@ -294,7 +294,7 @@ def meeting_whole(session: Session, meeting: Meeting, *, written: bool = True) -
 
 
 def called_by_seat(session: Session, seat: Seat) -> bool:
-    """Say whether somebody has been sent a summons to the body while the seat has held."""
+    """Return whether the seat's holder has been summoned to a meeting within its term."""
     within = [Meeting.held_on >= seat.valid_from]
     if seat.valid_to is not None:
         within.append(Meeting.held_on <= seat.valid_to)
@@ -302,7 +302,7 @@ def called_by_seat(session: Session, seat: Seat) -> bool:
 
 
 def was_called(session: Session, meeting_id: int, person_id: int) -> bool:
-    """Say whether somebody has been sent a summons to a meeting."""
+    """Return whether a person has been sent a summons to a meeting."""
     return _has_got(session, person_id, Meeting.id == meeting_id)
 
 
@@ -329,7 +329,7 @@ def _newest_message_id() -> ColumnElement[int | None]:
 
 
 def deliveries(session: Session, summons_id: int) -> list[RecipientRow]:
-    """Return everybody who got a sending, in the order of the document."""
+    """Return a summons's recipients with delivery and opening status, in document order."""
     earlier, opened = aliased(Summons), aliased(SummonsOpening)
     before = exists().where(
         earlier.meeting_id == Summons.meeting_id,
@@ -359,7 +359,7 @@ def deliveries(session: Session, summons_id: int) -> list[RecipientRow]:
 
 
 def opened_at(session: Session, *, summons_id: int, person_id: int) -> datetime | None:
-    """Return when a person first opened a sending, if ever."""
+    """Return when a person first opened a summons, or None."""
     opened = session.get(SummonsOpening, (summons_id, person_id))
     return opened.first_at if opened else None
 
@@ -367,7 +367,7 @@ def opened_at(session: Session, *, summons_id: int, person_id: int) -> datetime 
 def read_before(
     session: Session, *, sent: Summons, person_id: int
 ) -> tuple[Summons, datetime] | tuple[None, None]:
-    """Return the last sending before this one that a person has opened, and when they did."""
+    """Return the last earlier summons that a person has opened, and when they did."""
     row = session.execute(
         select(Summons, SummonsOpening.first_at)
         .join(SummonsOpening, SummonsOpening.summons_id == Summons.id)

@@ -1,7 +1,7 @@
-"""What others than the office read: the papers as the summons sent them (rule SUM).
+"""The papers as the summons sent them, which everyone but the office reads (rule SUM).
 
-The agenda goes on being written after the summons. What was sent lies frozen with the summons, and
-its annexes are registered with it; nothing is copied for the readers.
+The agenda can still be edited after the summons. What was sent is frozen with the summons, and its
+annexes are registered with it; nothing is copied for the readers.
 """
 
 import json
@@ -32,7 +32,7 @@ _LAST = 2**31 - 1  # a version that no sending reaches
 
 
 def time_and_place(meeting: Meeting) -> dict[str, str]:
-    """Return the part ``tid`` of a summons; pages show the same words."""
+    """Build the ``tid`` part of a summons context; pages show the same texts."""
     return {
         "dag": day_in_words(meeting.held_on),
         "klockslag": meeting.hours.text,
@@ -43,15 +43,15 @@ def time_and_place(meeting: Meeting) -> dict[str, str]:
 
 
 def is_moved(meeting: Meeting, sent: Summons) -> bool:
-    """Say whether the meeting has got another day than the summons names."""
+    """Return whether the meeting's day differs from the one in the summons."""
     return bool(sent.data["tid"]["dag"] != day_in_words(meeting.held_on))
 
 
 def papers(session: Session, meeting: Meeting, *, written: bool) -> Papers:
-    """Return the papers as they are being ``written``, for the office, or else as they were sent.
+    """Return the meeting's items and annexes: the draft for the office, else as sent.
 
-    What was added at the meeting itself is there for everybody; so is all of a meeting that no
-    summons has been sent to, for those who may read it.
+    Items added at the meeting itself are always included. A meeting without a summons shows its
+    draft to everyone who may read it.
     """
     unsent = meeting.state in UNSENT and not meeting.calendar_sequence
     drafted = written or unsent
@@ -60,7 +60,7 @@ def papers(session: Session, meeting: Meeting, *, written: bool) -> Papers:
         found = annexes(session, meeting.id)
         return Papers(agenda(session, meeting.id, found), found, time_and_place(meeting))
     now = time_and_place(meeting)
-    # Pages bear the present day, which the hours of another one must not stand beside.
+    # Pages show the current day, so do not put another day's hours beside it.
     at = sent.time if sent.time.get("dag") == now["dag"] else now
     if meeting.state in AGENDA_OPEN:
         return Papers(sent.items, sent.annexes, at, sent)
@@ -71,7 +71,7 @@ def papers(session: Session, meeting: Meeting, *, written: bool) -> Papers:
 def sent_papers(
     session: Session, meeting: Meeting, version: int | None = None
 ) -> SentPapers | None:
-    """Return the newest sending that has a document, or the newest up to a version."""
+    """Return the contents of the newest summons with a document, optionally up to a version."""
     newest = session.execute(_document(meeting.id, min(version or _LAST, _LAST))).first()
     if newest is None:
         return None
@@ -83,11 +83,11 @@ def sent_papers(
 def annex_read(
     session: Session, meeting: Meeting, number: int, *, written: bool, version: int | None = None
 ) -> AnnexRow:
-    """Return the annex that a reader means by a number; raises NotFound.
+    """Return the annex with a number, as this reader sees the papers; raises NotFound.
 
-    With the ``version`` of a sending it is the one that went with it. An annex that the office has
-    taken away since the summons is still there for whoever reads the summons. Once the meeting has
-    begun a number means what the minutes mean by it.
+    With ``version`` it is the annex sent with that summons. An annex that the office has removed
+    since is still available to readers of the summons. Once the meeting has begun, the numbers are
+    those of the minutes.
     """
     if version is None:
         written = written or meeting.state not in AGENDA_OPEN
@@ -99,7 +99,7 @@ def annex_read(
 
 
 def sent_data(session: Session, meeting_id: int) -> str | None:
-    """Return what the newest summons was made from, as JSON; None before any has been sent."""
+    """Return the newest summons's template context as JSON; None if none has been sent."""
     newest = session.execute(_document(meeting_id, _LAST)).first()
     return newest.data if newest else None
 
@@ -115,7 +115,7 @@ def _document(meeting_id: int, version: int) -> Select[*tuple[Any, ...]]:
 
 
 def _files(case_id: int, file_id: int) -> Select[*tuple[Any, ...]]:
-    """Ask for the files that were registered with a summons, in the order of their numbers."""
+    """Select the files that were registered with a summons, in annex order."""
     summons = aliased(RecordFile)
     return (
         select(

@@ -1,4 +1,4 @@
-"""Pages of meetings. They share a day in an address, its meeting, and its row of tabs."""
+"""Shared parts of the meeting pages: the day in the URL, its meeting, and the tabs."""
 
 from datetime import date
 from http import HTTPStatus
@@ -32,35 +32,33 @@ class DayConverter(BaseConverter):
     regex = r"\d{4}-\d{2}-\d{2}(?:-[a-z0-9-]+)?"
 
     def to_python(self, value: str) -> MeetingDate:
-        """Read the day."""
         try:
             return MeetingDate.from_slug(value)
         except ValueError:
             raise ValidationError from None
 
     def to_url(self, value: date | str) -> str:
-        """Write the day."""
         return value if isinstance(value, str) else date_slug(value)
 
 
 def meeting_for(day: date, needed: Permission) -> Meeting:
-    """Return the meeting of a day when the person may do this to it, or 403; 404 without one."""
+    """Return the day's meeting if the user has the permission; else raise 403 or 404."""
     meeting = queries.meeting_on(db.session(), day)
     authorize(READ_MEETINGS, meeting)
     if needed is READ_AGENDA and not needed.allows(current_actor(), meeting):
-        raise NotFound  # a draft is not there for those who may not read it (rule O5)
+        raise NotFound  # a draft is hidden from users who may not read it (rule O5)
     authorize(needed, meeting)
     return meeting
 
 
 def may_open(endpoint: str, meeting: Meeting | None = None) -> bool:
-    """Say whether there is such a page, maybe of a package above, and the person may open it."""
+    """Return whether the endpoint exists and the current user may open it."""
     needed = getattr(current_app.view_functions.get(endpoint), "permission", None)
     return needed is not None and require_actor().may(needed, meeting)
 
 
 def lead_on(moved: MovedMeeting) -> ViewResponse:
-    """Lead an address with the day that a meeting had to the same page of the day that it has."""
+    """Redirect a URL with a meeting's old day to the same page for its new day."""
     if request.endpoint is None or not _finds(current_actor(), moved.meeting):
         return current_app.make_response(current_app.handle_user_exception(NotFound()))
     values = {**request.args.to_dict(flat=False), **(request.view_args or {})}
@@ -71,7 +69,7 @@ def lead_on(moved: MovedMeeting) -> ViewResponse:
 
 
 def _finds(actor: Actor | None, meeting: Meeting) -> bool:
-    """Say whether somebody may know where a meeting has gone: its readers, and those called."""
+    """Return whether the actor may learn a meeting's new day: as reader or as recipient."""
     return READ_MEETINGS.allows(actor, meeting) or (
         actor is not None and sending.was_called(db.session(), meeting.id, actor.person_id)
     )
@@ -84,14 +82,14 @@ _AFTER = _EVERY - NOT_OVER - {_S.CANCELLED}
 
 
 class Tab(NamedTuple):
-    """A tab: the pages that it may lead to, each in its states, and those that lie behind it."""
+    """A tab: its target pages by meeting state, and the endpoint prefixes that it covers."""
 
     label: str
     leads: tuple[tuple[str, frozenset[MeetingState]], ...]
     covers: tuple[str, ...]
 
     def covered(self, endpoint: str) -> int:
-        """Return how closely it covers an endpoint: the longest beginning, 0 for none."""
+        """Return the length of the longest prefix that matches the endpoint; 0 for none."""
         return max((len(one) for one in self.covers if endpoint.startswith(one)), default=0)
 
 
@@ -133,7 +131,7 @@ TABS = (
 
 
 def tabs_of(meeting: Meeting) -> list[dict[str, str | bool]]:
-    """Return the pages of a meeting that this person may open, and which of them one is on."""
+    """Return the meeting's tabs that the user may open, with the current one marked."""
     if not READ_MEETINGS.allows(current_actor(), meeting):
         return []
     here = request.endpoint or ""
@@ -147,6 +145,6 @@ def tabs_of(meeting: Meeting) -> list[dict[str, str | bool]]:
 
 
 def _lead(tab: Tab, meeting: Meeting) -> str | None:
-    """Return the page that a tab leads to as the meeting is, or None."""
+    """Return the endpoint that a tab opens for this user and meeting state, or None."""
     there = (one for one, states in tab.leads if meeting.state in states)
     return next((one for one in there if may_open(one, meeting)), None)

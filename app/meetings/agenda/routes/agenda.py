@@ -1,4 +1,4 @@
-"""Changing the agenda: its order, one item, its annexes and who else writes it."""
+"""Routes for editing the agenda: its order, items, annexes and co-authors."""
 
 from collections.abc import Iterator, Sequence
 from datetime import date
@@ -40,13 +40,13 @@ _ANNEX = "/<day:day>/bilaga/<int:number>"
 
 
 def _notes(meeting: Meeting, items: Sequence[queries.ItemRow]) -> dict[int, str]:
-    """Return by item id when it comes up, if that is planned, and what it holds."""
+    """Return each item's one-line summary (planned time and contents) by item id."""
     times = starting_times(meeting.starts_at, [row.details.planned_minutes for row in items])
     return {row.id: ", ".join(_note(row, at)) for row, at in zip(items, times, strict=True)}
 
 
 def _note(item: queries.ItemRow, at: str) -> Iterator[str]:
-    """Yield "ca kl. 10.15", "Beslut", "2 att-satser", "bilaga 5", as far as there is any."""
+    """Yield "ca kl. 10.15", "Beslut", "2 att-satser", "bilaga 5", whichever apply."""
     if at:
         yield at
     if item.standing is domain.StandingPart.NONE:
@@ -64,7 +64,7 @@ def _note(item: queries.ItemRow, at: str) -> Iterator[str]:
 @routes.pages.get(_AGENDA)
 @requires(READ_AGENDA)
 def agenda(day: date) -> ViewResponse:
-    """Show the agenda: to be written by the office until the meeting begins, else to be read."""
+    """Show the agenda: editable for the office until the meeting begins, else read-only."""
     meeting = routes.meeting_for(day, READ_AGENDA)
     office = require_actor().may(PLAN_MEETINGS, meeting)
     is_open = meeting.state in domain.AGENDA_OPEN
@@ -105,7 +105,7 @@ def order(day: date) -> ViewResponse:
     if web.wants_json():
         rows = item_queries.agenda(db.session(), meeting.id)
         if dragged and [row.id for row in rows] != shown:
-            return jsonify(error=409), 409  # the page is loaded anew
+            return jsonify(error=409), 409  # the browser reloads the page
         notes = _notes(meeting, rows)
         return jsonify(rows={r.id: {"number": r.label, "note": notes[r.id]} for r in rows})
     moved = int(number) if number.isdigit() else moved
@@ -120,7 +120,7 @@ def _announce_position(meeting: Meeting, item_id: int) -> None:
 
 
 def _with_one_moved(meeting: Meeting, shown: list[int], moved: int) -> list[int]:
-    """Return the stored order with one item after the one that it follows on a page."""
+    """Return the stored order with the dragged item placed as it is on the user's page."""
     stored = [item.id for item in item_queries.items(db.session(), meeting.id)]
     if moved not in shown or sorted(shown) != sorted(stored):
         return shown
@@ -133,20 +133,20 @@ def _with_one_moved(meeting: Meeting, shown: list[int], moved: int) -> list[int]
 @routes.pages.route(f"{_AGENDA}/nytt", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def new_item(day: date) -> ViewResponse:
-    """Add a whole item. The page's new row has replaced this form, so GET leads there."""
+    """Add an agenda item from the full form; GET redirects to the agenda's new row."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     if request.method != "POST":
         under = request.args.get("under")
         return web.redirect_to("meetings.agenda", day=day, under=under, _anchor="nytt-arende")
     once = request.form.get("once", "")
-    # Sent before when it is there already, but the answer never came.
+    # If the item exists, the form was submitted before but the response was lost.
     return _edit(meeting, item_queries.item_of_form(db.session(), meeting, once))
 
 
 @routes.pages.route(_ITEM, methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def item(day: date, item_id: int) -> ViewResponse:
-    """Save the open row; answers autosave with the version that the next save builds on."""
+    """Save an agenda item; an autosave gets the new version number in the response."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     found = item_queries.item(db.session(), meeting_id=meeting.id, item_id=item_id)
     if request.method != "POST":
@@ -182,7 +182,10 @@ def _store(
 
 
 def _finish_save(meeting: Meeting, form: forms.ItemForm, item: AgendaItem) -> ViewResponse:
-    """Do what the pressed button asks. The row's buttons save first, so that no text is lost."""
+    """Respond to a saved item, and run the action of the pressed button.
+
+    The row's buttons save first, so that no text is lost.
+    """
     if web.wants_json():
         address = url_for("meetings.item", day=meeting.day, item_id=item.id)
         regions = sheet.render_regions(meeting)
@@ -212,7 +215,7 @@ def _finish_save(meeting: Meeting, form: forms.ItemForm, item: AgendaItem) -> Vi
 @routes.pages.route(f"{_ITEM}/ta-bort", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def remove_item(day: date, item_id: int) -> ViewResponse:
-    """Ask, then take an item off the agenda."""
+    """Confirm, then remove an item from the agenda."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     found = _row(meeting, item_id)
     if request.method == "POST":
@@ -237,7 +240,7 @@ def _row(meeting: Meeting, item_id: int) -> queries.ItemRow:
 @routes.pages.route(f"{_ITEM}/bilagor", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def item_annexes(day: date, item_id: int) -> ViewResponse:
-    """Take files dropped on a row; several at once are all kept or none."""
+    """Add the files dropped on an agenda row as annexes, all or none."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     _row(meeting, item_id)
     if request.method != "POST":
@@ -257,7 +260,7 @@ def _announce_annexes(form: forms.AnnexForm) -> None:
 
 
 def _takes_files(form: forms.AnnexForm, meeting: Meeting, item_id: int) -> bool:
-    """Keep all files that were sent, or none; say whether any were kept."""
+    """Save all uploaded files as annexes, or none; return whether they were saved."""
     if not form.validate_on_submit():
         return False
     title = (form.title.data or "") if len(form.file.data) == 1 else ""
@@ -278,9 +281,9 @@ def _takes_files(form: forms.AnnexForm, meeting: Meeting, item_id: int) -> bool:
 @routes.pages.get(_ANNEX)
 @requires(READ_ANNEX)
 def annex(day: date, number: int) -> ViewResponse:
-    """Give the file of one annex: the one that was sent, to others than the office.
+    """Download an annex; users outside the office get the version that was sent.
 
-    ``?kallelse=2`` asks for the one that went with that sending.
+    ``?kallelse=2`` asks for the one sent with that version of the summons.
     """
     return web.download_stored(_readable(day, number, request.args.get("kallelse", type=int)))
 
@@ -290,7 +293,7 @@ def _numbered(meeting: Meeting, number: int) -> queries.AnnexRow:
 
 
 def _readable(day: date, number: int, version: int | None) -> queries.AnnexRow:
-    """Return an annex; whoever signs the minutes reads it although the seat has ended since."""
+    """Return an annex that the user may read; a signer may even after their seat has ended."""
     session = db.session()
     meeting = queries.meeting_on(session, day)
     found = item_queries.numbered(item_queries.annexes(session, meeting.id), number)
@@ -320,7 +323,7 @@ def edit_annex(day: date, number: int) -> ViewResponse:
 @routes.pages.route(f"{_ANNEX}/ta-bort", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def remove_annex(day: date, number: int) -> ViewResponse:
-    """Ask, then take an annex away."""
+    """Confirm, then remove an annex."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     found = _numbered(meeting, number)
     form = VersionForm(version=found.id)
@@ -338,7 +341,7 @@ def remove_annex(day: date, number: int) -> ViewResponse:
 @routes.pages.route(f"{_ITEM}/medforfattare", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def authors(day: date, item_id: int) -> ViewResponse:
-    """Name those who may write the item with the office."""
+    """Show and save the choice of an item's co-authors."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     session = db.session()
     item = item_queries.item(session, meeting_id=meeting.id, item_id=item_id)
@@ -358,7 +361,7 @@ def authors(day: date, item_id: int) -> ViewResponse:
 
 
 def _item_to_write(day: date, item_id: int) -> tuple[Meeting, AgendaItem]:
-    """Return an item for one who may write it; for everybody else it does not exist."""
+    """Return the meeting and item if the user may write the item; else raise NotFound."""
     session = db.session()
     meeting = queries.meeting_on(session, day)
     item = item_queries.item(session, meeting_id=meeting.id, item_id=item_id)
@@ -371,7 +374,7 @@ def _item_to_write(day: date, item_id: int) -> tuple[Meeting, AgendaItem]:
 @routes.pages.route(f"{_ITEM}/skriv", methods=GET_POST)
 @requires(WRITE_ITEM)
 def write_item(day: date, item_id: int) -> ViewResponse:
-    """Write the background and the proposal of an item, and nothing else of it."""
+    """Let a co-author edit an item's background and proposal."""
     meeting, item = _item_to_write(day, item_id)
     form = forms.AuthorForm(data=forms.typed(item))
     rows_changed = form.is_submitted() and form.apply_row_action(request.form.get("do", ""))
@@ -402,7 +405,7 @@ def write_item(day: date, item_id: int) -> ViewResponse:
 @routes.pages.route(f"{_ITEM}/skriv/bilagor", methods=GET_POST)
 @requires(WRITE_ITEM)
 def written_annexes(day: date, item_id: int) -> ViewResponse:
-    """Show the item's annexes to one who writes it, and take new ones."""
+    """Let a co-author upload annexes to the item."""
     meeting, item = _item_to_write(day, item_id)
     form = forms.AnnexForm()
     if _takes_files(form, meeting, item_id):
@@ -414,7 +417,7 @@ def written_annexes(day: date, item_id: int) -> ViewResponse:
 @routes.pages.get(f"{_ITEM}/skriv/bilagor/<int:number>")
 @requires(WRITE_ITEM)
 def written_annex(day: date, item_id: int, number: int) -> ViewResponse:
-    """Give one annex of the item to one who writes it."""
+    """Let a co-author download one of the item's annexes."""
     meeting, item = _item_to_write(day, item_id)
     found = _numbered(meeting, number)
     if found.item_id != item.id:
@@ -451,7 +454,7 @@ def copy_item(day: date) -> ViewResponse:
 @routes.pages.route("/<day:day>/dagordning/som-forra", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def copy_agenda(day: date) -> ViewResponse:
-    """Begin the agenda with that of the last meeting; every item is ticked."""
+    """Copy items from the previous meeting's agenda; all are preselected."""
     meeting, session = routes.meeting_for(day, PLAN_MEETINGS), db.session()
     others = item_queries.meetings_to_copy_from(session, meeting)
     held = (one for one in others if one.state is not domain.MeetingState.CANCELLED)
@@ -467,7 +470,7 @@ def copy_agenda(day: date) -> ViewResponse:
 
 
 def _from_earlier_minutes(meeting: Meeting) -> ViewResponse:
-    """Offer the headings of the last minutes that were moved in."""
+    """Let the user copy headings from the latest imported minutes to the agenda."""
     held_on, headings = waiting.missing_from_earlier(db.session(), meeting)
     form = forms.CopyAgendaForm(data={"items": list(headings)})
     form.items.choices = {str(number): heading for number, heading in headings.items()}
@@ -481,7 +484,7 @@ def _from_earlier_minutes(meeting: Meeting) -> ViewResponse:
 
 
 def author_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return the items that the person has been asked to write."""
+    """Return a task for each item that the user has been asked to write."""
     return [
         Task(
             text=f"Skriv underlaget till ”{item.heading}”, sammanträdet "

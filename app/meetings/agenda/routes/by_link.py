@@ -1,4 +1,4 @@
-"""The summons and its annexes behind each one's own link, for a board without logins."""
+"""The summons and its annexes behind a personal link, for a board without logins."""
 
 from typing import Any
 
@@ -29,7 +29,7 @@ _LAPSED = (
 
 
 class _LapsedError(Exception):
-    """The link leads nowhere; why is not told, since anybody may ask."""
+    """The link is wrong or expired; the reason is hidden, since anybody can request it."""
 
 
 @pages.errorhandler(_LapsedError)
@@ -55,7 +55,7 @@ def _behind(meeting_id: int, token: str) -> tuple[Meeting, Summons, int]:
 
 
 def _parted(meeting: Meeting, sent: Summons) -> tuple[Withheld, list[AnnexRow]]:
-    """Return what is read after logging in, and the annexes that are left."""
+    """Return the parts that need a login, and the annexes that do not."""
     closed = withheld(db.session(), meeting, sent.data)
     papers = db.or_404(sent_papers(db.session(), meeting, sent.version))
     return closed, [one for one in papers.annexes if one.sha256 not in closed.files]
@@ -87,10 +87,10 @@ def papers(meeting_id: int, token: str) -> ViewResponse:
 @pages.get("/bilaga/<int:number>")
 @requires(PUBLIC)
 def annex(meeting_id: int, token: str, number: int) -> ViewResponse:
-    """Give an annex as it was sent; one that may be secret is not there."""
+    """Download a sent annex by personal link; one that may be secret gives 404."""
     meeting, sent, person_id = _behind(meeting_id, token)
     found = db.or_404(agenda.numbered(_parted(meeting, sent)[1], number))
-    # Not at the page itself, which mail scanners open.
+    # Recorded here and not on the summons page, which mail scanners open.
     summoning.remember_opening(db.session(), summons_id=sent.id, person_id=person_id)
     answer = download_stored(found)
     return show_inline(answer) if found.media_type in {PDF, PNG, JPEG} else answer

@@ -1,4 +1,4 @@
-"""The agenda's headings: new ones from its new row, undoing a paste, and changing one."""
+"""Routes for agenda headings: adding them, undoing a paste, and renaming one."""
 
 from datetime import date
 
@@ -53,7 +53,7 @@ def add_headings(day: date) -> web.ViewResponse:
 @pages.post("/<day:day>/dagordning/angra")
 @requires(PLAN_MEETINGS)
 def undo_paste(day: date) -> web.ViewResponse:
-    """Remove the items of one paste; like any removed item, they can be put back."""
+    """Remove the items of one paste; like any removed item, they can be restored."""
     meeting, form = meeting_for(day, PLAN_MEETINGS), Form()
     item_ids = request.form.getlist("item_id", type=int)
     kept = form.run_for_result(
@@ -71,7 +71,7 @@ def undo_paste(day: date) -> web.ViewResponse:
 @pages.post("/<day:day>/dagordning/<int:item_id>/rubrik")
 @requires(PLAN_MEETINGS)
 def rename_item(day: date, item_id: int) -> web.ViewResponse:
-    """Save the heading of a closed row, and nothing else of its item."""
+    """Save only the heading of an item, from its collapsed row."""
     meeting = meeting_for(day, PLAN_MEETINGS)
     item = item_queries.item(db.session(), meeting_id=meeting.id, item_id=item_id)
     form, is_autosave = forms.HeadingForm(obj=item), web.wants_json()

@@ -1,4 +1,4 @@
-"""What the pages of a meeting share: words, marks, what is missing, what was sent."""
+"""Helpers shared by a meeting's pages: labels, status marks, checks and sent summonses."""
 
 from collections.abc import Container, Iterable, Sequence
 from datetime import date, time
@@ -18,7 +18,7 @@ from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import ItemRow
 from app.meetings.agenda.queries.meetings import MeetingRow, MeetingWhole, RecipientRow, SummonsRow
 
-# What in the log means that the summons no longer says what the agenda does.
+# Prefixes of the audit actions that make the sent summons out of date.
 AGENDA_ACTS = (
     "agenda.",
     "agenda_item.",
@@ -29,13 +29,13 @@ AGENDA_ACTS = (
 
 
 def since_sent_of(whole: MeetingWhole) -> SinceSent:
-    """Return how what is being written differs from what others read."""
+    """Return how the draft agenda differs from the summons that was last sent."""
     data = whole.summonses[0].data if whole.summonses else None
     return since_sent(db.session(), whole.meeting, whole.items, data)
 
 
 def _since_summons(whole: MeetingWhole) -> tuple[bool, list[str]]:
-    """Return whether anything was touched after the newest sending, and who has not had it."""
+    """Return whether anything changed since the last summons, and who has not received it."""
     if not whole.summonses:
         return False, []
     newest = whole.summonses[0]
@@ -48,7 +48,7 @@ def _since_summons(whole: MeetingWhole) -> tuple[bool, list[str]]:
 
 
 def facts_of(whole: MeetingWhole, days: int | None) -> journey.AgendaFacts:
-    """Return what the domain looks at to tell what is missing in a meeting."""
+    """Collect the facts that the checks for missing things need about a meeting."""
     meeting, called = whole.meeting, whole.convened
     charter = organisation_queries.charter(db.session())
     fixed = {one.heading for one in agenda.standing_items(charter.fixed_items, "")}
@@ -84,17 +84,17 @@ def _item_facts(item: ItemRow, fixed: Container[str]) -> journey.ItemFacts:
 
 
 def item_url(day: date, item_id: int | None) -> str:
-    """Return the address of the agenda with this item open."""
+    """Return the URL of the agenda with this item open."""
     return open_item(url_for("meetings.agenda", day=day), item_id)
 
 
 def open_item(agenda_url: str, item_id: int | None) -> str:
-    """As ``item_url``, for a page that links to every item: ``url_for`` is slow for so many."""
+    """Like ``item_url``, from a ready agenda URL: ``url_for`` is slow for many links."""
     return f"{agenda_url}?oppen={item_id}#arende-{item_id}" if item_id else agenda_url
 
 
 def put_right(meeting: Meeting, found: Iterable[journey.Lack]) -> list[PanelLack]:
-    """Return what is missing with the place where it is put right."""
+    """Pair each missing thing with the URL of the page where it can be fixed."""
     return [PanelLack(lack.text, _place(meeting, lack), lack.kind) for lack in found]
 
 
@@ -126,7 +126,7 @@ STATE_MARKS = {
 
 
 class Listed(NamedTuple):
-    """A meeting in a list, with its state in a word and a mark."""
+    """A meeting in a list, with the label and status mark of its state."""
 
     row: MeetingRow
     word: str
@@ -134,14 +134,13 @@ class Listed(NamedTuple):
 
 
 def listed(row: MeetingRow) -> Listed:
-    """Return a meeting as lists show it."""
     return Listed(row, domain.STATE_WORDS[row.state], STATE_MARKS[row.state])
 
 
 def listed_meetings(
     rows: Iterable[MeetingRow], today: date
 ) -> tuple[tuple[str, tuple[Listed, ...]], ...]:
-    """Group a year's meetings: to come, under way, done; what is done begins with the latest."""
+    """Group a year's meetings as upcoming, unfinished and finished (latest first)."""
     found = list(rows)
     done = [row for row in found if row.state in domain.FINISHED]
     coming = [row for row in found if row.state in domain.NOT_OVER and row.hours.last_day >= today]
@@ -151,7 +150,7 @@ def listed_meetings(
 
 
 def delivered(recipients: Sequence[RecipientRow]) -> str:
-    """Return "12 av 14 skickade, 2 på papper", in a sentence's words."""
+    """Summarize the delivery of a summons: "12 av 14 skickade, 2 på papper"."""
     by_mail = [recipient.letter for recipient in recipients if recipient.email]
     paper = len(recipients) - len(by_mail)
     words = statuses.summarize(by_mail)
@@ -159,7 +158,7 @@ def delivered(recipients: Sequence[RecipientRow]) -> str:
 
 
 def times_of(items: Sequence[ItemRow], starts_at: time) -> list[str]:
-    """Return when each item is thought to come up; a summons has said it already."""
+    """Return each item's estimated start: from the summons if it has one, else computed."""
     planned = agenda.starting_times(starts_at, [item.details.planned_minutes for item in items])
     return [item.at or at for item, at in zip(items, planned, strict=True)]
 
@@ -170,7 +169,7 @@ def _recipient(one: RecipientRow) -> dict[str, str]:
 
 
 def sending_shown(sent: SummonsRow) -> dict[str, Any]:
-    """Return a summons that has been sent, and how far each mail has come."""
+    """Build the template data for a sent summons and each recipient's delivery status."""
     return {
         "word": domain.SUMMONS_WORDS[sent.kind],
         "version": sent.version,

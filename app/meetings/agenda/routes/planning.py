@@ -1,4 +1,4 @@
-"""The year's meetings: planned, changed, cancelled; what waits for one or was removed."""
+"""Routes to list, plan, edit and cancel meetings, and for waiting and removed matters."""
 
 from datetime import date
 from functools import partial
@@ -42,7 +42,8 @@ def index() -> ViewResponse:
     today = clock.today()
     year = request.args.get("ar", today.year, type=int)
     year = min(max(year, 1), 9998)  # the years that have a plan
-    may = partial(require_actor().may, READ_MEETINGS)  # each sees the meetings of the own bodies
+    # users see the meetings of their own bodies
+    may = partial(require_actor().may, READ_MEETINGS)
     rows, upcoming = year_and_next(session, year, today)
     upcoming = upcoming if upcoming and year == today.year and may(upcoming) else None
     others = [row for row in rows if row != upcoming and may(row)]
@@ -132,7 +133,7 @@ def cancel(day: date) -> ViewResponse:
 @routes.pages.post(f"{_ONE}/hall-anda")
 @requires(PLAN_MEETINGS)
 def reinstate(day: date) -> ViewResponse:
-    """Let a cancelled meeting be held after all."""
+    """Reinstate a cancelled meeting."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     with db.transaction() as session:
         gone = planning.reinstate_meeting(session, actor=require_actor(), meeting=meeting)
@@ -168,7 +169,7 @@ _WAITING = "/<day:day>/dagordning/vantar"
 
 
 def waiting_part(session: Session, meeting: Meeting) -> list[dict[str, Any]]:
-    """Return what waits for the meeting as rows: the queue first, then cases ready for it."""
+    """Build the agenda page's rows for waiting matters, then for cases ready for the board."""
     rows = queries.waiting(session, body_id=meeting.body_id, day=meeting.day)
     return [*(_row(matter, meeting.day) for matter in rows), *_cases(session, meeting)]
 
@@ -193,7 +194,7 @@ def _row(matter: WaitingMatter, day: date) -> dict[str, Any]:
 
 
 def _cases(session: Session, meeting: Meeting) -> list[dict[str, Any]]:
-    """Return the cases that other packages hold ready for the board."""
+    """Build rows for the cases that other packages report as ready for the board."""
     if meeting.body.kind is not BodyKind.BOARD:
         return []
     return [
@@ -227,7 +228,7 @@ def take_up(day: date) -> ViewResponse:
 @routes.pages.route(f"{_WAITING}/<int:waiting_id>/stryk", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def drop_matter(day: date, waiting_id: int) -> ViewResponse:
-    """Strike a waiting matter, with the reason."""
+    """Drop a waiting matter, with a reason."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     found = item_queries.waiting_matter(db.session(), waiting_id)
     if found.body_id != meeting.body_id:
@@ -243,12 +244,13 @@ def drop_matter(day: date, waiting_id: int) -> ViewResponse:
 @routes.pages.route("/<day:day>/dagordning/onska", methods=GET_POST)
 @requires(WISH_MATTER)
 def wish(day: date) -> ViewResponse:
-    """Wish for a matter; it waits until the office takes it up."""
+    """Let a member request an agenda matter; it waits until the office takes it up."""
     meeting = routes.meeting_for(day, WISH_MATTER)
     if meeting.state not in domain.AGENDA_OPEN:
         raise NotFound
     form, actor = WishForm(), require_actor()
-    words = crc32(repr(form.service_kwargs).encode())  # the same words sent twice are one wish
+    # the same text submitted twice is one request
+    words = crc32(repr(form.service_kwargs).encode())
     if form.run_on_submit(
         services.wait,
         body_id=meeting.body_id,
@@ -287,7 +289,7 @@ def removed(day: date) -> ViewResponse:
 @routes.pages.post("/<day:day>/borttaget/<int:entry_id>")
 @requires(PLAN_MEETINGS)
 def put_back(day: date, entry_id: int) -> ViewResponse:
-    """Make one of them anew."""
+    """Restore a removed agenda item or §."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     try:
         with db.transaction() as session:

@@ -1,4 +1,4 @@
-"""Answering the summons, and what pages show of the answers."""
+"""Routes for replying to a summons, and the display of the replies."""
 
 from collections.abc import Mapping, Sequence
 from datetime import date
@@ -40,14 +40,14 @@ _COLUMNS = ("Ledamöter", "Ersättare", "Övriga kallade")  # the fourth is not 
 
 
 def foreseen(meeting: Meeting, convened: Convened, rows: Sequence[ReplyRow]) -> Forecast:
-    """Return the forecast of the quorum as the answers stand (rule F13/K11)."""
+    """Forecast the quorum from the current replies (rule F13/K11)."""
     board = meeting.body.kind is BodyKind.BOARD
     seats = organisation_queries.charter(db.session()).board_seats if board else 0
     return forecast(called_by_column(convened, rows), seats)
 
 
 def listed(convened: Convened, rows: Sequence[ReplyRow]) -> list[tuple[str, list[dict[str, Any]]]]:
-    """Return everybody who has been asked, column by column of the summons."""
+    """Group the reply lines of everyone asked by their column in the summons."""
     by_person = {row.person_id: row for row in rows}
     serving = {row.serves_for_id: row for row in rows if row.serves_for_id}
     found = []
@@ -92,7 +92,7 @@ def _serving_note(row: ReplyRow, stand_in: ReplyRow | None) -> str:
 
 
 def columns_of(called: Convened, said: _Answers) -> list[tuple[str, list[dict[str, str]]]]:
-    """Return who is called, column by column, with what each has answered."""
+    """List the convened people by column of the summons, each with their answer."""
     columns = zip(("Ledamöter", "Ersättare", "Övriga", "För kännedom"), called, strict=True)
     return [(head, [_called(one, said) for one in people]) for head, people in columns if people]
 
@@ -106,7 +106,7 @@ def _called(called: Convenee, said: _Answers) -> dict[str, str]:
 
 
 def replies_part(whole: MeetingWhole, actor: Actor, *, office: bool) -> dict[str, Any] | None:
-    """Return what the meeting's page shows of answers between the summons and the opening."""
+    """Build the replies panel of the meeting's page; None unless summoned and upcoming."""
     meeting = whole.meeting
     if meeting.state is not MeetingState.SUMMONED or meeting.held_on < clock.today():
         return None
@@ -131,7 +131,7 @@ def replies_part(whole: MeetingWhole, actor: Actor, *, office: bool) -> dict[str
 
 
 def _lacks(meeting: Meeting, found: Forecast | None) -> list[PanelLack]:
-    """Say to the office that the quorum is in danger (rule F13/K11)."""
+    """Return a warning for the office if the quorum is at risk (rule F13/K11)."""
     if found is None or not worries(found, meeting.held_on, clock.today()):
         return []
     href = url_for("meetings.replies", day=meeting.day)
@@ -148,7 +148,7 @@ _THANKS = {
 
 
 def way_to_answer(meeting: Meeting, person_id: int) -> list[PanelLink]:
-    """Return the person's own link to the answer, for as long as one can be given."""
+    """Return the person's own reply link as a list; empty when they cannot reply."""
     rows = queries.replies(db.session(), meeting.id)
     own = next((row for row in rows if row.person_id == person_id), None)
     if own is None or own.asked_for != meeting.held_on:
@@ -165,14 +165,14 @@ def way_to_answer(meeting: Meeting, person_id: int) -> list[PanelLink]:
 @routes.pages.get(_TOKEN)
 @requires(PUBLIC)
 def reply(token: str) -> ViewResponse:
-    """Show the question with its buttons; opening the link never answers, since scanners do."""
+    """Show the reply form of a personal link. GET never answers: mail scanners open links."""
     return _by_link(token, ReplyForm())
 
 
 @routes.pages.post(_TOKEN)
 @requires(PUBLIC)
 def reply_post(token: str) -> ViewResponse:
-    """Keep the answer of the one who has the link, and show it."""
+    """Save the reply submitted through a personal link, and show it."""
     form = ReplyForm()
     if not (form.validate_on_submit() and form.run_service(_answer_by_link, form, token)):
         return _by_link(token, form)
@@ -207,7 +207,7 @@ def _by_link(token: str, form: ReplyForm) -> ViewResponse:
 
 
 def _no_link(error: DomainError) -> ViewResponse:
-    """Say that the link leads nowhere; guesses from an address are counted."""
+    """Render the invalid-link page, and count the failed guess for the client's network."""
     too_many = error.code == "reply.too_many"
     if not too_many:
         with db.new_transaction() as own:
@@ -217,7 +217,10 @@ def _no_link(error: DomainError) -> ViewResponse:
 
 
 def _unlisted(page: str, code: int) -> ViewResponse:
-    """Keep the page out of search engines; that nobody else learns its address is for all pages."""
+    """Make a response that search engines do not index.
+
+    Keeping the URL from leaking to others is handled for all pages.
+    """
     answer = make_response(page, code)
     answer.headers["X-Robots-Tag"] = "noindex, nofollow"
     return answer
@@ -238,7 +241,7 @@ def _facts(meeting: Meeting, row: Reply) -> dict[str, Any]:
 @routes.pages.post("/<day:day>/svar")
 @requires(READ_MEETINGS)
 def reply_own(day: date) -> ViewResponse:
-    """Keep the answer of the one who is signed in."""
+    """Save the logged-in user's reply to the summons."""
     meeting = routes.meeting_for(day, READ_MEETINGS)
     form = ReplyForm()
     if not form.validate_on_submit():
@@ -252,7 +255,7 @@ def reply_own(day: date) -> ViewResponse:
 @routes.pages.get("/<day:day>/svar")
 @requires(PLAN_MEETINGS)
 def replies(day: date) -> ViewResponse:
-    """Show the office who comes, who does not, who has been asked to serve, who is silent."""
+    """Show the office all replies, the substitutes asked and the quorum forecast."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
     session = db.session()
     rows = queries.replies(session, meeting.id)

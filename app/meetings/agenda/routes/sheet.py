@@ -49,7 +49,7 @@ def build_item_form(item: AgendaItem | None, **kwargs: Any) -> forms.ItemForm:
 
 
 def is_under_other_questions() -> bool:
-    """Tell whether new items go last, as sub-items of Övriga frågor."""
+    """Return whether new items go last, as sub-items of Övriga frågor."""
     return request.args.get("under") == "ovriga"
 
 

@@ -1,4 +1,4 @@
-"""The summons: looked through and sent by the office, read by those who got it, followed."""
+"""Routes to preview, send and read the summons, and to follow its delivery."""
 
 from datetime import date, timedelta
 from typing import Any
@@ -39,7 +39,7 @@ _VERSION = f"{_SUMMONS}/<int:version>"
 
 
 def opened(sent_id: int) -> None:
-    """Note that the one who reads has opened this sending."""
+    """Record that the current user has opened this summons."""
     summoning.remember_opening(
         db.session(), summons_id=sent_id, person_id=require_actor().person_id
     )
@@ -50,7 +50,7 @@ Marked = tuple[str, str, str]
 
 
 def _recipients(meeting: Meeting, sent: Summons) -> list[dict[str, Any]]:
-    """Return everybody who got a sending, with what they have answered if they were asked."""
+    """Build a table row for each recipient: delivery, opening and reply."""
     session = db.session()
     answers = {row.person_id: row.answer for row in queries.replies(session, meeting.id)}
     return [
@@ -68,7 +68,7 @@ def _recipients(meeting: Meeting, sent: Summons) -> list[dict[str, Any]]:
 
 
 def _letter(row: RecipientRow) -> Marked:
-    """Return how the mail has gone."""
+    """Return the mark, label and details of a recipient's e-mail delivery."""
     if not row.email:
         return "info", "På papper", ""
     letter = row.letter
@@ -77,7 +77,7 @@ def _letter(row: RecipientRow) -> Marked:
 
 
 def _opened(row: RecipientRow) -> Marked:
-    """Return when the sending was opened in the tool."""
+    """Return the mark, label and details of whether a recipient has opened the summons."""
     if row.opened_at:
         return "done", "Öppnad", ui.date_and_time(row.opened_at)
     if row.opened_earlier:
@@ -98,7 +98,7 @@ def reminder(meeting: Meeting) -> dict[str, Any]:
 @pages.post(f"{_SUMMONS}/paminnelse")
 @requires(PLAN_MEETINGS)
 def remind_unopened(day: date) -> ViewResponse:
-    """Turn the reminder to those who have not opened the summons on or off."""
+    """Turn on or off the reminder to recipients who have not opened the summons."""
     meeting = meeting_for(day, PLAN_MEETINGS)
     wanted = request.form.get("wanted") == "1"
     with db.transaction() as session:
@@ -250,7 +250,7 @@ def send(day: date) -> ViewResponse:
 @pages.get(f"{_SUMMONS}/utkast.docx")
 @requires(PLAN_MEETINGS)
 def summons_draft(day: date) -> ViewResponse:
-    """Give the summons as a Word document as it would be sent now; nothing is kept."""
+    """Download the summons as a Word document as it would be sent now; nothing is stored."""
     meeting = meeting_for(day, PLAN_MEETINGS)
     content = services.draft_summons(db.session(), meeting).content
     name = f"Utkast till kallelse {day.isoformat()}.docx"
@@ -260,7 +260,7 @@ def summons_draft(day: date) -> ViewResponse:
 @pages.get(_VERSION)
 @requires(READ_AGENDA)
 def sent_summons(day: date, version: int) -> ViewResponse:
-    """Show one sending as it was frozen."""
+    """Show one version of the summons as it was sent."""
     meeting = meeting_for(day, READ_AGENDA)
     found = sending.summons(db.session(), meeting_id=meeting.id, version=version)
     return _read(meeting, found)
@@ -270,7 +270,7 @@ def _read(meeting: Meeting, found: Summons) -> ViewResponse:
     newest = queries.last_document(db.session(), meeting.id)
     newest_version = newest.version if newest else found.version
     sent = sent_papers(db.session(), meeting, found.version)
-    # Where the number by itself means another annex: to the office, and in the minutes.
+    # For the office and in the minutes, an annex number may refer to another annex.
     apart = require_actor().may(PLAN_MEETINGS, meeting) or meeting.state not in domain.AGENDA_OPEN
     person_id = require_actor().person_id
     earlier, read_at = sending.read_before(db.session(), sent=found, person_id=person_id)
@@ -293,7 +293,7 @@ def _read(meeting: Meeting, found: Summons) -> ViewResponse:
 @pages.get(f"{_VERSION}.docx")
 @requires(READ_AGENDA)
 def summons_file(day: date, version: int) -> ViewResponse:
-    """Give the Word document of one sending, byte by byte as it was sent."""
+    """Download the Word document of one summons, exactly as it was sent."""
     meeting = meeting_for(day, READ_AGENDA)
     found = sending.summons(db.session(), meeting_id=meeting.id, version=version)
     opened(found.id)

@@ -1,4 +1,4 @@
-"""What meetings put on the list "Att göra"."""
+"""The tasks that meetings add to the list "Att göra"."""
 
 from collections.abc import Iterator
 from datetime import date, timedelta
@@ -21,11 +21,11 @@ from app.meetings.agenda.queries.meetings import meetings_to_summon
 from app.meetings.agenda.queries.replies import AheadRow, called_by_seats, replies_ahead
 from app.meetings.agenda.services.resending import list_unreached
 
-AHEAD = timedelta(days=30)  # how long before its last day a summons is something to do
+AHEAD = timedelta(days=30)  # how long before its deadline a summons becomes a task
 
 
 def summons_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return the summonses that the office has to send soon, late ones too, or anew (rule SUM)."""
+    """List the office's tasks for summonses that are due, late or need revising (rule SUM)."""
     if not actor.may(PLAN_MEETINGS):
         return []
     days = organisation_queries.charter(session).summons_days
@@ -45,7 +45,7 @@ def summons_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
             meeting = queries.meeting(session, row.id)
             found += _resending_tasks(session, meeting)
             if not services.summons_data(session, meeting)["andringar"]:
-                continue  # it still says what the agenda does, and whom the meeting calls
+                continue  # the summons still matches the agenda and the convened people
             text, due = f"Skicka en reviderad kallelse till sammanträdet {day}", row.held_on
             rule = "Något har ändrats sedan kallelsen skickades"
         href = url_for("meetings.summons", day=row.held_on)
@@ -66,7 +66,7 @@ def _resending_tasks(session: Session, meeting: Meeting) -> list[Task]:
 
 
 def reply_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return the summonses that the person has not answered, and meetings short of a quorum."""
+    """List tasks for the user's unanswered summonses and for meetings short of a quorum."""
     rows = replies_ahead(session, today)
     office = actor.may(PLAN_MEETINGS)
     short = _short(session, rows, today) if office else ()
@@ -86,7 +86,7 @@ def _own(rows: list[AheadRow], actor: Actor) -> Iterator[Task]:
 
 
 def _fetched(rows: list[AheadRow], actor: Actor, today: date) -> Iterator[Task]:
-    """Yield tomorrow's meeting: its papers are fetched to the device while there is a network."""
+    """Yield a task to open tomorrow's papers, so that the device stores them for offline use."""
     for row in rows:
         if row.person_id == actor.person_id and row.held_on == today + timedelta(days=1):
             text = (
@@ -98,7 +98,7 @@ def _fetched(rows: list[AheadRow], actor: Actor, today: date) -> Iterator[Task]:
 
 
 def _short(session: Session, rows: list[AheadRow], today: date) -> Iterator[Task]:
-    """Yield the meetings whose quorum is in danger (rule F13/K11)."""
+    """Yield a task for each meeting whose quorum is at risk (rule F13/K11)."""
     for _, found in groupby(rows, key=lambda row: row.meeting_id):
         asked = list(found)
         held_on, body_id = asked[0].held_on, asked[0].body_id

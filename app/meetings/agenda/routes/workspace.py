@@ -1,4 +1,4 @@
-"""One meeting: where it is, what comes next, what is missing, what came after it and why."""
+"""A meeting's overview pages: its state, next step, missing things, follow-up and history."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ _PAPERS = "reading.papers"  # of a package above
 
 
 def _called(session: Session, meeting: Meeting, actor: Actor) -> ViewResponse:
-    """Show what is somebody's own although no seat gives the papers today."""
+    """Render the page for a summoned user who has no seat today: only their own links."""
     panels = services.workspace_panels(session, meeting, actor)
     own = [link for panel in panels for link in panel.own]
     return render_template(
@@ -55,7 +55,7 @@ def _called(session: Session, meeting: Meeting, actor: Actor) -> ViewResponse:
 @pages.get("/<day:day>")
 @requires(policies.FOLLOW_SUMMONS)
 def workspace(day: date) -> ViewResponse:
-    """Show everything about one meeting; letters lead here, also when a seat has ended since."""
+    """Show a meeting's overview; e-mails link here, so it also serves a user whose seat ended."""
     session, actor = db.session(), require_actor()
     meeting = queries.meeting_on(session, day)
     if not actor.may(READ_MEETINGS, meeting) and sending.was_called(
@@ -72,11 +72,11 @@ def workspace(day: date) -> ViewResponse:
         else None
     )
     if reads and not office and whole.summonses:
-        opened(whole.summonses[0].id)  # the letter leads here, and the whole agenda is shown
+        opened(whole.summonses[0].id)  # the e-mail links here, and the whole agenda is shown
     panels = services.workspace_panels(session, meeting, actor)
     answers, convener = replying.replies_part(whole, actor, office=office), meeting.convener
     said = answers["by_person"] if answers else {}
-    # Answers stand beside those whom the forecast counts; a summons holds no more than names.
+    # Answers are shown for the people that the forecast counts; a summons has only names.
     called = whole.sent.convened if whole.sent and not said else whole.convened
     next_ = _next(meeting, panels, office=office)
     return render_template(
@@ -112,7 +112,7 @@ def workspace(day: date) -> ViewResponse:
 
 
 def _steps(whole: MeetingWhole, days: int | None) -> tuple[Step, ...]:
-    """Return the steps of a meeting, with the days of what has been done and of what comes."""
+    """Build the stepper's rows, with the dates of past and coming steps."""
     taken = {event: clock.local_date(at) for event, at in whole.story.taken.items()}
     if whole.summonses and whole.summonses[0].outside_on:
         taken[domain.MeetingEvent.SUMMON] = whole.summonses[0].outside_on
@@ -154,7 +154,7 @@ def after(day: date) -> ViewResponse:
 @pages.get("/<day:day>/handelser")
 @requires(READ_MEETINGS)
 def events(day: date) -> ViewResponse:
-    """Show everything that has happened, the newest first."""
+    """Show the meeting's history, newest first."""
     meeting, actor = meeting_for(day, READ_MEETINGS), require_actor()
     whole = sending.meeting_whole(db.session(), meeting, written=actor.may(PLAN_MEETINGS, meeting))
     everything = actor.may(READ_AGENDA, meeting)  # what was done to a draft is for its readers
@@ -167,7 +167,7 @@ def events(day: date) -> ViewResponse:
 
 
 def _story(whole: MeetingWhole) -> tuple[StoryRow, ...]:
-    """Return what has happened; what is written after the summons to those who may read it."""
+    """Return the meeting's events; a reader of the summons does not see later agenda edits."""
     events = whole.story.events  # the newest first
     if whole.sent is None:
         return events
@@ -190,7 +190,7 @@ def _next(meeting: Meeting, panels: Sequence[Panel], *, office: bool) -> dict[st
     label = next((panel.next_label for panel in panels if panel.next_label), found.label)
     of_meeting = any("day" in r.arguments for r in current_app.url_map.iter_rules(found.endpoint))
     href = url_for(found.endpoint, day=meeting.day) if of_meeting else url_for(found.endpoint)
-    # What is for the day itself is no primary button before it.
+    # An action for the day of the meeting is not a primary button before that day.
     early = meeting.state is MeetingState.SUMMONED and clock.today() < meeting.held_on
     return {
         "label": label,
@@ -204,7 +204,7 @@ def _next(meeting: Meeting, panels: Sequence[Panel], *, office: bool) -> dict[st
 def _missing(
     whole: MeetingWhole, panels: Sequence[Panel], days: int | None, *, office: bool
 ) -> list[PanelLack]:
-    """Return what the office has to see to; others see only what the panels miss."""
+    """List what the meeting lacks: everything for the office, the panels' part for others."""
     others = [lack for panel in panels for lack in panel.lacks]
     if not office:
         return others
@@ -213,7 +213,7 @@ def _missing(
 
 
 def _unreached(whole: MeetingWhole) -> list[PanelLack]:
-    """Return whom the newest sending did not reach, while the letter still matters."""
+    """Warn of recipients whom the newest summons did not reach, until the meeting begins."""
     if whole.meeting.state not in domain.AGENDA_OPEN or not whole.summonses:
         return []
     names = [
@@ -227,7 +227,7 @@ def _unreached(whole: MeetingWhole) -> list[PanelLack]:
 
 
 def meeting_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
-    """Return the way to the meeting whose summons and minutes are kept in the case."""
+    """Build the case page's panel that links to the meeting whose records the case holds."""
     meeting = meeting_of_case(session, case.id)
     if meeting is None or not actor.may(READ_MEETINGS, meeting):
         return CasePanel()

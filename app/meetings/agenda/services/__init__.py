@@ -1,4 +1,4 @@
-"""What other packages may do with meetings, agendas and summonses."""
+"""Services on meetings, agendas and summonses that other packages may use."""
 
 from sqlalchemy.orm import Session
 

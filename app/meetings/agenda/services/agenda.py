@@ -33,7 +33,7 @@ _WRITTEN = frozenset({domain.MeetingState.IN_SESSION, domain.MeetingState.MINUTE
 
 @contextmanager
 def following(session: Session, *, actor: Actor | None, body_id: int) -> Iterator[None]:
-    """Change the meetings of a body inside the block; what follows from it is put right after."""
+    """Wrap changes to a body's meetings, then update their items on the previous minutes."""
     names = {meeting.id: name for meeting, name in previous(session, body_id).items()}
     yield
     session.flush()
@@ -66,14 +66,14 @@ def _follow(
             continue
         for clause in wrong:
             clause.text = anew(clause.text)
-        flag_modified(item, "heading")  # a new version for whoever has the item open
+        flag_modified(item, "heading")  # bump the version, in case somebody has the item open
         why = "eftersom ett annat sammanträde nu är det föregående"
         _note_item(session, actor, item, "edited", f"ändrade ärendet ”{item.heading}”, {why}")
     session.flush()
 
 
 def _add_previous(session: Session, actor: Actor | None, meeting: models.Meeting, now: str) -> None:
-    """Lay the previous minutes to the files at what was planned as a committee's first meeting."""
+    """Add the item on the previous minutes to what was a committee's first meeting."""
     items = item_queries.items(session, meeting.id)
     charter = organisation_queries.charter(session)
     fixed = agenda.standing_items(charter.fixed_items, now)
@@ -95,7 +95,7 @@ def _add_previous(session: Session, actor: Actor | None, meeting: models.Meeting
 
 
 def standing_row(meeting: models.Meeting, position: int, fixed: StandingItem) -> models.AgendaItem:
-    """Return a fixed item of the rules of procedure, with its usual proposal, as it is stored."""
+    """Build the AgendaItem for a standing item, with its default proposal."""
     return models.AgendaItem(
         meeting_id=meeting.id,
         position=position,
@@ -114,7 +114,7 @@ def renumber(session: Session, meeting: models.Meeting) -> None:
     papers = item_queries.annex_entities(session, meeting.id)
     wanted = {paper.id: number for number, paper in enumerate(papers, start=1)}
     wrong = [paper for paper in papers if paper.number != wanted[paper.id]]
-    for sign in (-1, 1):  # by way of negative numbers, since each number is taken only once
+    for sign in (-1, 1):  # go through negative numbers, since the numbers are unique
         for paper in wrong:
             session.execute(
                 update(models.Annex)
@@ -134,20 +134,20 @@ def next_number(session: Session, meeting: models.Meeting) -> int:
 
 
 def update_case(session: Session, *, actor: Actor | None, case_id: int | None) -> None:
-    """Let the matter of a case follow after the case has come onto or left an agenda."""
+    """Update a case's matter after the case has been added to or removed from an agenda."""
     session.flush()
     if case_id is not None:
         register.treatment_changed(session, actor, case_id)
 
 
 def may_return(session: Session, case_id: int | None) -> bool:
-    """Tell whether an item with a proposed ruling can be put back: no other agenda has it."""
+    """Return whether an item with a proposed ruling can be restored: no other agenda has it."""
     matter = register.find_matter(session, case_id)
     return matter is None or matter.stage is MatterStage.WAITING
 
 
 def wait_again(session: Session, matters: Iterable[models.WaitingMatter]) -> None:
-    """Put matters back in the queue whose item has left the agenda or whose meeting is off."""
+    """Requeue matters whose item was removed or whose meeting was cancelled."""
     for matter in matters:
         matter.agenda_item_id = None
     session.flush()
@@ -162,7 +162,7 @@ _LABELS = {"heading": "Rubrik", "background": "Bakgrund", "presenter": "Föredra
 
 
 class ItemValues(TypedDict, total=False):
-    """What people write of an item besides its proposal."""
+    """An item's editable fields, besides its proposal."""
 
     heading: str
     kind: domain.ItemKind
@@ -174,9 +174,10 @@ class ItemValues(TypedDict, total=False):
 
 
 def add_standing_items(session: Session, meeting: models.Meeting) -> None:
-    """Give a new meeting the fixed items of the rules of procedure with their usual proposals.
+    """Give a new meeting the standing items of the rules of procedure, with their proposals.
 
-    The board met before it had Klubba; a committee without an earlier meeting has no minutes.
+    A committee's first meeting gets no item on the previous minutes. The board always does, since
+    it met before it had Klubba.
     """
     charter = organisation_queries.charter(session)
     before = previous(session, meeting.body_id)[meeting]
@@ -204,8 +205,8 @@ def add_item(
 ) -> models.AgendaItem:
     """Add an item ahead of the fixed ones at the end; a subordinate one goes last ("13 a").
 
-    ``once`` names the form that the item came from, for ``queries.item_of_form``. One that is put
-    back has its ``former_id``, by which a summons knows it. ``clauses`` follow those of the
+    ``once`` identifies the submitted form, so that a double submit can be detected. A restored item
+    passes its ``former_id``, by which a summons knows it. ``clauses`` follow those of the
     ``ruling``.
 
     Raises:
@@ -231,7 +232,7 @@ def add_item(
 
 
 def _kept(values: Mapping[str, Any]) -> dict[str, Any]:
-    """Return what somebody has written as the columns keep it, or refuse it."""
+    """Validate an item's input and return it as cleaned column values; raises DomainError."""
     found = dict(values)
     if not found["heading"].strip():
         raise DomainError("agenda.no_heading", field="heading")
@@ -249,7 +250,7 @@ def _kept(values: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def details_of(item: models.AgendaItem) -> domain.ItemDetails:
-    """Return how long an item is thought to take, and whom it elects."""
+    """Return an item's planned minutes, election fields and secrecy as ``ItemDetails``."""
     return db.from_row(domain.ItemDetails, item)
 
 
@@ -279,14 +280,14 @@ def _place(
 
 
 def open_agenda(session: Session, actor: Actor | None, meeting: models.Meeting) -> None:
-    """Refuse when the meeting has begun; the first act on the agenda takes the meeting's step."""
+    """Refuse once the meeting has begun; move a planned meeting to drafting."""
     if meeting.state not in domain.AGENDA_OPEN:
         raise DomainError("meeting.agenda_closed")
     begin_agenda(session, actor=actor, meeting=meeting)
 
 
 def begin_agenda(session: Session, *, actor: Actor | None, meeting: models.Meeting) -> None:
-    """Take a planned meeting to the writing of its agenda; does nothing later on."""
+    """Move a planned meeting to the drafting state; does nothing in other states."""
     if meeting.state is domain.MeetingState.PLANNED:
         event, sentence = domain.MeetingEvent.BEGIN_AGENDA, "började skriva dagordningen"
         step(session, actor=actor, meeting=meeting, event=event, sentence=sentence)
@@ -302,7 +303,7 @@ def step(
     facts: domain.MeetingFacts | None = None,
     **noted: Any,
 ) -> None:
-    """Take the meeting one step on; minutes and publication use it for their events.
+    """Apply a state machine event to the meeting and log it; other packages use it too.
 
     Raises:
         DomainError: when the event is not allowed in the present state.
@@ -322,7 +323,7 @@ def edit_item(
     ruling: MatterRuling | None = None,
     **values: Unpack[ItemValues],
 ) -> models.AgendaItem:
-    """Save what is given of an item; the rest stays, and its earlier wording is in the log.
+    """Save the given fields of an item; the earlier wording is kept in the audit log.
 
     ``clauses`` are the free att-satser. Those of a proposed ruling change only with the ``ruling``.
 
@@ -398,7 +399,7 @@ def order_items(
 
 
 def _write_order(session: Session, meeting: models.Meeting, order: Sequence[int]) -> None:
-    """Give positions beside the version count: moving is no conflict for one who writes."""
+    """Write the positions without bumping versions, so a move causes no edit conflict."""
     for position, item_id in enumerate(order, start=1):
         session.execute(
             update(models.AgendaItem)
@@ -411,7 +412,7 @@ def _write_order(session: Session, meeting: models.Meeting, order: Sequence[int]
 def remove_item(
     session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int
 ) -> None:
-    """Take an item with its proposal and annexes off the agenda; its words stay in the log."""
+    """Remove an item with its proposal and annexes; its text is kept in the audit log."""
     item = item_queries.item(session, meeting_id=meeting.id, item_id=item_id)
     open_agenda(session, actor, meeting)
     papers = item_queries.papers_of(session, item)

@@ -27,7 +27,7 @@ def add_annex(
     title: str = "",
     secrecy: str = "",
 ) -> Annex:
-    """Keep an uploaded file as the next annex of the meeting; its title is the file's unless given.
+    """Store an uploaded file as the meeting's next annex; the title defaults to the filename.
 
     Raises:
         DomainError: on ``file`` when the file is not what it says, ``meeting.agenda_closed``.
@@ -70,7 +70,7 @@ def add_stored(
     item_id: int,
     papers: Iterable[tuple[str, int, str]],
 ) -> None:
-    """Let stored files be annexes to an item; a newer version takes the place of an older.
+    """Attach stored files to an item as annexes; a newer version replaces an older one.
 
     ``papers`` holds (title, id of the file's version, provision on secrecy).
 
@@ -97,7 +97,7 @@ def edit_annex(
     title: str,
     secrecy: str = "",
 ) -> None:
-    """Give an annex another title, and note the provision on secrecy that may apply to it.
+    """Set an annex's title and the secrecy provision that may apply to it.
 
     An empty title changes nothing; an empty provision takes the mark away.
     """
@@ -113,7 +113,7 @@ def edit_annex(
 
 
 def remove_annex(session: Session, *, actor: Actor | None, meeting: Meeting, number: int) -> None:
-    """Take an annex away from the meeting; a file stays only if it has been sent."""
+    """Remove an annex from the meeting; its file is kept only if it has been sent."""
     open_agenda(session, actor, meeting)
     annex = agenda.annex(session, meeting_id=meeting.id, number=number)
     session.delete(annex)
@@ -125,7 +125,7 @@ def remove_annex(session: Session, *, actor: Actor | None, meeting: Meeting, num
 def _log(
     session: Session, actor: Actor | None, meeting: Meeting, annex: Annex, action: str, verb: str
 ) -> None:
-    """Name the annex by number: its title may have to be erased (ADR 58)."""
+    """Log an annex change by number, since its title may have to be erased (ADR 58)."""
     file_id = annex.file_version_id
     sentence = f"{verb} bilaga {annex.number} (fil {file_id})"
     _note(session, actor, meeting, action, sentence, file_version_id=file_id)

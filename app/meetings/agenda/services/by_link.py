@@ -1,4 +1,4 @@
-"""The papers for a board without logins: each one's own link, and the packet with the summons."""
+"""Papers for a board without logins: personal links, and the packet sent with the summons."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def key_for(meeting: Meeting, person_id: int) -> str:
 
 
 def links(session: Session, meeting: Meeting) -> dict[int, str]:
-    """Return the links by person id: the same in every letter about the meeting to one address."""
+    """Return each reader's link to the papers by person id; stable per meeting and address."""
     return {
         person_id: _link(session, meeting, person_id)
         for person_id in by_link.readers(session, meeting)
@@ -55,7 +55,7 @@ def _link(session: Session, meeting: Meeting, person_id: int) -> str:
 
 
 def own_link(session: Session, meeting: Meeting, actor: Actor) -> str | None:
-    """Return the link of somebody who is logged in; for them it holds whatever the setting."""
+    """Return a logged-in user's personal link, which works even if links are turned off."""
     has_papers = queries.last_document(session, meeting.id) is not None
     is_entitled = has_papers and actor.person_id in by_link.entitled(session, meeting)
     return _link(session, meeting, actor.person_id) if is_entitled else None
@@ -67,7 +67,7 @@ def turn_on_links(session: Session, *, actor: Actor | None) -> None:
 
 
 def reader(session: Session, meeting: Meeting, token: str, actor: Actor | None) -> int | None:
-    """Return the person whose link it is, as long as it holds; ``actor`` is who is logged in."""
+    """Return the id of the person that a link token belongs to, or None if it is invalid."""
     person_ids = by_link.readers(session, meeting)
     if actor is not None:
         person_ids |= {actor.person_id} & by_link.entitled(session, meeting)
@@ -90,7 +90,7 @@ def obstacle(session: Session, meeting: Meeting, context: Mapping[str, Any]) -> 
 
 
 def attach(session: Session, meeting: Meeting, packet: FileVersion) -> None:
-    """Let the letters that wait go: with the packet, unless it is too large or may be secret."""
+    """Release the waiting e-mails, with the packet unless it is too large or may be secret."""
     sent = queries.last_document(session, meeting.id)
     if sent is None or by_link.withheld(session, meeting, sent.data):
         let_go(session, meeting, "något i handlingarna behöver prövas först")
@@ -104,7 +104,7 @@ def attach(session: Session, meeting: Meeting, packet: FileVersion) -> None:
 
 
 def let_go(session: Session, meeting: Meeting, why: str) -> None:
-    """Let the letters that wait for the packet go without it."""
+    """Release the e-mails that wait for the packet, without it."""
     letters = by_link.waiting_for_packet(session, meeting.id)
     for letter in letters:
         letter.next_try_at = clock.now()

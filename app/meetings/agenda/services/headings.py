@@ -31,7 +31,7 @@ def add_headings(
 ) -> AddedHeadings:
     """Add an item for each heading, except for fixed items that are on the agenda already.
 
-    Headings that stand just above the new row are a double submit, and add nothing.
+    Headings that are already directly above the new row are a double submit, and add nothing.
 
     Raises:
         DomainError: ``meeting.agenda_closed``.
@@ -58,7 +58,7 @@ def add_headings(
 def remove_items(
     session: Session, *, actor: Actor | None, meeting: Meeting, item_ids: Collection[int]
 ) -> list[str]:
-    """Remove those of the items that are still only headings, and return the others' headings."""
+    """Remove the given items that have only a heading; return the other items' headings."""
     queries.lock_meeting(session, meeting.id)
     present = [item for item in item_queries.items(session, meeting.id) if item.id in item_ids]
     with_annexes = {annex.agenda_item_id for annex in meeting.annexes}

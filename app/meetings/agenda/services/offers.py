@@ -18,7 +18,7 @@ annex_offers: Hook[[Session, Meeting, Sequence[ItemRow]], list[AnnexOffer]] = Ho
 
 
 def list_offers(session: Session, meeting: Meeting, items: Sequence[ItemRow]) -> list[AnnexOffer]:
-    """Return what is offered and is not yet an annex to its item."""
+    """Return the offered documents that are not yet annexes to their items."""
     attached = {(item.id, annex.file_version_id) for item in items for annex in item.annexes}
     return [
         offer

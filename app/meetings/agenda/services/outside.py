@@ -82,7 +82,7 @@ def record_outside_summons(
 def record_past_summons(
     session: Session, *, actor: Actor | None, meeting: Meeting, outside: OutsideSending
 ) -> None:
-    """Record the summons to a meeting that is over. Klubba cannot know its text, so has no file."""
+    """Record the summons to a past meeting; Klubba cannot know its text, so it has no file."""
     newest = sending.last_summons(session, meeting.id)
     _check_day(meeting, outside, newest)
     _store(session, actor, meeting, outside, newest, None)

@@ -1,4 +1,4 @@
-"""Planning a meeting: its day and place, who is called; moved, cancelled, held after all."""
+"""Planning a meeting: creating, editing and reinstating it, and choosing its invitees."""
 
 import uuid
 from collections.abc import Iterable
@@ -34,7 +34,7 @@ _note = audit_log.Recorder("meeting")
 
 
 class MeetingValues(TypedDict, total=False):
-    """When and where a meeting is held, and who calls."""
+    """A meeting's time, place and convener."""
 
     held_on: Required[date]
     starts_at: Required[time]
@@ -49,7 +49,7 @@ class MeetingValues(TypedDict, total=False):
 def create_meeting(
     session: Session, *, actor: Actor | None, body_id: int, **values: Unpack[MeetingValues]
 ) -> Meeting:
-    """Plan a meeting: open its case in the register, add the fixed items, call the office.
+    """Create a meeting with its case in the register, standing items and office invitees.
 
     Raises:
         DomainError: on ``held_on``, ``ends_at``, ``ends_on``, ``place`` or ``digital_link``.
@@ -87,7 +87,7 @@ def _case_heading(body_name: str, day: MeetingDate) -> str:
 def _checked(
     session: Session, body_id: int, values: MeetingValues, own_id: int | None = None
 ) -> dict[str, Any]:
-    """Return the values as the columns keep them, or refuse them."""
+    """Validate a meeting's input and return it as cleaned column values; raises DomainError."""
     held_on, starts_at, ends_at = values["held_on"], values["starts_at"], values["ends_at"]
     hours = Hours.of(held_on, starts_at, ends_at, values.get("ends_on"))
     domain.check_link(values.get("digital_link", ""))
@@ -105,7 +105,7 @@ def _checked(
 
 
 def check_free(session: Session, *, body_id: int, hours: Hours, own_id: int | None = None) -> None:
-    """Refuse hours at which the body meets already; raises DomainError on ``held_on``."""
+    """Raise DomainError on ``held_on`` if the body has another meeting at these hours."""
     for other in queries.meetings_that_day(session, body_id=body_id, day=hours.held_on):
         off = other.state is MeetingState.CANCELLED or other.id == own_id
         if not off and hours.overlaps(other.hours):
@@ -121,7 +121,7 @@ def _call_the_office(session: Session, meeting: Meeting) -> None:
     session.add_all(Invitee(meeting_id=meeting.id, person_id=n, part=parts[n]) for n in parts)
 
 
-# What each is called on the page with both texts, and in the log.
+# Each field's label on the edit conflict page, and its name in the audit log.
 _NAMES = {
     "held_on": ("Datum", "dagen"),
     "starts_at": ("Börjar", "starttiden"),
@@ -153,7 +153,7 @@ def edit_meeting(
         raise DomainError("meeting.started")
     ends_on, later = values.get("ends_on"), values["held_on"] - meeting.held_on
     if ends_on is not None and ends_on == meeting.ends_on:
-        values["ends_on"] = ends_on + later  # it is moved as long as it was
+        values["ends_on"] = ends_on + later  # a moved meeting keeps its length
     wanted = _checked(session, meeting.body_id, values, meeting.id)
     changed = {name: one for name, one in wanted.items() if one != getattr(meeting, name)}
     if not changed:
@@ -170,7 +170,8 @@ def edit_meeting(
             day = queries.free_occasion(session, meeting.body, meeting.held_on, meeting.id)
             _rename_case(session, actor, meeting, day)
             meeting.day = day
-        if meeting.state is MeetingState.SUMMONED:  # a subscribed calendar has it before any letter
+        # subscribed calendars update before any e-mail
+        if meeting.state is MeetingState.SUMMONED:
             meeting.calendar_sequence += 1
     if later:
         for case_id in agenda.cases_on_agenda(session, meeting.id):
@@ -181,7 +182,7 @@ def edit_meeting(
 
 
 def _rename_case(session: Session, actor: Actor | None, meeting: Meeting, day: MeetingDate) -> None:
-    """Let the case follow the meeting's new day, unless somebody has named it otherwise."""
+    """Put the meeting's new day in its case's heading, unless somebody has renamed the case."""
     case, name = meeting.case, meeting.body.name
     if case.heading != _case_heading(name, meeting.day):
         return
@@ -203,7 +204,7 @@ def set_invitees(
     meeting: Meeting,
     invited: Iterable[tuple[int, InviteePart]],
 ) -> None:
-    """Let exactly these people outside the body get the summons, each in one column."""
+    """Replace the list of invitees from outside the body, each with a column in the summons."""
     if meeting.state not in domain.AGENDA_OPEN:
         raise DomainError("meeting.started")
     wanted = dict(invited)
@@ -222,9 +223,9 @@ def set_invitees(
 
 
 def reinstate_meeting(session: Session, *, actor: Actor | None, meeting: Meeting) -> list[str]:
-    """Let a cancelled meeting be held; returns the headings that now come up elsewhere.
+    """Reinstate a cancelled meeting; return the headings of items now on another agenda.
 
-    Nobody is told until the revised summons is sent, which asks everybody anew whether they come.
+    Nobody is notified until the revised summons is sent, which asks everybody to reply again.
 
     Raises:
         DomainError: when the meeting is not cancelled, or the body meets at that time now.
@@ -249,7 +250,7 @@ def reinstate_meeting(session: Session, *, actor: Actor | None, meeting: Meeting
 def _take_back(
     session: Session, actor: Actor | None, meeting: Meeting, taken: set[int]
 ) -> list[str]:
-    """Take back what left when the meeting was cancelled; what has gone elsewhere is removed."""
+    """Reclaim a reinstated meeting's matters; remove items taken up elsewhere meanwhile."""
     gone = taken | _matters_elsewhere(session, meeting)
     elsewhere = [item for item in agenda.items(session, meeting.id) if item.id in gone]
     headings = [item.heading for item in elsewhere]
@@ -261,7 +262,7 @@ def _take_back(
 
 
 def _matters_elsewhere(session: Session, meeting: Meeting) -> set[int]:
-    """Return the items none of whose matters still waited; the others have theirs back."""
+    """Relink matters that still wait to their items; return the ids of items left without."""
     cancel = f"{domain.MEETING_MACHINE.name}.{MeetingEvent.CANCEL}"
     cancelled = next(
         one for one in audit_log.list_entries(session, meeting) if one.action == cancel

@@ -38,10 +38,10 @@ _note = audit_log.Recorder("reply")
 
 
 def token_for(meeting_id: int, person_id: int, day: date) -> str:
-    """Return the key of a person's link: the same in every letter about a meeting on that day.
+    """Return the key of a person's reply link; stable for a meeting on a given day.
 
-    It is made from the installation's secret, so that it can be written in a later letter although
-    only its hash is kept; a meeting that is moved gets other links.
+    It is derived from the installation's secret, so a later e-mail can repeat it although only its
+    hash is stored. A meeting that is moved gets new links.
     """
     return tokens.sign(f"reply:{meeting_id}:{person_id}:{day.isoformat()}")
 
@@ -52,17 +52,17 @@ def seal_token(meeting: Meeting, person_id: int, email: str) -> str:
 
 
 def reply_link(token: str) -> str:
-    """Return the whole address where the one with the token answers."""
+    """Return the absolute URL of the reply page for a token."""
     return absolute_url(f"/sammantraden/svar/{token}")
 
 
 def ask(
     session: Session, *, meeting: Meeting, called: Convened, link_of: LinkOf | None = None
 ) -> dict[int, str]:
-    """Let everybody who is called be asked whether they come; return the links by person id.
+    """Create a reply row for everyone convened, and return their reply links by person id.
 
-    Those who get the summons for information are not asked. Answers stand when the summons is
-    revised, but a meeting that has been moved to another day asks anew.
+    People who get the summons for information are not asked. Answers are kept when the summons is
+    revised, but reset when the meeting has moved to another day.
     """
     people = (*called.regulars, *called.substitutes, *called.others)
     rows = {row.person_id: row for row in reply_rows(session, meeting.id)}
@@ -87,7 +87,7 @@ def _asked(session: Session, meeting: Meeting, person_id: int, row: Reply | None
         row = Reply(meeting_id=meeting.id, person_id=person_id)
         session.add(row)
     elif row.asked_for == meeting.held_on:
-        row.token_hash = hash_token(token)  # another when the installation's secret is another
+        row.token_hash = hash_token(token)  # changes if the installation's secret has changed
         return
     row.token_hash, row.asked_for, row.asked_at = hash_token(token), meeting.held_on, clock.now()
     row.answer = row.answered_at = row.serves_for_id = None
@@ -104,10 +104,10 @@ def give_answer(
     comment: str = "",
     link_of: LinkOf | None = None,
 ) -> Reply:
-    """Keep whether somebody comes; a regular's no asks the next substitute to serve (rule SUB).
+    """Save a person's reply; when a regular declines, ask the next substitute (rule SUB).
 
-    ``actor`` is None when the answer came through the link in the letter. The same answer once more
-    changes nothing and mails nobody.
+    ``actor`` is None when the reply came through the e-mailed link. Repeating the same answer
+    changes nothing and sends no e-mail.
 
     Raises:
         DomainError: ``reply.closed`` once the meeting is open, over or cancelled; ``reply.moved``
@@ -146,7 +146,7 @@ def _log_sentence(actor: Actor | None, row: Reply, word: str) -> str:
 
 
 def ask_after_lost_seats(session: Session) -> None:
-    """Ask and release substitutes when somebody has lost the seat; for the worker."""
+    """Ask and release substitutes where somebody has lost their seat; run by the worker."""
     for meeting in left_by_substitutes(session, clock.today()):
         queries.lock_meeting(session, meeting.id)
         _settle(session, meeting, link_of=reply_link)
@@ -155,7 +155,7 @@ def ask_after_lost_seats(session: Session) -> None:
 def _settle(
     session: Session, meeting: Meeting, *, link_of: LinkOf | None, by: Reply | None = None
 ) -> None:
-    """Ask and release substitutes as the answers stand, and tell those it concerns (rule SUB)."""
+    """Ask and release substitutes according to the replies, and notify them (rule SUB)."""
     rows = reply_rows(session, meeting.id)
     seats = organisation_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
     called = called_by_seats(seats, rows)
@@ -177,21 +177,21 @@ def _settle(
         post.ask(of[substitute], of[regular])
     left = {regular for _, regular in found.released} | {by.person_id if by else 0}
     for regular in found.unserved:
-        if regular in left:  # those who have been told before are not told again
+        if regular in left:  # the others have already been notified
             post.queue_to_regular(of[regular])
     session.flush()
 
 
 @dataclass(frozen=True, slots=True)
 class _Post:
-    """Asks and releases the substitutes of one meeting, and writes the letters about it."""
+    """Asks and releases the substitutes of one meeting, and queues the e-mails about it."""
 
     session: Session
     meeting: Meeting
     link_of: LinkOf | None
 
     def release(self, row: Reply, other: str, *, comes: bool) -> None:
-        """Tell a substitute that the regular comes after all, or else has lost the seat."""
+        """Notify a substitute that the regular attends after all, or has lost the seat."""
         email = notifications.render_substitute_released(
             self.meeting, regular=other, regular_attends=comes
         )
@@ -199,7 +199,7 @@ class _Post:
         self._log(f"löste {row.person.name} från att tjänstgöra för {other}")
 
     def ask(self, row: Reply, regular: Reply) -> None:
-        """Ask a substitute to serve for a regular, who is told."""
+        """Ask a substitute to serve for a regular, and notify the regular."""
         row.serves_for_id = regular.person_id
         other = regular.person.name
         email = notifications.render_substitute_request(
@@ -213,7 +213,7 @@ class _Post:
         self._log(f"frågade {row.person.name} om att tjänstgöra för {other}")
 
     def queue_to_regular(self, regular: Reply, substitute: str = "") -> None:
-        """Tell a regular who has been asked instead, or that nobody is left to ask."""
+        """E-mail a regular the name of the substitute asked, or that none is left."""
         email = notifications.render_absence_receipt(
             self.meeting, substitute=substitute, link=self._build_link(regular)
         )
@@ -241,7 +241,7 @@ class _Post:
 
 
 def reply_behind(session: Session, *, token: str, address: str) -> Reply:
-    """Return the reply that a link is about, with its person.
+    """Return the reply that a link's token belongs to, with its person.
 
     Raises:
         DomainError: ``reply.unknown``; ``reply.too_many`` after many unknown links from the same
@@ -260,7 +260,7 @@ def reply_behind(session: Session, *, token: str, address: str) -> Reply:
 
 
 def _before_the_move(session: Session, token: str) -> Reply | None:
-    """Return the reply behind a link from before a move: it asks about the new day."""
+    """Find the reply for a link sent before the meeting moved; it applies to the new day."""
     for meeting_id, day in moves(session):
         if queries.meeting(session, meeting_id).held_on < clock.today():
             continue
@@ -272,7 +272,7 @@ def _before_the_move(session: Session, token: str) -> Reply | None:
 
 
 def count_unknown(session: Session, address: str) -> None:
-    """Count that somebody at an address has tried a link that leads nowhere."""
+    """Count a failed attempt with an unknown reply link against a network address."""
     strong.count_failure(session, {_key(address): FAILURES_PER_ADDRESS})
 
 

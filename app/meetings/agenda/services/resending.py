@@ -1,4 +1,4 @@
-"""The summons once more, to somebody whose e-mail address has changed since it was sent."""
+"""Resending the summons to people whose e-mail address has changed since it was sent."""
 
 from dataclasses import replace
 
@@ -58,7 +58,7 @@ def _is_reached(session: Session, meeting: Meeting, person_id: int, addressee: A
 def resend_summons(
     session: Session, *, actor: Actor | None, meeting: Meeting, link: str
 ) -> list[Convenee]:
-    """Send the newest summons to those whom it has not reached, and return them."""
+    """Resend the newest summons to the people it has not reached, and return them."""
     queries.lock_meeting(session, meeting.id)
     people = list_unreached(session, meeting)
     sent = queries.last_document(session, meeting.id)

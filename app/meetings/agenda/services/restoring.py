@@ -1,4 +1,4 @@
-"""Putting back a removed agenda item or §, from what the log has kept of it.
+"""Restoring a removed agenda item or § from its audit log entry.
 
 The package's ``__init__`` must not import this module: the minutes' services import that one.
 """
@@ -19,7 +19,7 @@ from app.meetings.minutes.services import writing
 
 
 def put_back(session: Session, *, actor: Actor, meeting: Meeting, entry_id: int) -> str:
-    """Make anew what one row of the log says was removed; returns its heading.
+    """Restore the agenda item or § that an audit entry removed, and return its heading.
 
     Raises:
         NotFound: it was not removed from this meeting, or has been put back.

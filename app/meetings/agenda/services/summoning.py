@@ -64,7 +64,7 @@ summons_sent: Hook[[Session, Actor | None, Meeting], None] = Hook()
 
 
 class Concerned(NamedTuple):
-    """Who gets a letter of a sending, who has the summons already, and who is called no more."""
+    """Who is e-mailed a summons, who already has it, and who is no longer convened."""
 
     told: tuple[Convenee, ...]
     kept: tuple[SummonsRecipient, ...] = ()
@@ -73,14 +73,14 @@ class Concerned(NamedTuple):
 
     @property
     def letters(self) -> int:
-        """Return how many are written to."""
+        """The number of people who are sent a summons or a cancellation."""
         return len(self.told) + len(self.removed)
 
 
 def whom_it_concerns(
     called: Sequence[Convenee], newest: Summons | None, context: Mapping[str, Any]
 ) -> Concerned:
-    """Return whom a sending of this context is written to, after the ``newest`` one."""
+    """Work out who must be e-mailed this summons, given the ``newest`` one already sent."""
     had = {row.person_id: row for row in newest.recipients} if newest else {}
     now = {person.person_id for person in called}
     new = frozenset(now - had.keys())
@@ -95,7 +95,7 @@ def whom_it_concerns(
 
 
 def who_got(rows: Iterable[SummonsRecipient]) -> list[Convenee]:
-    """Return the recipients of a sending as people to write to, as the register has them now."""
+    """Convert a summons's recipients to convenees with their current names and addresses."""
     people = (row.person for row in rows)
     return [Convenee(one.id, one.name, "", "", one.email, required=True) for one in people]
 
@@ -113,7 +113,7 @@ def _got(
 
 
 def _keep(session: Session, sent: Summons, kept: Iterable[SummonsRecipient]) -> None:
-    """Let those whom a sending does not concern stand with the letter that they have, and read."""
+    """Copy unaffected recipients to the new summons, with their e-mail and opening time."""
     for row in kept:
         session.add(_got(sent, row, row.outbox_message_id))
         person_id = row.person_id
@@ -136,13 +136,13 @@ def send_summons(
     release_reason: str = "",
     with_packet: bool = False,
 ) -> Summons:
-    """Freeze the summons, register it and put one mail per recipient in the outbox.
+    """Freeze the summons, register it and queue one e-mail per recipient.
 
-    ``after_version`` is the number of sendings that the sender knew of: when there is a later one
-    already, it is returned and nothing is sent again. ``link`` is the meeting's page for the mail,
-    and ``reply_link`` makes the address where one answers from a token. What may have to stay
-    inside is read after logging in, unless ``release_reason`` says why it may go by plain mail.
-    ``with_packet`` the letters wait until the worker has made the packet.
+    ``after_version`` is the last version that the sender knew of: if a later one exists, it is
+    returned and nothing is sent again. ``link`` is the URL of the meeting's page, and
+    ``reply_link`` builds the reply URL from a token. Content that may be secret needs a login to
+    read, unless ``release_reason`` says why it may go by plain e-mail. With ``with_packet`` the
+    e-mails wait until the worker has built the packet.
 
     Raises:
         DomainError: on ``late_accepted`` when the sending is late and nobody has said that it
@@ -205,7 +205,10 @@ def _wait_for_packet(
 def _stays_inside(
     session: Session, actor: Actor | None, meeting: Meeting, context: dict[str, Any], reason: str
 ) -> bool:
-    """Say whether the summons is read after logging in; annexes always are (rules O3, GDPR)."""
+    """Approve findings with the given reason; return whether the summons needs a login.
+
+    Annexes always need one (rules O3, GDPR).
+    """
     mailed = list(finds_in_summons(context))
     annexes = screening_queries.list_file_findings(
         session, annex_files(agenda.annexes(session, meeting.id))
@@ -215,7 +218,7 @@ def _stays_inside(
 
 
 def _check_late(session: Session, meeting: Meeting, *, accepted: bool) -> bool:
-    """Say whether the sending is late; refuse unless somebody has accepted that (rule SUM)."""
+    """Return whether the summons is late; refuse unless that is accepted (rule SUM)."""
     days = organisation_queries.charter(session).summons_days
     late = domain.summons_is_late(meeting.held_on, clock.today(), days)
     if late and not accepted:
@@ -243,7 +246,7 @@ def _advance(
 
 
 def keep_numbers(session: Session, context: dict[str, Any]) -> None:
-    """Let the sent numbers stand; beside the version count, for it is no conflict."""
+    """Store each item's number as sent, without bumping its version: it is no edit conflict."""
     for item in context["arenden"]:
         session.execute(
             update(AgendaItem)
@@ -263,9 +266,9 @@ def _record(
     file: FileVersion | None = None,
     late: bool = False,
 ) -> Summons:
-    """Write the sending, and register it with the annexes that went with it (rules O1, O2).
+    """Create the Summons row, and register it with its annexes (rules O1, O2).
 
-    Every one after the first is a later version in people's calendars.
+    Every summons after the first is a new version in people's calendars.
     """
     if version > 1:
         by_link.let_go(session, meeting, "ett nytt meddelande följde innan det var klart")
@@ -315,9 +318,10 @@ def _mail(
     links: Mapping[int, str] = MappingProxyType({}),
     new: Container[int] = frozenset(),
 ) -> None:
-    """Give everybody a row, and a mail to those who have an address; ``links`` by person id.
+    """Add a recipient row for each person, and queue e-mail to those with an address.
 
-    For the ``new`` (person ids) it is the first letter, whatever it is to the others.
+    ``reply_links`` is keyed by person id. People in ``new_ids`` get it as a first summons, whatever
+    it is to the others.
     """
     own_links = by_link.links(session, meeting) if sent.file_version_id else {}
     for person in people:
@@ -340,7 +344,7 @@ def _mail(
 
 
 def summons_data(session: Session, meeting: Meeting) -> dict[str, Any]:
-    """Return what the summons of a meeting would say today, as data; nothing is kept."""
+    """Return the template context that the summons would have today; nothing is stored."""
     return papers.summons_context(session, meeting, queries.last_document(session, meeting.id))
 
 
@@ -364,7 +368,7 @@ def render_summons(session: Session, day: date, _paragraph: int | None) -> Rende
 def cancel_meeting(
     session: Session, *, actor: Actor | None, meeting: Meeting, reason: str, link: str = ""
 ) -> None:
-    """Cancel a meeting that has not begun; those who got the summons get a cancellation.
+    """Cancel a meeting that has not begun, and e-mail the recipients of its summons.
 
     Raises:
         DomainError: ``meeting.no_reason`` on ``reason``; when the meeting has begun.
@@ -390,7 +394,8 @@ def cancel_meeting(
     newest = sending.last_summons(session, meeting.id)
     if newest is None:
         return
-    if not sending.has_sent_from_klubba(session, meeting.id):  # the office tells them itself
+    # the office notifies them itself
+    if not sending.has_sent_from_klubba(session, meeting.id):
         meeting.calendar_sequence += 1
         summons_sent(session, actor, meeting)
         return
@@ -409,7 +414,7 @@ _note = audit_log.Recorder("meeting")
 
 
 def set_reminder(session: Session, *, actor: Actor | None, meeting: Meeting, wanted: bool) -> None:
-    """Say whether those who have not opened the summons are to be reminded by mail."""
+    """Turn on or off the e-mail reminder to people who have not opened the summons."""
     if meeting.remind_unopened is wanted:
         return
     meeting.remind_unopened = wanted
@@ -419,7 +424,7 @@ def set_reminder(session: Session, *, actor: Actor | None, meeting: Meeting, wan
 
 
 def remind_unopened(session: Session) -> None:
-    """Remind about every meeting whose day for it has come; what the worker does now and then.
+    """Send the due reminders to people who have not opened a summons; run by the worker.
 
     Safe to run again: nobody is reminded twice about the same meeting.
     """
@@ -454,7 +459,7 @@ def _remind(session: Session, meeting: Meeting) -> None:
 def _unopened(
     session: Session, meeting: Meeting, rows: Iterable[RecipientRow]
 ) -> Iterable[Convenee]:
-    """Yield those to remind: called, and with the address, as it is now; not reminded before."""
+    """Yield the convened people who have not opened the summons or been reminded before."""
     reminded = {
         message.recipient
         for message in messages_about(
@@ -473,9 +478,9 @@ log = logging.getLogger(__name__)
 
 
 def note_opened(session: Session, *, summons_id: int, person_id: int) -> None:
-    """Note the first time that a person opens a sending; later times change nothing.
+    """Record the first time that a person opens a summons; later times change nothing.
 
-    It is no act of theirs, so the log of the meeting says nothing about it.
+    It is not a deliberate act, so it is left out of the meeting's audit log.
     """
     if sending.opened_at(session, summons_id=summons_id, person_id=person_id) is None:
         made = SummonsOpening(summons_id=summons_id, person_id=person_id, first_at=clock.now())
@@ -484,7 +489,7 @@ def note_opened(session: Session, *, summons_id: int, person_id: int) -> None:
 
 
 def remember_opening(session: Session, *, summons_id: int, person_id: int) -> None:
-    """Do the same in a short transaction of its own, beside a page that only reads ``session``."""
+    """Record that a person opened a summons, in its own transaction beside a read-only page."""
     if sending.opened_at(session, summons_id=summons_id, person_id=person_id) is not None:
         return
     try:

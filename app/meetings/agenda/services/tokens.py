@@ -19,13 +19,13 @@ _SEAL_LENGTH = 16
 
 
 def sign(text: str) -> str:
-    """Return what nobody can make without the installation's secret; nothing of it is kept."""
+    """Return an HMAC of the text under the installation's secret, as URL-safe base64."""
     digest = hmac.digest(settings().secret_key.encode(), text.encode(), "sha256")
     return urlsafe_b64encode(digest).rstrip(b"=").decode()
 
 
 def seal(key: str, email: str) -> str:
-    """Return the token for an e-mail to this address."""
+    """Bind a link key to an e-mail address, and return the complete token."""
     return key + _SEPARATOR + sign(f"address:{key}:{fold_email(email)}")[:_SEAL_LENGTH]
 
 
@@ -34,7 +34,7 @@ def get_key(token: str) -> str:
 
 
 def fits_address(session: Session, token: str, *, meeting_id: int, person_id: int) -> bool:
-    """Say whether a token with this person's key belongs to the address that they have now."""
+    """Return whether a token with this person's key is valid for their current address."""
     expected = seal(get_key(token), accounts.person_entity(session, person_id).email)
     if hmac.compare_digest(expected.encode(), token.encode()):
         return True

@@ -1,4 +1,4 @@
-"""Items that come from elsewhere: what waits or is copied, and who else writes."""
+"""Agenda items from elsewhere (cases, waiting matters, copies), and their co-authors."""
 
 import re
 from collections.abc import Collection, Iterable
@@ -29,7 +29,7 @@ from app.meetings.legacy_minutes import queries as legacy_queries
 def put_case_on_agenda(
     session: Session, actor: Actor, meeting_id: int, matter: AgendaMatter
 ) -> None:
-    """Put a case on a meeting's agenda, or write anew the item that it has there already.
+    """Put a case on a meeting's agenda, or update the item that it already has there.
 
     Papers are stored files: one that is an annex already is not added again, and a newer version
     of the same document takes the place of the older.
@@ -61,9 +61,9 @@ def put_case_on_agenda(
 def take_case_off_agenda(
     session: Session, actor: Actor, case_id: int, *, keep: Collection[int] = ()
 ) -> bool:
-    """Take a case off every agenda that can still be written; say whether it stood on any.
+    """Remove a case from every agenda that is still open; return whether it was on any.
 
-    ``keep`` are the ids of meetings that keep it.
+    Meetings in ``keep_meeting_ids`` keep it.
     """
     open_items = [
         item
@@ -97,7 +97,7 @@ def set_authors(
     item_id: int,
     person_ids: Iterable[int],
 ) -> None:
-    """Let exactly these people, who have a login, write an item's text, proposal and annexes.
+    """Set an item's co-authors, who may edit its text, proposal and annexes.
 
     Raises:
         NotFound: when the item is not on this meeting's agenda.
@@ -192,12 +192,11 @@ def wait(
     source: str | None = None,
     earlier_item_id: int | None = None,
 ) -> WaitingMatter:
-    """Put a matter in the queue for a meeting of a body; the same source never waits twice.
+    """Queue a matter for a coming meeting of a body; one source is never queued twice.
 
-    ``source`` names what it comes from ("paragraph:12"), ``told`` says the same in words
-    ("§ 63, 24 februari 2017"), ``not_before`` is the day that it was put off until. What is no text
-    of the matter, as its papers and who is to be elected, comes from ``earlier_item_id``. ``actor``
-    is None when the tool does it by itself.
+    ``source`` identifies its origin ("paragraph:12") and ``told`` says the same for readers ("§ 63,
+    24 februari 2017"). ``not_before`` is the day that it was postponed until. Annexes and election
+    details come from ``earlier_item_id``. ``actor`` is None when Klubba queues it automatically.
 
     Raises:
         DomainError: ``waiting.no_heading`` on ``heading``.
@@ -259,7 +258,7 @@ def take_up(
 def _notify_in_one(
     session: Session, actor: Actor | None, meeting: Meeting, matter: WaitingMatter
 ) -> AgendaItem:
-    """Put a decision to notify as a point of the item that has the others, or of a new one."""
+    """Add a delegated decision as a bullet to the notification item, creating it if needed."""
     point = {"punkt": f"{matter.heading}{f', {matter.told}' if matter.told else ''}"}
     gathered = (
         other.agenda_item_id
@@ -289,7 +288,7 @@ def _notify_in_one(
 
 
 def drop(session: Session, *, actor: Actor | None, waiting_id: int, reason: str) -> WaitingMatter:
-    """Strike a waiting matter; it comes up at no meeting, and the reason is kept.
+    """Drop a waiting matter, so that no meeting takes it up; the reason is stored.
 
     Raises:
         DomainError: ``waiting.no_reason`` on ``reason``; ``waiting.gone``; ``waiting.must_notify``
@@ -320,7 +319,7 @@ _FIXED = re.compile(  # what every agenda has already, in whatever words
 
 
 def _same(row: ItemRow, present: Collection[AgendaItem]) -> int | None:
-    """Return the id of the item that is the same on another agenda, or None."""
+    """Return the id of the item with the same heading as the row, or None."""
     alike = (one for one in present if one.heading.casefold() == row.heading.casefold())
     return next((one.id for one in alike), None)
 
@@ -332,7 +331,7 @@ def missing(session: Session, meeting: Meeting, source: Meeting) -> list[ItemRow
 
 
 def missing_from_earlier(session: Session, meeting: Meeting) -> tuple[date | None, dict[int, str]]:
-    """Return the day of the last moved-in minutes, and by § the headings that the agenda lacks."""
+    """Return the latest imported minutes' date, and by § the headings that the agenda lacks."""
     there = {one.heading.casefold() for one in item_queries.items(session, meeting.id)}
     last = legacy_queries.find_last_headings(session, meeting.body_id, meeting.held_on)
     held_on, headings = last or (None, {})
@@ -346,7 +345,7 @@ def missing_from_earlier(session: Session, meeting: Meeting) -> tuple[date | Non
 def copy_earlier(
     session: Session, *, actor: Actor | None, meeting: Meeting, numbers: Collection[int]
 ) -> None:
-    """Add an item for each of some §§ of the last moved-in minutes."""
+    """Add an agenda item for each chosen § of the latest imported minutes."""
     queries.lock_meeting(session, meeting.id)
     for number, heading in missing_from_earlier(session, meeting)[1].items():
         if number in numbers:
@@ -362,7 +361,7 @@ def copy_agenda(
     items: Collection[int],
     with_texts: bool,
 ) -> None:
-    """Copy items, each after the one that it followed; cases and annexes belong to what was.
+    """Copy chosen items from another meeting, in their order, without cases and annexes.
 
     Raises:
         DomainError: ``meeting.agenda_closed``.

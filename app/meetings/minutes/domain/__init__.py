@@ -1,6 +1,6 @@
-"""Minutes: who was present at which §, what must be there before freezing, who signs. Pure.
+"""Minutes rules: who attended each §, what is required before freezing, who signs. Pure.
 
-Here stands what they say no with, from attendance to attestation.
+This module holds their error messages, from attendance to attestation.
 """
 
 SENTENCES = {

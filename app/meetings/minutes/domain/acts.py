@@ -1,4 +1,4 @@
-"""What happened at a § as it reads, and what is missing in it (rules K1, K2, K6). Pure."""
+"""Wording and checks for a §'s motions, ballots and dissents (rules K1, K2, K6). Pure."""
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
@@ -27,10 +27,10 @@ from app.meetings.minutes.domain.terms import BallotKind, Problem, StatementKind
 
 
 def deliberation_data(facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any]:
-    """Return the motions, and the propositions and ballots in the order they came (rule K3).
+    """Build the context of a §'s motions, propositions and ballots, in order (rule K3).
 
-    What was put after a ballot is told where that ballot ends, so that every template, of whatever
-    age, keeps the order.
+    A proposition put after a ballot is appended to that ballot's result, so that templates of any
+    age keep the order.
     """
     sentences = iter(options.proposition_sentences(facts, one.place))
     first: list[str] = []
@@ -78,9 +78,9 @@ _ANNEX = re.compile(r"bilaga \d+( [a-zåäö])?", re.IGNORECASE)
 
 
 def may_dissent(facts: MinutesFacts, place: int) -> list[Attendee]:
-    """Return who took part in the decision of a §, and so may dissent from it (rule K2).
+    """Return the people who took part in a §'s decision, and so may dissent (rule K2).
 
-    Those who serve there; neither who was recused nor who takes no part in the decision.
+    They serve at the §, are not recused, and have not opted out of the decision.
     """
     there = facts.table
     found = [one for each in there.asked(place) for one in ballots.entitled(facts, place, each)]
@@ -88,9 +88,9 @@ def may_dissent(facts: MinutesFacts, place: int) -> list[Attendee]:
 
 
 def in_time(facts: MinutesFacts, notified_at: time) -> bool:
-    """Say whether a dissent was notified while the meeting went on (rule K2).
+    """Return whether a dissent was notified during the meeting (rule K2).
 
-    Over several days a time by itself does not say on which.
+    Always true for a meeting of several days, where a time alone does not identify the day.
     """
     if facts.hours.several_days:
         return True
@@ -101,7 +101,7 @@ def in_time(facts: MinutesFacts, notified_at: time) -> bool:
 
 
 def dissent_sentences(facts: MinutesFacts, place: int) -> list[str]:
-    """Return the dissents of a §, those alike in one sentence, each motivation after its own."""
+    """Return the text of a §'s dissents: identical ones share a sentence, motivations follow."""
     told: list[str] = []
     done: set[int] = set()
     dissents = facts.at(place).deliberation.dissents
@@ -115,7 +115,7 @@ def dissent_sentences(facts: MinutesFacts, place: int) -> list[str]:
 
 
 def dissent_lines(facts: MinutesFacts, place: int, alike: Sequence[DissentFacts]) -> list[str]:
-    """Return dissents that are alike in one sentence, then the motivation of a single one."""
+    """Return one sentence for a group of identical dissents, then the first one's motivation."""
     people = [one.attendee_id for one in alike]
     favour = _in_favour(facts, place, alike[0], people)
     sentence = f"{motions.names(facts, people)} reserverar sig mot beslutet{favour}."
@@ -123,7 +123,7 @@ def dissent_lines(facts: MinutesFacts, place: int, alike: Sequence[DissentFacts]
 
 
 def _alike(one: DissentFacts, other: DissentFacts) -> bool:
-    """Say whether two dissents are told together: the same motion, no motivation of their own."""
+    """Return whether two dissents can share a sentence: same motion, and no motivations."""
     return (
         one.id != other.id
         and one.motion_id == other.motion_id
@@ -157,7 +157,7 @@ def reservation_sentences(facts: MinutesFacts, place: int) -> list[str]:
 
 
 def reservation_heading(facts: MinutesFacts, place: int) -> str:
-    """Return what :func:`reservation_sentences` are about, since to abstain is no dissent (K1)."""
+    """Return the heading for :func:`reservation_sentences`; abstaining is no dissent (K1)."""
     others = [
         *ballots.not_taking_part_sentences(facts, place),
         *ballots.abstention_sentences(facts, place),
@@ -168,7 +168,7 @@ def reservation_heading(facts: MinutesFacts, place: int) -> str:
 
 
 def statement_sentences(facts: MinutesFacts, place: int) -> list[str]:
-    """Return the statements and notes of a §, lines of a longer text by themselves."""
+    """Return the lines of all statements and notes at a §."""
     return [
         line
         for one in facts.at(place).deliberation.statements
@@ -177,7 +177,7 @@ def statement_sentences(facts: MinutesFacts, place: int) -> list[str]:
 
 
 def statement_lines(facts: MinutesFacts, one: StatementFacts) -> Iterable[str]:
-    """Return one statement as it reads: what it is and by whom, then the text."""
+    """Return the lines of one statement: its kind and author, then its text."""
     first, *rest = lines_of(one.text) or ["–"]
     who = facts.attendee(one.attendee_id)
     if one.kind is StatementKind.PARTICULAR:
@@ -200,9 +200,9 @@ ACT_WORDS = {
 
 @dataclass(frozen=True, slots=True)
 class Act:
-    """One thing that happened, with the word before it; no part for a mark of people.
+    """A labelled event at a §; ``part`` is None for a note that people did not take part.
 
-    The id is then somebody's on the roster, when it stands among their exceptions.
+    ``id`` is then the attendee's id, if the note is one of their attendance exceptions.
     """
 
     word: str
@@ -308,7 +308,7 @@ def _ballot_problems(
 
 
 def tie_words(ballot: BallotFacts) -> str:
-    """Return what is asked for when the votes are equal (rule F14)."""
+    """Return the instruction for a tie: enter the lot or the casting vote (rule F14)."""
     if ballot.kind is BallotKind.ELECTION:
         return "Ange vem lotten föll på."
     return "Ange ordförandens utslagsröst."
@@ -317,7 +317,7 @@ def tie_words(ballot: BallotFacts) -> str:
 def _voters(
     facts: MinutesFacts, one: ParagraphFacts, ballot: BallotFacts, which: str
 ) -> Iterator[Problem]:
-    """Every voter serves at the §, and everybody who serves there has answered (rule K6)."""
+    """Check that every voter serves at the §, and that everyone serving voted (rule K6)."""
     missing = [p.name for p in ballots.without_vote(facts, one.place, ballot)]
     if missing and ballot.votes:
         yield one.problem(
@@ -345,7 +345,7 @@ def _not_taking_part(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Probl
 
 
 def _dissent(facts: MinutesFacts, one: ParagraphFacts, dissent: DissentFacts) -> Iterator[Problem]:
-    """Only one who took part may dissent, and before the meeting is closed (rule K2)."""
+    """Check that the dissenter took part, and dissented before the meeting closed (rule K2)."""
     person = facts.attendee(dissent.attendee_id)
     name = person.name if person else "–"
     if person not in may_dissent(facts, one.place):

@@ -1,4 +1,4 @@
-"""What the roster must say before the minutes are frozen (rules F16, K12, ATT). Pure."""
+"""Checks on attendance before the minutes are frozen (rules F16, K12, ATT). Pure."""
 
 from collections.abc import Container, Iterator
 
@@ -23,7 +23,7 @@ SILENT = (
 
 
 def roster_problems(facts: MinutesFacts) -> Iterator[Problem]:
-    """Report what is missing about distance, and duties that nobody could have done."""
+    """Yield problems with remote attendance, and with duties given to absent people."""
     yield from _distance(facts)
     for person in facts.table.attendees:
         for change in person.changes:
@@ -32,7 +32,7 @@ def roster_problems(facts: MinutesFacts) -> Iterator[Problem]:
 
 
 def unseated(facts: MinutesFacts, sitting: Container[int]) -> Iterator[Problem]:
-    """Point out who is there as one of the body, and not among the day's person ids (rule F11)."""
+    """Warn of attendees listed as members who have no seat on the meeting's day (rule F11)."""
     for one in facts.attendees:
         if one.capacity in BOARD and one.person_id not in sitting and facts.table.ever_present(one):
             sentence = (
@@ -44,7 +44,7 @@ def unseated(facts: MinutesFacts, sitting: Container[int]) -> Iterator[Problem]:
 
 
 def _distance(facts: MinutesFacts) -> Iterator[Problem]:
-    """Whoever is elsewhere needs the board's decision, and by sound only a reason (rule F16)."""
+    """Check that remote attendance has a board decision, and audio only a reason (rule F16)."""
     people = at_distance(facts.table)
     if people and not facts.distance_basis.strip():
         yield Problem(
@@ -82,9 +82,10 @@ def _while_away(facts: MinutesFacts, person: Attendee, change: Change) -> Iterat
 
 
 def places_away(table: PresenceTable, person: Attendee, change: Change) -> list[int]:
-    """Return where somebody is to lead, write or serve but is not there to do it (ATT, SUB).
+    """Return the §§ where somebody is to chair, write or serve but is absent (ATT, SUB).
 
-    Whoever serves steps out when recused, and until the end means for as long as they are there.
+    A serving substitute may step out when recused, and "until the end" means as long as they
+    attend.
     """
     if change.kind not in _DUTIES:
         return []
@@ -99,7 +100,7 @@ def places_away(table: PresenceTable, person: Attendee, change: Change) -> list[
 
 
 def _in_vain(facts: MinutesFacts, person: Attendee, change: Change) -> Iterator[Problem]:
-    """Report a substitute who is there to serve, and never gets the seat (rule SUB)."""
+    """Report a substitute who is marked as serving but never gets a seat (rule SUB)."""
     if change.kind is not ChangeKind.SERVING or places_away(facts.table, person, change):
         return
     places = facts.table.covered(change)
@@ -122,7 +123,7 @@ def _in_vain(facts: MinutesFacts, person: Attendee, change: Change) -> Iterator[
 
 
 def duties_at(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
-    """Report a § that nobody led, or whose secretary had left it (rule ATT)."""
+    """Report a § that had no chair, or no secretary present (rule ATT)."""
     asked = facts.table.asked(one.place)
     for question in asked:
         if facts.table.chairs and facts.table.chair(one.place, question) is None:
@@ -139,8 +140,8 @@ def duties_at(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
 def match_substitutes(table: PresenceTable, changed_ids: Container[int]) -> dict[int, int]:
     """Pair free substitutes with missing regulars of their own organisation (rule SUB).
 
-    Only pairs with somebody whose presence has just changed are made, so that an earlier choice
-    to leave a seat empty stands. Returns the regular's id for each substitute's id.
+    Only pairs with somebody whose presence has just changed are made, so that an earlier choice to
+    leave a seat empty is kept. Returns the regular's id for each substitute's id.
     """
     attending = [p for p in table.attendees if p.substitute and table.ever_present(p)]
     taken = {p.replaces_id for p in attending} | {

@@ -1,7 +1,7 @@
-"""Ballots: what was voted, who won, and how it reads (rules K1, F14, F15). Pure.
+"""Ballots: counting the votes, and wording the result (rules K1, F14, F15). Pure.
 
-The result is worked out from the votes each time it is asked for; only what the votes cannot say,
-the chair's casting vote and whom the lot fell on, is kept.
+The result is computed from the votes every time. Only what the votes cannot give is stored: the
+chair's casting vote and the outcome of the lot.
 """
 
 from collections import Counter
@@ -33,7 +33,7 @@ _SHARES = {
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """What a ballot came to; ``passed`` and ``winner`` wait for a casting vote or a lot.
+    """A ballot's result; on a tie ``passed`` and ``winner`` await a casting vote or a lot.
 
     In an election ``passed`` says whether somebody is elected, and ``yes`` is the votes cast.
     """
@@ -45,23 +45,23 @@ class Result:
     tie: bool
     winner: str  # what the winning side meant, or who was elected
     sentence: str
-    tied: tuple[str, ...] = ()  # the candidates whom lots are drawn between
+    tied: tuple[str, ...] = ()  # the candidates that lots are drawn between
 
     @property
     def given(self) -> int:
-        """Return everybody who answered, those who abstained too."""
+        """The number of votes cast, including abstentions."""
         return self.yes + self.no + self.abstains
 
     @property
     def undecided(self) -> bool:
-        """Say whether a tie still waits for the chair or the lot (rule F14)."""
+        """Whether a tie still awaits the chair's casting vote or the lot (rule F14)."""
         return self.tie and self.passed is None
 
 
 def entitled(facts: MinutesFacts, place: int, question: str = "") -> list[Attendee]:
-    """Return who votes at a place, or in one question there: those who serve and take part in it.
+    """Return who may vote at a §, or on one question in it: those serving and taking part.
 
-    Whoever is recused does not serve (rule K12); guests and co-opted never do (rule K10).
+    A recused person does not serve (rule K12); guests and co-opted people never do (rule K10).
     """
     found = facts.table.serving(place, question)
     out = facts.at(place).deliberation.not_taking_part
@@ -70,20 +70,20 @@ def entitled(facts: MinutesFacts, place: int, question: str = "") -> list[Attend
 
 
 def aside(person: Attendee, place: int) -> list[str]:
-    """Return the questions of a § whose decision somebody takes no part in (rule K1)."""
+    """Return the questions of a § in which the person takes no part in the decision (rule K1)."""
     kept = [c for c in person.changes if c.kind is ChangeKind.ASIDE and c.first == place]
     return [change.question for change in kept]
 
 
 def result(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Result:
-    """Return what a ballot at a place came to, with its sentence (rules K1, F14, F15)."""
+    """Compute a ballot's result, with its sentence for the minutes (rules K1, F14, F15)."""
     if ballot.kind is BallotKind.ELECTION:
         return _election(ballot)
     return _question(facts, place, ballot)
 
 
 def _choices(ballot: BallotFacts) -> Counter[Choice]:
-    """Return how many chose what: from the votes of an open ballot, the counts of a secret one."""
+    """Count yes, no and abstain: from an open ballot's votes or a secret one's totals."""
     if ballot.secret:
         counts = (ballot.yes_count, ballot.no_count, ballot.abstain_count)
         return Counter({choice: count or 0 for choice, count in zip(Choice, counts, strict=True)})
@@ -108,7 +108,7 @@ def _question(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Result:
 
 
 def word_sides(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list[options.Wording]:
-    """Return the words for yes and no. Own words label a side, but never say what was decided."""
+    """Return the wording for yes and for no; a custom label never changes what was decided."""
     paragraph = facts.at(place)
     question = options.find_question(paragraph, ballot.yes, ballot.no)
     sides = []
@@ -197,20 +197,20 @@ def _candidates(ballot: BallotFacts, blank: int) -> str:
 
 
 def _by_votes(ballot: BallotFacts) -> list[tuple[str, str]]:
-    """Return each candidate with "4 röster", who got the most first."""
+    """Return (name, "4 röster") for each candidate, the most votes first."""
     ordered = sorted(ballot.candidates, key=lambda one: -one.votes)
     return [(one.name, pluralize(one.votes, "1 röst", "röster")) for one in ordered]
 
 
 def chair_abstains_at_tie(facts: MinutesFacts, place: int, ballot: BallotFacts) -> bool:
-    """Say whether the chair abstained although the votes are equal: not allowed (rule K1)."""
+    """Return whether the chair abstained in a tied ballot, which is not allowed (rule K1)."""
     chair = facts.table.chair(place, ballot.question)
     mine = chair is not None and (chair.id, Choice.ABSTAINS) in ballot.votes
     return mine and not ballot.secret and result(facts, place, ballot).tie
 
 
 def introduction(facts: MinutesFacts, place: int, ballot: BallotFacts) -> str:
-    """Return what a ballot was about, as the minutes tell it."""
+    """Return the minutes' introduction to a ballot: how it is held and what votes mean."""
     if ballot.kind is BallotKind.ELECTION:
         how = "med slutna sedlar" if ballot.secret else "genom öppen omröstning"
         return f"Valet{about(ballot.question)} sker {how}."
@@ -245,7 +245,7 @@ _ORDINALS = ("första", "andra", "tredje", "fjärde", "femte", "sjätte")
 
 
 def abstention_sentences(facts: MinutesFacts, place: int) -> list[str]:
-    """Return who abstained from voting in open ballots, by ballot when there are several (K1)."""
+    """Return sentences naming who abstained in each open ballot of a § (K1)."""
     ballots = facts.at(place).deliberation.ballots
     told = []
     for at, ballot in enumerate(ballots):
@@ -261,7 +261,7 @@ def _ordinal(at: int) -> str:
 
 
 def not_taking_part_sentences(facts: MinutesFacts, place: int) -> list[str]:
-    """Return who takes no part in the decision of a §: another thing than abstaining (K1)."""
+    """Return sentences naming who takes no part in a §'s decision; not abstentions (K1)."""
     apart: dict[str, list[str]] = {}
     for person in facts.attendees:
         for question in aside(person, place):
@@ -273,7 +273,7 @@ def not_taking_part_sentences(facts: MinutesFacts, place: int) -> list[str]:
 
 
 def outside_decision(facts: MinutesFacts, place: int) -> list[str]:
-    """Return who takes no part in the whole decision of a §."""
+    """Return a sentence naming who takes no part in the whole decision of a §, if anybody."""
     found = facts.names(facts.at(place).deliberation.not_taking_part)
     return [aside_sentence(found)] if found else []
 
@@ -300,5 +300,5 @@ def not_entitled(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list[A
 
 
 def too_many(facts: MinutesFacts, place: int, ballot: BallotFacts) -> bool:
-    """Say whether more votes were counted than there are people who vote."""
+    """Return whether more votes were counted than there are voters."""
     return result(facts, place, ballot).given > voters(facts, place, ballot)

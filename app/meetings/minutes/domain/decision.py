@@ -100,7 +100,7 @@ class _Parts:
     def replace(
         self, keys: Sequence[int], clauses: list[Clause], ruling: MatterRuling | None
     ) -> None:
-        """Put clauses where the first of these parts stood, unless all are replaced already."""
+        """Replace those of the given parts that are open with clauses, at the first one."""
         chosen = [key for key in self.open if not keys or key in keys]
         if not keys and not self.clauses and not self.leading:
             self.leading = clauses
@@ -162,7 +162,7 @@ def _motion_clauses(motion: MotionFacts) -> list[Clause]:
 
 
 def _list_postponements(draft: Draft, standing: Standing) -> tuple[Postponement, ...]:
-    """What was moved and won comes first; a postponement of everything stands alone."""
+    """List the postponements, adopted motions first; one of the whole matter excludes others."""
     moved = [Postponement(motions.ending_of(m), m.keys) for m in standing.postponing]
     every = (*moved, *draft.postponements)
     whole = [postponement for postponement in every if not postponement.keys]
@@ -215,7 +215,7 @@ def _find_ending(
 def _digest(
     facts: MinutesFacts, paragraph: ParagraphFacts, clauses: Iterable[Clause], standing: Standing
 ) -> str:
-    """Motions are left unnamed, since their ids change when a meeting is imported."""
+    """Hash the decision's texts and winners, without motion ids, which change on import."""
     incidental = {ClauseSource.ASSIGNMENT, ClauseSource.IMMEDIATE}
     texts = [clause.text for clause in clauses if clause.source not in incidental]
     winners = [str(answer.winner.kind) for answer in standing.answers]
@@ -228,7 +228,7 @@ def _digest(
 
 
 def is_settled(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
-    """Tell whether the chair has nothing more to ask at a §."""
+    """Return whether a § has no question left for the chair to put."""
     draft = paragraph.draft
     is_stated = draft.outcome is not Outcome.NONE or bool(draft.postponements)
     return is_stated or not questions.list_pending(facts, paragraph)
@@ -236,7 +236,7 @@ def is_settled(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Returning:
-    """What comes back to a meeting from a §, with the proposals that are left to decide."""
+    """A postponed matter that returns to a later meeting, with the proposals still open."""
 
     ending: Ending
     clauses: tuple[str, ...] = ()

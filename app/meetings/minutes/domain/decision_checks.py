@@ -1,4 +1,4 @@
-"""What keeps a decision from being locked: the same checks serve both locks (rule DEC). Pure."""
+"""Checks that stop a decision from being locked, shared by both locks (rule DEC). Pure."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
@@ -31,7 +31,10 @@ class Query:
 
 
 def find_query(paragraph: ParagraphFacts, decision: Decision, matter: str = "") -> Query | None:
-    """Return what must be confirmed before the lock; ``matter`` is the title of one at stake."""
+    """Return what the secretary must confirm before locking, if anything.
+
+    ``matter`` is the title of the matter that the § may affect.
+    """
     if matter and decision.has_free_text and decision.ruling:
         return Query(
             f"Ändrar någon av de fritt skrivna att-satserna belopp, villkor eller utgång för "
@@ -58,7 +61,7 @@ def find_query(paragraph: ParagraphFacts, decision: Decision, matter: str = "") 
 
 
 def _has_own_text(paragraph: ParagraphFacts, decision: Decision) -> bool:
-    """Tell whether the secretary has added to the proposal, changed it or removed from it."""
+    """Return whether the secretary has added to the proposal, changed it or removed from it."""
     ruling = paragraph.proposed_ruling
     proposed = set(paragraph.proposal[len(ruling.clauses) if ruling else 0 :])
     shown = {clause.text for clause in decision.clauses if clause.source is ClauseSource.FREE}
@@ -86,7 +89,7 @@ def confirmation_problems(
 def decision_problems(
     facts: MinutesFacts, paragraph: ParagraphFacts, *, even_if_locked: bool = False
 ) -> Iterator[Problem]:
-    """Yield where the decision and the questions disagree, or cannot be known to agree."""
+    """Yield problems where a §'s decision does not demonstrably follow from its questions."""
     if paragraph.immediate_version is None or even_if_locked:
         yield from _list_decision_problems(facts, paragraph)
 
@@ -241,7 +244,7 @@ def _ruling_conflicts(paragraph: ParagraphFacts, decision: Decision) -> Iterator
 def _pending_problems(
     facts: MinutesFacts, paragraph: ParagraphFacts, decision: Decision
 ) -> Iterator[Problem]:
-    """A motion that was never put stops the lock where a ruling depends on it (rule K3)."""
+    """Report motions never put to the meeting; an error if a ruling depends on it (rule K3)."""
     if decision.replaces_all and not decision.standing.rejected:
         return
     for question in questions.list_pending(facts, paragraph):

@@ -73,7 +73,7 @@ class Draft:
         }
 
     def narrow(self, keys: Iterable[int]) -> tuple[int, ...]:
-        """Return the keys in the order of the parts, or () if they are the whole matter."""
+        """Return the keys in the order of the parts, or () if they cover the whole matter."""
         chosen = tuple(key for key in self.parts if key in set(keys))
         return () if len(chosen) == len(self.parts) else chosen
 
@@ -88,7 +88,7 @@ class Draft:
     def with_typed(
         self, typed: Sequence[tuple[int | None, str]], *, shown: Collection[int], additional: bool
     ) -> Self:
-        """Replace the att-satser that an editor has ``shown`` by (key, text) pairs.
+        """Replace the att-satser shown in the editor with the submitted (key, text) pairs.
 
         A text without a key is new, unless it is an unchanged one. All others keep their places.
         """
@@ -113,7 +113,7 @@ class Draft:
         return replace(self, clauses=tuple(clauses), last_key=last_key)
 
     def with_postponement(self, ending: Ending, keys: Iterable[int] = ()) -> Self:
-        """Postpone parts or the whole; other parts that are postponed in another way stay so."""
+        """Postpone parts or the whole; parts postponed in another way stay as they are."""
         chosen = self.narrow(keys)
         others = [
             replace(other, keys=rest)

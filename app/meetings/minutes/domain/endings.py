@@ -19,7 +19,7 @@ NOTED_CLAUSE = "anteckna informationen till protokollet"
 
 @dataclass(frozen=True, slots=True)
 class Ending:
-    """What became of a matter, with what a referral back is for or the day it is tabled until."""
+    """A matter's outcome, with the purpose of a referral back or the day it is tabled until."""
 
     outcome: Outcome = Outcome.NONE
     reason: str = ""
@@ -79,7 +79,7 @@ def format_until(ending: Ending) -> str:
 
 
 def purpose(reason: str) -> str:
-    """Return to whom and what for, as the end of a sentence. A list keeps its lines."""
+    """Format a referral's recipient and purpose as the end of a sentence, keeping line breaks."""
     lines = filter(None, (" ".join(line.split()) for line in reason.splitlines()))
     text = re.sub(r"^att\s+", "", "\n".join(lines), flags=re.IGNORECASE).rstrip(".")
     if not text or re.match(r"(?:till|för)\s", text, re.IGNORECASE):

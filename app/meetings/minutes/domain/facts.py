@@ -1,8 +1,7 @@
-"""Everything that the minutes of one meeting say, frozen: what all arithmetic here works on. Pure.
+"""An immutable snapshot of one meeting's minutes, which all rules here work on. Pure.
 
-Places in the minutes are counted from 1 in the order of the paragraphs; they are not § numbers.
-
-People are told by the ids of their rows in the roster (``Attendee.id``).
+A place is a paragraph's position in the minutes, counted from 1; it is not a § number. People are
+identified by the ids of their rows in the roster (``Attendee.id``).
 """
 
 import re
@@ -26,17 +25,16 @@ _LEAD = re.compile(r"^(?:i )?(?:frågan )?(?:om )?(?!$)", re.IGNORECASE)
 
 
 def about(question: str) -> str:
-    """Return " i frågan om stödet till Vägen vidare"; nothing for a § as such."""
+    """Return " i frågan om stödet till Vägen vidare"; empty for the § as a whole."""
     return f" i frågan om {question}" if question else ""
 
 
 def question_words(typed: str) -> str:
-    """Return what follows "frågan om", however much of it was typed."""
+    """Normalize a typed question by removing a leading "i frågan om" and final full stop."""
     return _LEAD.sub("", " ".join(typed.split())).rstrip(".")
 
 
 def lines_of(text: str) -> list[str]:
-    """Return the lines of a text that have something on them."""
     return [line for line in map(str.strip, text.splitlines()) if line]
 
 
@@ -52,7 +50,7 @@ class ActKind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class MotionFacts:
-    """What somebody moved; ``text`` follows "yrkar att" and is empty for the usual words."""
+    """A motion; ``text`` follows "yrkar att" and is empty for the standard wording."""
 
     part: ClassVar = ActKind.MOTION
 
@@ -76,7 +74,7 @@ class Option:
 
     @property
     def token(self) -> str:
-        """The option in forms and addresses."""
+        """The option's identifier in forms and URLs."""
         return f"{self.kind}{self.motion_id or ''}"
 
 
@@ -84,8 +82,8 @@ class Option:
 class PropositionFacts:
     """A question that the chair put, and which side the chair found had won.
 
-    ``asked`` and ``found`` are own words in place of the standard ones. Releases 1 and 2 stored
-    nothing else.
+    ``asked`` and ``found`` are custom wordings that replace the standard ones. Releases 1 and 2
+    stored nothing else.
     """
 
     part: ClassVar = ActKind.PROPOSITION
@@ -123,11 +121,11 @@ class BallotFacts:
     casting: terms.Choice | None = None
     lot_fell_on: str = ""
     candidates: tuple[CandidateFacts, ...] = ()
-    question: str = ""  # of a § where others take part in it than in the rest
+    question: str = ""  # a question in the § with other participants than the rest
     yes: Option | None = None  # ``yes_means`` and ``no_means`` only label these two
     no: Option | None = None
-    # How many propositions had been put when it was held; None: all of them. It is no part of what
-    # the ballot says, so nobody meets a conflict because the order changed.
+    # How many propositions had been put before it; None means all. It is left out of comparisons,
+    # so that a changed order causes no edit conflict.
     put_before: int | None = field(default=None, compare=False, repr=False)
 
 
@@ -169,7 +167,7 @@ class Deliberation:
     statements: tuple[StatementFacts, ...] = ()
 
     def find(self, part: ActKind, row_id: int) -> Any:
-        """Return one thing of a kind, or None."""
+        """Return the act of a kind with this id, or None."""
         return next((thing for thing in getattr(self, part) if thing.id == row_id), None)
 
     @property
@@ -179,7 +177,7 @@ class Deliberation:
 
     @property
     def in_turn(self) -> tuple[PropositionFacts | BallotFacts, ...]:
-        """Return the propositions and the ballots in the order in which they came (rule K3)."""
+        """The propositions and ballots in the order they took place (rule K3)."""
         put = len(self.propositions)
         found: list[PropositionFacts | BallotFacts] = list(self.propositions)
         for ballot in reversed(self.ballots):
@@ -216,7 +214,7 @@ class ImmediateFacts:
 
 @dataclass(frozen=True)
 class ParagraphFacts:
-    """One § as it stands, with what the agenda had for it."""
+    """One § in its current state, with the proposal and details of its agenda item."""
 
     id: int
     place: int  # 1, 2, 3 …
@@ -246,7 +244,7 @@ class ParagraphFacts:
     tabled_until: date | None = None
     behind_closed_doors: bool = False
     at_once: bool = False  # attested at once (rule IMM)
-    immediate_version: ImmediateFacts | None = None  # it is not written while it has one
+    immediate_version: ImmediateFacts | None = None  # the § cannot be edited while it has one
     deliberation: Deliberation = NOTHING
     stored_draft: Draft | None = None
     ruling: MatterRuling | None = None  # what takes effect when the § is attested
@@ -267,17 +265,17 @@ class ParagraphFacts:
         place: MendedAt = MendedAt.PARAGRAPH,
         weight: Weight = Weight.ERROR,
     ) -> Problem:
-        """Return something about this § that stops the freezing."""
+        """Build a problem about this §; by default an error that stops the freezing."""
         return Problem(f"freeze.{code}", self.place, f"{self.label}: {sentence}", place, weight)
 
     def warning(self, code: str, sentence: str, place: MendedAt = MendedAt.PARAGRAPH) -> Problem:
-        """Return something about this § that is only pointed out."""
+        """Build a warning about this §, which does not stop the freezing."""
         return self.problem(code, sentence, place, Weight.WARNING)
 
 
 @dataclass(frozen=True, slots=True)
 class Break:
-    """An adjournment, told at the place that it came at."""
+    """An adjournment, recorded at the § during which it began."""
 
     id: int
     place: int
@@ -286,11 +284,11 @@ class Break:
 
     @property
     def over_night(self) -> bool:
-        """Say whether the meeting went on the day after."""
+        """Whether the meeting resumed the next day."""
         return self.ends_at < self.starts_at
 
 
-@dataclass(frozen=True)  # without slots: who was there is worked out once
+@dataclass(frozen=True)  # no slots, so that cached_property works
 class MinutesFacts:
     """The whole minutes of one meeting."""
 
@@ -324,12 +322,12 @@ class MinutesFacts:
 
     @cached_property
     def table(self) -> PresenceTable:
-        """Return who was there and who served at every §."""
+        """The table of who attended and who served at every §."""
         return presence_table(self.attendees, len(self.paragraphs), self.seats)
 
     @cached_property
     def computed(self) -> dict[tuple[object, int], Any]:
-        """Return the results that ``cached_by_paragraph`` keeps."""
+        """The cache that ``cached_by_paragraph`` fills."""
         return {}
 
     @cached_property
@@ -344,22 +342,22 @@ class MinutesFacts:
 
     @property
     def hours(self) -> Hours:
-        """Return when the meeting really was held, as planned until it has been closed."""
+        """The actual hours of the meeting; the planned end until it has been closed."""
         return self.planned.as_it_was(self.opened_at, self.closed_at, self.closed_on)
 
     @property
     def writable(self) -> bool:
-        """Say whether the minutes may still be written: opened and not frozen."""
+        """Whether the minutes can be edited: the meeting is opened and they are not frozen."""
         return self.state in WRITING_STATES
 
     @property
     def span(self) -> str:
-        """Return all §§: "§§ 57–70", or nothing when there is none."""
+        """The range of all §§, such as "§§ 57–70"; empty if there are none."""
         return self.span_of(1, len(self.paragraphs))
 
     @property
     def chair(self) -> Attendee | None:
-        """Return who leads the meeting, where nobody else is chosen."""
+        """The meeting's chair, who leads every § for which nobody else is chosen."""
         return next((person for person in self.attendees if person.chairs), None)
 
     @property
@@ -393,12 +391,12 @@ class MinutesFacts:
         return self.paragraphs[place - 1]
 
     def beside(self, one: ParagraphFacts, step: int) -> ParagraphFacts | None:
-        """Return the § so many places before or after another, or None past the ends."""
+        """Return the § ``step`` places from another, or None past either end."""
         return self.at(one.place + step) if one.place + step in self.table.every else None
 
     @property
     def pattern(self) -> str:
-        """Return how this body's § numbers of the year read (rule NUM)."""
+        """The format of this body's § numbers for the year (rule NUM)."""
         return self.charter.pattern_of(self.body_id, self.held_on.year)
 
     def span_of(self, first: int, last: int) -> str:

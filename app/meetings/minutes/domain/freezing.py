@@ -43,7 +43,7 @@ class SignerFacts:
 def freezing_problems(
     facts: MinutesFacts, left_out: Sequence[tuple[int, str]] = ()
 ) -> list[Problem]:
-    """Return everything that is missing, in the order of the minutes (rules K6, F13, ATT).
+    """List the errors and warnings to see to before freezing the minutes (rules K6, F13, ATT).
 
     ``left_out`` is (position, heading) of the items on the agenda that no § is about.
     """
@@ -67,7 +67,7 @@ class Unfinished:
 
 
 def out_of_order(earlier: Iterable[Unfinished]) -> list[Problem]:
-    """Point out what these minutes would take from earlier meetings, or say of them (rule NUM)."""
+    """Warn of earlier meetings that were not held or whose minutes are not frozen (rule NUM)."""
     return [_not_frozen(one.day) if one.held else _not_held(one.day) for one in earlier]
 
 
@@ -102,10 +102,10 @@ def stops(problems: Iterable[Problem]) -> list[Problem]:
 
 
 def signers(facts: MinutesFacts) -> list[SignerFacts]:
-    """Return who signs, once each: those who led, those who wrote, the attesters (rule ATT).
+    """List the minutes' signers, once each: chairs, secretaries and attesters (rule ATT).
 
-    Somebody who both led and took the minutes signs as chair; an attester who led or wrote a few
-    §§ in another's place signs as attester.
+    Somebody who both chaired and took the minutes signs as chair. An attester who chaired or took
+    the minutes for a few §§ signs as attester.
     """
     table = facts.table
     led = [table.chair(place, one) for place in table.every for one in table.asked(place)]
@@ -127,10 +127,10 @@ def _role(person: Attendee, *, led: bool, wrote: bool) -> SignerRole | None:
 
 
 def signed_spans(facts: MinutesFacts, signer: SignerFacts) -> str:
-    """Return the §§ that a signature is for, "§§ 57–63, 65–70"; nothing when it is for all.
+    """Return the §§ that a signature covers, "§§ 57–63, 65–70"; empty when it covers all.
 
-    Whoever led or wrote signs what they led or wrote, nobody signs a § they were recused from
-    (rule ATT).
+    Chairs and secretaries sign the §§ they chaired or recorded. Nobody signs a § they were recused
+    from (rule ATT).
     """
     table = facts.table
     person = next(p for p in facts.attendees if p.person_id == signer.person_id)
@@ -141,13 +141,13 @@ def signed_spans(facts: MinutesFacts, signer: SignerFacts) -> str:
 
 
 def also_wrote(facts: MinutesFacts, signer: SignerFacts) -> bool:
-    """Say whether a chair who signs took the minutes as well (rule ATT)."""
+    """Return whether a signing chair also took the minutes (rule ATT)."""
     wrote = [person.person_id for person, _ in facts.table.secretaries]
     return signer.role is SignerRole.CHAIR and signer.person_id in wrote
 
 
 def signature_row(signer: SignerFacts, *, wrote_too: bool, spans: str = "") -> dict[str, Any]:
-    """Return where somebody signs in a document, as "ordförande och sekreterare" if both."""
+    """Build a document's signature line; the role may be "ordförande och sekreterare"."""
     role = SIGNER_WORDS[signer.role]
     if wrote_too:
         role = f"{role} och {SIGNER_WORDS[SignerRole.SECRETARY]}"
@@ -176,7 +176,7 @@ def _roles(facts: MinutesFacts) -> Iterator[Problem]:
 
 
 def _attester(table: PresenceTable, person: Attendee) -> Iterator[Problem]:
-    """An elected attester was there, and did not take the minutes (rule ATT)."""
+    """Check that an elected attester attended and did not take the minutes (rule ATT)."""
     if person.takes_minutes:
         sentence = f"{person.name} kan inte underteckna i två roller. Utse någon annan justerare."
         yield Problem("freeze.two_roles", None, sentence)
@@ -192,7 +192,7 @@ def _attester(table: PresenceTable, person: Attendee) -> Iterator[Problem]:
 
 
 def paragraph_problems(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
-    """Return what is missing at one § (rules K6, F13, ATT)."""
+    """Yield the problems that one § has before freezing (rules K6, F13, ATT)."""
     if lacks_decision(one):
         yield one.problem("no_decision", "beslutet saknas. Skriv minst en att-sats.")
     if any(not text.strip() for text in one.clauses):
@@ -225,7 +225,7 @@ def _can_attest(facts: MinutesFacts, place: int) -> list[Attendee]:
 
 
 def _attested_by_the_absent(facts: MinutesFacts) -> Iterator[Problem]:
-    """Point out §§ where none of the attesters was there, as when one of them left early (ATT)."""
+    """Warn of §§ that no attester attended, as when one of them left early (ATT)."""
     places = [
         one.place
         for one in facts.paragraphs
@@ -255,7 +255,7 @@ def _left_out(items: Sequence[tuple[int, str]]) -> Iterator[Problem]:
 
 
 def _unwritten(facts: MinutesFacts) -> Iterator[Problem]:
-    """Point out decisions that nobody has looked at since the agenda, and §§ that say nothing."""
+    """Warn of decisions unreviewed since the agenda, and of §§ with only a heading."""
     untouched = [one.place for one in facts.paragraphs if is_unread(facts, one) and one.clauses]
     empty = [one.place for one in facts.paragraphs if _only_heading(one)]
     for code, places, words in (
@@ -276,7 +276,7 @@ def _unwritten(facts: MinutesFacts) -> Iterator[Problem]:
 
 
 def _only_heading(one: ParagraphFacts) -> bool:
-    """Say whether only the heading would be printed; the standing §§ say their own."""
+    """Return whether only the heading would be printed; standing §§ generate their own text."""
     return (
         one.standing is StandingPart.NONE
         and one.outcome is Outcome.NONE
@@ -317,11 +317,11 @@ class AttestationDates:
     rule: str  # "14 dagar efter sammanträdet"
 
     def late(self, today: date) -> bool:
-        """Say whether the last day has passed."""
+        """Return whether the last day for attestation has passed."""
         return today > self.last_day
 
     def soon(self, today: date) -> bool:
-        """Say whether it is time to remind."""
+        """Return whether today is between the reminder day and the last day."""
         return self.remind_on <= today <= self.last_day
 
 
@@ -357,7 +357,7 @@ class AttestedMinutes:
 
 @dataclass(frozen=True, slots=True)
 class UnlistedNumber:
-    """A number of a § that the list does not show, since its minutes are not done."""
+    """A § number left out of the list of decisions, because its minutes are unfinished."""
 
     body_id: int
     number: int
@@ -368,7 +368,7 @@ class UnlistedNumber:
 
 @dataclass(frozen=True, slots=True)
 class Gap:
-    """Numbers of a body that follow each other and are missing for the same reason."""
+    """A run of a body's § numbers that are missing for the same reason."""
 
     body_id: int
     first: int
@@ -383,7 +383,7 @@ _NOT_HERE = (
 
 
 def gaps(listed: Iterable[tuple[int, int]], unlisted: Iterable[UnlistedNumber]) -> list[Gap]:
-    """Return what is missing in each body's series up to its last number, with the reason (NUM).
+    """List the gaps in each body's series of § numbers, with the reason for each (NUM).
 
     ``listed`` is (body id, number) of every § in the list.
     """

@@ -1,6 +1,6 @@
-"""A § attested by itself: who signs, what is missing, what must stay (rule IMM). Pure.
+"""Immediate attestation of a single §: its signers, checks and document (rule IMM). Pure.
 
-The § is the very same unit as in the minutes; around it stands who took part in it.
+The § is exactly the same as in the minutes; its document adds who took part in it.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -16,8 +16,8 @@ from app.meetings.minutes.domain.terms import CAPACITY_WORDS, LISTS, Problem, Si
 
 KIND_HEADING = "Omedelbart justerad paragraf"
 
-# What a § says, and what of it is called so on the page. Left out: the sentence on attestation at
-# once, which gets its day only in the whole minutes.
+# The fields of a § and their names on the page. The sentence on immediate attestation is left out,
+# since it gets its date only in the whole minutes.
 _FIELDS = {
     "tal": "numret",
     "nummer": "numret",
@@ -42,9 +42,9 @@ _FIELDS = {
 
 
 def signers_at(facts: MinutesFacts, place: int) -> list[SignerFacts]:
-    """Return who signs a § by itself: who led it, who wrote it, the attesters (rules IMM, ATT).
+    """List the signers of a § attested alone: chair, secretary, attesters (rules IMM, ATT).
 
-    An attester who was recused from the § does not sign it; whoever both led and wrote signs once.
+    An attester who was recused from the § does not sign it. A person with two roles signs once.
     """
     table = facts.table
     attesting = [person for person in facts.attesters if not recused(person, place)]
@@ -75,10 +75,10 @@ def immediate_problems(facts: MinutesFacts, one: ParagraphFacts) -> list[Problem
 
 
 def differences(frozen: Mapping[str, Any], now: Mapping[str, Any], place: int) -> list[str]:
-    """Return in Swedish what of a § is no longer as it was frozen by itself (rule IMM).
+    """Name in Swedish the parts of a § that have changed since it was frozen alone (rule IMM).
 
-    ``frozen`` is the data of its own document, ``now`` that of the whole minutes, where the §
-    stands at ``place`` (from 1).
+    ``frozen`` is the context of its own document, and ``current`` that of the whole minutes, where
+    the § is at ``place`` (from 1).
     """
     was, becomes = frozen["paragrafer"][0], now["paragrafer"][place - 1]
     found = [word for name, word in _FIELDS.items() if was[name] != becomes[name]]
@@ -94,7 +94,7 @@ def named(facts: MinutesFacts, names: Mapping[int, str]) -> MinutesFacts:
 
 
 def _took_part(data: Mapping[str, Any], place: int) -> list[object]:
-    """Return who took part in a § and how, and its quorum."""
+    """Return a §'s participants, their roles and its quorum from a context, for comparing."""
     people, there = data["deltagande"]["personer"], data["deltagande"]["paragrafer"][place - 1]
     rows = [(row["namn"], row["text"], row.get("ersatter", "")) for row in people]
     names = [[rows[at] for at in there[name]] for name in LISTS]
@@ -102,9 +102,9 @@ def _took_part(data: Mapping[str, Any], place: int) -> list[object]:
 
 
 def whole_problems(facts: MinutesFacts, differing: Mapping[int, Sequence[str]]) -> list[Problem]:
-    """Return what hinders the whole minutes because of §§ attested at once (rule IMM).
+    """List the problems that immediately attested §§ cause for the whole minutes (rule IMM).
 
-    ``differing`` tells, by the id of a § that is frozen by itself, what is no longer the same.
+    ``differing`` has, by the id of a § that is frozen alone, the parts that have changed since.
     """
     return [found for one in facts.paragraphs for found in _whole(one, differing.get(one.id, ()))]
 
@@ -138,7 +138,7 @@ _KEPT = ("forbund", "organ", "datum", "dnr", "sammantradesdatum", "justerare", "
 def immediate_data(
     facts: MinutesFacts, one: ParagraphFacts, whole: Mapping[str, Any]
 ) -> dict[str, Any]:
-    """Return the data of the document about one §; ``whole`` is that of the whole minutes."""
+    """Build the context of a single §'s document from that of the whole minutes."""
     people, there = _there(whole, one.place)
     signing = signers_at(facts, one.place)
     return {
@@ -172,7 +172,7 @@ def _wrote_too(facts: MinutesFacts, one: ParagraphFacts, signer: SignerFacts) ->
 
 
 def _there(whole: Mapping[str, Any], place: int) -> tuple[list[Mapping[str, Any]], dict[str, Any]]:
-    """Return those who took part in the §, and their places in the three lists."""
+    """Return a §'s participants, and their indexes in each of the three lists."""
     taking_part = whole["deltagande"]
     there = taking_part["paragrafer"][place - 1]
     wanted = [at for name in LISTS for at in there[name]]
@@ -189,7 +189,7 @@ def _place_and_time(facts: MinutesFacts, whole: Mapping[str, Any]) -> str:
 
 
 def _recused(facts: MinutesFacts, place: int) -> list[dict[str, str]]:
-    """Return those who were recused from the §, as they read on one line."""
+    """Build a document row for each person who was recused from the §."""
     return [
         {
             "namn": person.name,

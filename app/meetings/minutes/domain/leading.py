@@ -48,6 +48,6 @@ def has_stated_outcome(paragraph: ParagraphFacts) -> bool:
 
 
 def may_undo(paragraph: ParagraphFacts) -> bool:
-    """Tell whether the chair found something that can be taken back; a vote cannot."""
+    """Return whether the chair has made a finding that can be undone; a vote cannot."""
     last = paragraph.deliberation.in_turn[-1:]
     return has_stated_outcome(paragraph) or any(isinstance(act, PropositionFacts) for act in last)

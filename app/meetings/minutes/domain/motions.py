@@ -1,7 +1,7 @@
-"""Motions and elections: what they are about, and how they read. Pure.
+"""Motions and elections: what they are about, and their wording. Pure.
 
-Rule K3: motions, the order in which they were put and the outcome stand in the minutes; a motion
-that was withdrawn is kept, and never printed.
+Rule K3: the minutes record the motions, the order in which they were put and the outcome. A
+withdrawn motion is stored but never printed.
 """
 
 from collections.abc import Collection, Iterable, Sequence
@@ -39,13 +39,13 @@ _NOUNS = {
 
 
 def replaces_parts(motion: MotionFacts) -> bool:
-    """Tell whether it competes with the proposal: an amendment, or a rejection of some parts."""
+    """Return whether a motion competes with the proposal: an amendment or partial rejection."""
     partial_rejection = motion.kind is MotionKind.REJECTION and bool(motion.keys)
     return motion.kind is MotionKind.AMENDMENT or partial_rejection
 
 
 def overlap(keys: Collection[int], others: Collection[int]) -> bool:
-    """Tell whether two sets of parts have one in common; no keys means every part."""
+    """Return whether two sets of part keys overlap; an empty set means every part."""
     return not keys or not others or not set(keys).isdisjoint(others)
 
 
@@ -76,7 +76,7 @@ def _ruling_clauses(motion: MotionFacts) -> tuple[str, ...]:
 
 
 def may_move(table: PresenceTable, place: int) -> list[Attendee]:
-    """Return who may move something at a place: whoever serves, or has a seat and was there partly.
+    """Return who may make a motion at a §: those serving, and seat holders partly present.
 
     Substitutes who do not serve, co-opted persons and guests have no motions (rule K10).
     """
@@ -135,7 +135,7 @@ def _format_postponement(motion: MotionFacts) -> str:
 def _format_side(
     facts: MinutesFacts, paragraph: ParagraphFacts, motion: MotionFacts, parts: Sequence[str]
 ) -> str:
-    """Word an approval or a rejection; its own text only adds to what it is about."""
+    """Word a motion to approve or reject; its custom text is only added to that."""
     approves = motion.kind is MotionKind.APPROVAL
     lead = "bifall till" if approves else "avslag på"
     standing = paragraph.deliberation.standing_motions
@@ -161,7 +161,7 @@ def owner(name: str) -> str:
 
 
 def body_words(facts: MinutesFacts) -> str:
-    """Return the body in running text: "styrelsen", "LSG"."""
+    """Return the body's name as in running text: "styrelsen", "LSG"."""
     return in_text(facts.body_name)
 
 

@@ -128,7 +128,7 @@ def _name(facts: MinutesFacts, paragraph: ParagraphFacts, option: Option) -> str
 
 
 def word_question(facts: MinutesFacts, paragraph: ParagraphFacts, question: Question) -> str:
-    """Return what follows "ställer proposition på"."""
+    """Word a question as it follows "ställer proposition på" in the minutes."""
     if question == POINT_OF_ORDER:
         return "en ordningsfråga"
     if question == MAIN_QUESTION:
@@ -145,7 +145,7 @@ def word_question(facts: MinutesFacts, paragraph: ParagraphFacts, question: Ques
 def word_proposition(
     facts: MinutesFacts, paragraph: ParagraphFacts, proposition: PropositionFacts, order: str = ""
 ) -> str:
-    """Return the sentence of a proposition. Own words for the finding never stand alone."""
+    """Return the minutes' sentence for a proposition; a custom finding gets the standard too."""
     question = find_question(paragraph, proposition.winner, proposition.loser)
     asked, found = proposition.asked, proposition.found
     if question and question != POINT_OF_ORDER and proposition.winner:

@@ -28,17 +28,17 @@ OWN_DOCUMENT = "i ett eget dokument"  # what the minutes say of a § attested by
 
 
 def outcomes_offered(*, quorum: bool) -> tuple[Outcome, ...]:
-    """Return what may become of a matter; without quorum only what is no decision (rule F13)."""
+    """Return the outcomes to choose from; without a quorum only non-decisions (rule F13)."""
     return tuple(one for one in OUTCOME_WORDS if quorum or one in _WITHOUT_QUORUM)
 
 
 def is_dealt_with(paragraph: ParagraphFacts) -> bool:
-    """Tell whether a § leaves nothing of its matter for a later meeting."""
+    """Return whether a § leaves nothing of its matter for a later meeting."""
     return paragraph.outcome not in {*RETURNS, Outcome.WITHDRAWN}
 
 
 def course_words(facts: MinutesFacts, paragraph: ParagraphFacts) -> str:
-    """Return what became of the matter at a §, and of its parts, in sentences for the page."""
+    """Describe for the page the outcome of the matter at a §, and of its parts."""
     if returning := list_returning(facts, paragraph):
         return " ".join(ending_words(part.ending, partly=part.partly) for part in returning)
     return ending_words(Ending(paragraph.outcome))
@@ -59,14 +59,14 @@ def ending_words(ending: Ending, *, partly: bool = False) -> str:
 
 
 def closing_notes(paragraph: ParagraphFacts) -> list[str]:
-    """Return what the minutes say of a matter that was taken off the agenda."""
+    """Return the minutes' note for a withdrawn matter; empty for other outcomes."""
     return [WITHDRAWN_SENTENCE] if paragraph.outcome is Outcome.WITHDRAWN else []
 
 
 def immediate_sentence(paragraph: ParagraphFacts) -> str:
     """Return the sentence of a § that is attested at once, or nothing (rule IMM).
 
-    Once everybody has signed it, it refers to the own document by its day.
+    Once everybody has signed it, the sentence refers to the separate document by its date.
     """
     if not paragraph.at_once:
         return ""
@@ -92,13 +92,13 @@ CLOSED_DOORS = "Ärendet behandlas inom stängda dörrar."
 
 
 def course_sentences(facts: MinutesFacts, place: int) -> list[str]:
-    """Return what is told first of all at a §: another order than the agenda's, closed doors."""
+    """Return a §'s first sentences: that it is out of agenda order, or behind closed doors."""
     doors = [CLOSED_DOORS] if facts.at(place).behind_closed_doors else []
     return [*_order(facts, place), *doors]
 
 
 def break_sentences(facts: MinutesFacts, place: int) -> list[str]:
-    """Return the adjournments that came at a §."""
+    """Return a sentence for each adjournment during a §."""
     told = [one for one in facts.breaks if one.place == place]
     if not facts.hours.several_days:
         told.sort(key=lambda one: minutes_after(facts.hours.starts_at, one.starts_at) or 0)
@@ -112,7 +112,7 @@ def break_words(one: Break) -> str:
 
 
 def sittings(facts: MinutesFacts) -> str:
-    """Return when the meeting was held, each day by itself when it paused over every night."""
+    """Format the meeting's hours, day by day if it was adjourned over every night."""
     hours = facts.hours
     nights = [one for one in facts.breaks if one.over_night]
     if not hours.several_days or len(nights) != (hours.last_day - hours.held_on).days:
@@ -130,7 +130,7 @@ def sittings(facts: MinutesFacts) -> str:
 
 
 def _order(facts: MinutesFacts, place: int) -> Iterator[str]:
-    """Tell of an item that was taken up before or after its turn on the agenda."""
+    """Yield a sentence if the § was taken up before or after its turn on the agenda."""
     if facts.is_in_agenda_order:
         return
     one = facts.at(place)
@@ -143,7 +143,7 @@ def _order(facts: MinutesFacts, place: int) -> Iterator[str]:
     words = f"Ärende {one.agenda_number} på dagordningen behandlas"
     if later:
         yield f"{words} före ärende {later[0].agenda_number}."
-    else:  # since the row is the longest, it is one or the other
+    else:  # the run is the longest, so one of the two lists has an entry
         yield f"{words} efter ärende {earlier[-1].agenda_number}."
 
 
@@ -152,12 +152,12 @@ def _at(paragraph: ParagraphFacts) -> int:
 
 
 def _in_turn(paragraphs: Sequence[ParagraphFacts]) -> list[ParagraphFacts]:
-    """Return the longest row of §§ that kept the agenda's order; the others were taken out of it.
+    """Return the longest subsequence of §§ that kept the agenda's order.
 
-    Of two such rows the one with the earlier items: an item is said to come before its turn
-    rather than another one after.
+    On a tie, the one with the earlier items: an item is described as taken before its turn, rather
+    than another one as after.
     """
-    ends: list[int] = []  # the last position of the best row of each length
+    ends: list[int] = []  # the last position of the best run of each length
     found: list[list[ParagraphFacts]] = []
     for one in paragraphs:
         length = bisect_right(ends, _at(one))
@@ -168,10 +168,10 @@ def _in_turn(paragraphs: Sequence[ParagraphFacts]) -> list[ParagraphFacts]:
 
 
 def break_fault(hours: Hours, one: Break, *, ended: bool, others: Sequence[Break] = ()) -> str:
-    """Return the code of what is wrong with an adjournment, or nothing.
+    """Return the error code for an invalid adjournment, or an empty string.
 
-    It ends after it began, lies within the ``hours`` of the meeting, whose end counts once it has
-    ``ended``, and is not told twice. Over several days a time by itself does not say on which.
+    It must end after it begins, fall within the meeting's ``hours`` (whose end counts once it has
+    ``ended``), and not overlap another. Over several days a time alone does not identify the day.
     """
     if hours.several_days and one.starts_at != one.ends_at:
         return ""
@@ -188,14 +188,14 @@ def break_fault(hours: Hours, one: Break, *, ended: bool, others: Sequence[Break
 
 
 def _span(hours: Hours, one: Break) -> tuple[int, int] | None:
-    """Return how long after the opening an adjournment began and ended; None when before it."""
+    """Return an adjournment's start and end in minutes after the opening; None if before it."""
     first = minutes_after(hours.starts_at, one.starts_at)
     last = minutes_after(hours.starts_at, one.ends_at)
     return None if first is None or last is None else (first, last)
 
 
 def break_problems(facts: MinutesFacts, place: int) -> Iterator[Problem]:
-    """Refuse an adjournment that lies outside the meeting's times, since they were changed."""
+    """Report adjournments at a § that fall outside the meeting's hours after those changed."""
     for one in facts.breaks:
         if one.place == place and break_fault(facts.hours, one, ended=facts.closed_at is not None):
             sentence = f"ajourneringen {break_words(one)} ligger utanför sammanträdets tid."

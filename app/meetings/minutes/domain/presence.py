@@ -1,7 +1,7 @@
-"""Who is there and who serves at every § of a meeting, and what the roster must say of it. Pure.
+"""Who attends and who serves at every § of a meeting. Pure.
 
-Rules F13/K11 and K14 (quorum per §), K10 (co-opted and guests never count), SUB (substitutes),
-ATT (who leads and who writes each §).
+Rules F13/K11 and K14 (quorum per §), K10 (co-opted and guests never count), SUB (substitutes), ATT
+(who chairs and who takes the minutes at each §).
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -36,14 +36,14 @@ class Change:
     question: str = ""  # holds in this question of its § only: "stödet till Vägen vidare"
 
     def covers(self, place: int, question: str = "") -> bool:
-        """Say whether it holds at a place, or in one question there."""
+        """Return whether the exception applies at a place, or to one question there."""
         if self.question not in {"", question}:
             return False
         return self.first <= place and (self.last is None or place <= self.last)
 
     @property
     def takes_out(self) -> bool:
-        """Say whether this is a recusal; what the body found not to be one takes nobody out."""
+        """Whether this is a recusal in force; not one that the body has ruled out."""
         return self.kind is ChangeKind.RECUSED and self.ruling is not Ruling.NOT_RECUSED
 
 
@@ -71,12 +71,12 @@ class Attendee:
 
     @property
     def seated(self) -> bool:
-        """Say whether the person holds an ordinary seat."""
+        """Whether the person holds an ordinary seat."""
         return self.capacity in terms.SEATED
 
     @property
     def substitute(self) -> bool:
-        """Say whether the person may serve for somebody else."""
+        """Whether the person is a substitute, who may serve for somebody else."""
         return self.capacity is Capacity.SUBSTITUTE
 
     @property
@@ -91,7 +91,7 @@ class Attendee:
 
     @property
     def with_where(self) -> str:
-        """Return "Ulla Marklén (Arbetsförmedlingen)"."""
+        """The name with the organisation: "Ulla Marklén (Arbetsförmedlingen)"."""
         return f"{self.name} ({self.where})" if self.where else self.name
 
 
@@ -120,7 +120,7 @@ class Quorum:
 
     @property
     def reached(self) -> bool:
-        """Say whether more than half of the seats are filled; vacant ones count in the total."""
+        """Whether more than half of the seats are filled; vacant ones count in the total."""
         return 2 * self.serving > self.seats
 
     @property
@@ -132,15 +132,15 @@ class Quorum:
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """Who is there and who serves in one question of a §, where it is not as in the rest of it."""
+    """Presence and service for one question of a §, when it differs from the rest."""
 
     presence: Mapping[int, Presence]  # by attendee id
     services: tuple[Service, ...]
 
 
-@dataclass(frozen=True)  # without slots: who led is worked out once
+@dataclass(frozen=True)  # no slots, so that cached_property works
 class PresenceTable:
-    """The answer for a whole meeting; everything printed about presence is read from here."""
+    """Presence and service for a whole meeting; all text on presence derives from it."""
 
     attendees: tuple[Attendee, ...]
     places: int
@@ -151,25 +151,25 @@ class PresenceTable:
 
     @property
     def every(self) -> range:
-        """Return all places."""
+        """All places, from 1 to the number of §§."""
         return range(1, self.places + 1)
 
     def covered(self, change: Change) -> range:
-        """Return the places of an exception."""
+        """Return the places that an attendance exception applies to."""
         return range(change.first, (change.last or self.places) + 1)
 
     def asked(self, place: int) -> tuple[str, ...]:
-        """Return "" for a § as such, and its questions where others take part."""
+        """Return "" for the § as a whole, then its questions with other participants."""
         return ("", *(question for at, question in self.questions if at == place))
 
     def of(self, person: Attendee, place: int, question: str = "") -> Presence:
-        """Return how somebody was there at a place, or in one question there."""
+        """Return a person's presence (away, partly, whole) at a § or one of its questions."""
         if apart := self.questions.get((place, question)):
             return apart.presence[person.id]
         return self.presence[person.id][place - 1]
 
     def through(self, person: Attendee, place: int) -> Presence:
-        """Return how somebody was there at a place with all its questions."""
+        """Return a person's presence across all questions of a §; partly if they differ."""
         found = {self.of(person, place, question) for question in self.asked(place)}
         return found.pop() if len(found) == 1 else Presence.PARTLY
 
@@ -193,7 +193,7 @@ class PresenceTable:
         return [person for person in self.attendees if self.through(person, place)]
 
     def ever_present(self, person: Attendee) -> bool:
-        """Say whether somebody was there at all."""
+        """Return whether a person attended any part of the meeting."""
         apart = any(one.presence[person.id] for one in self.questions.values())
         return apart or any(self.presence[person.id])
 
@@ -203,7 +203,7 @@ class PresenceTable:
         return self.seats - sum(person.seated for person in self.attendees)
 
     def chair(self, place: int, question: str = "") -> Attendee | None:
-        """Return who leads a place: the one chosen for it, the chair, else the vice chair."""
+        """Return who chairs a §: the person chosen for it, the chair, else the vice chair."""
         there = [p for p in self.attendees if self.of(p, place, question) is Presence.WHOLE]
         chosen = _chosen(there, ChangeKind.CHAIRING, place, question)
         chairs = [person for person in there if person.chairs]
@@ -227,7 +227,7 @@ class PresenceTable:
         return self._in_turn(self.secretary)
 
     def on_duty(self, place: int) -> list[Attendee]:
-        """Return everybody who led or wrote a place or a question there (rule ATT)."""
+        """Return everybody who chaired or took the minutes at a § or in it (rule ATT)."""
         asked = self.asked(place)
         found = [self.chair(place, one) for one in asked]
         found += [self.secretary(place, one) for one in asked]
@@ -245,7 +245,7 @@ class PresenceTable:
     def places_served(self, person: Attendee) -> list[tuple[int, Attendee | None]]:
         """Return (place, replaced regular or None) for every place where somebody serves.
 
-        To serve in one question of a § is to serve there; :meth:`serves_partly` tells.
+        Serving in one question of a § counts as serving there; see :meth:`serves_partly`.
         """
         found: list[tuple[int, Attendee | None]] = []
         for place in self.every:
@@ -257,7 +257,7 @@ class PresenceTable:
         return found
 
     def serves_partly(self, person: Attendee, place: int) -> bool:
-        """Say whether somebody serves in some questions of a place only."""
+        """Return whether a person serves in only some of a §'s questions."""
         there = [person in self.servers(place, one) for one in self.asked(place)]
         return any(there) and not all(there)
 
@@ -284,7 +284,7 @@ def presence_table(
 
 
 def _asked(people: Iterable[Attendee]) -> list[tuple[int, str]]:
-    """Return every question that somebody takes part in otherwise, as they were written in."""
+    """List (place, question) for each question with its own attendance, in entry order."""
     found = [(c.first, c.id, c.question) for p in people for c in p.changes if c.question]
     return list(dict.fromkeys((place, question) for place, _, question in sorted(found)))
 
@@ -297,9 +297,9 @@ def _question(people: Iterable[Attendee], place: int, question: str, *, vacant: 
 def _chosen(
     there: Iterable[Attendee], kind: ChangeKind, place: int, question: str
 ) -> list[Attendee]:
-    """Return who was chosen to lead or to write at a place, whoever was chosen last first.
+    """Return the people chosen to chair or take the minutes at a §, the latest first.
 
-    Whoever was chosen for the question goes before them.
+    Those chosen for the specific question come before the others.
     """
     found = [
         (change.question != "", change.id, person)
@@ -311,9 +311,9 @@ def _chosen(
 
 
 def _presence(person: Attendee, place: int, question: str = "") -> Presence:
-    """Return the default as changed by comings and goings, then by what holds at this place.
+    """Compute a person's presence at a § from arrivals, departures and other exceptions.
 
-    Whatever else is said of somebody who is recused, they are away (rule K12).
+    A recused person is always away (rule K12).
     """
     if recused(person, place, question):
         return Presence.AWAY
@@ -333,9 +333,9 @@ def _overlaid(found: Presence, change: Change) -> Presence:
 
 
 def _after_moves(person: Attendee, place: int, question: str) -> Presence:
-    """Walk through arrivals and departures in order up to the place.
+    """Compute a person's presence at a § from their arrivals and departures up to it.
 
-    Without any, whoever is said to serve at a place is there, though not ticked for the meeting.
+    Without any, a person marked as serving at the § is present, even if not ticked for the meeting.
     """
     moves = sorted(
         (c for c in person.changes if c.kind in {ChangeKind.ARRIVED, ChangeKind.LEFT}),
@@ -389,10 +389,10 @@ NO_CLAIM = 0  # no attendee has this id
 
 
 def claimed(person: Attendee, place: int, question: str = "") -> int | None:
-    """Return whose seat a substitute is set to serve in at a place; None for a vacant one.
+    """Return the id of the regular that a substitute is set to replace at a §.
 
-    What holds for the question goes before what holds for the place, and that before what holds
-    for the whole meeting.
+    None means a vacant seat. A setting for the question overrides one for the §, which overrides
+    one for the whole meeting.
     """
     for change in sorted(person.changes, key=lambda change: not change.question):
         if change.kind is ChangeKind.SERVING and change.covers(place, question):
@@ -403,10 +403,10 @@ def claimed(person: Attendee, place: int, question: str = "") -> int | None:
 def offered(
     table: PresenceTable, place: int, absent: Attendee, question: str = "", *, called: bool = False
 ) -> list[Attendee]:
-    """Return who may serve for an absent regular, the one to ask first first (rule SUB).
+    """List the substitutes who may serve for an absent regular, in call order (rule SUB).
 
-    Substitutes of the same member organisation in order of call, then the others in order of call;
-    only those who do not serve already, and who are there unless they are ``called`` in.
+    Those of the same member organisation come first. Only those not already serving are listed, and
+    only those present unless they are ``called`` in.
     """
     busy = {service.person.id for service in table.serving(place, question)}
     free = [
@@ -421,7 +421,7 @@ def offered(
 
 
 def returned(table: PresenceTable) -> list[Attendee]:
-    """Return who left, not because of recusal, and serves again afterwards (rule SUB warns)."""
+    """Return the people who left, not for recusal, and later served again (rule SUB warns)."""
     return [person for person in table.attendees if _served_after_leaving(table, person)]
 
 
@@ -431,7 +431,7 @@ def _served_after_leaving(table: PresenceTable, person: Attendee) -> bool:
 
 
 def broke_off(table: PresenceTable, person: Attendee, place: int) -> bool:
-    """Say whether somebody stopped serving before a place and left, other than recused (SUB)."""
+    """Return whether a person served and then left before a §, other than recused (SUB)."""
     served = [at for at, _ in table.places_served(person)]
     return any(
         table.of(person, at) is Presence.AWAY and not recused(person, at)
@@ -440,17 +440,17 @@ def broke_off(table: PresenceTable, person: Attendee, place: int) -> bool:
 
 
 def recused(person: Attendee, place: int, question: str = "") -> bool:
-    """Say whether somebody is recused at a place, or in one question there (rule K12)."""
+    """Return whether a person is recused at a §, or in one question of it (rule K12)."""
     return any(c.takes_out and c.covers(place, question) for c in person.changes)
 
 
 def recused_in_part(person: Attendee, place: int) -> bool:
-    """Say whether somebody is recused at a place, if only in one question there (rule K12)."""
+    """Return whether a person is recused at a §, even if only in one question (rule K12)."""
     return any(c.takes_out and c.covers(place, c.question) for c in person.changes)
 
 
 def tried(person: Attendee, place: int) -> bool:
-    """Say whether the body has found that somebody is not recused at a place (rule K12)."""
+    """Return whether the body has ruled that a person is not recused at a § (rule K12)."""
     return any(
         c.ruling is Ruling.NOT_RECUSED and c.covers(place) and not recused(person, place)
         for c in person.changes

@@ -33,7 +33,7 @@ class Answer:
 
 @dataclass(frozen=True, slots=True)
 class Standing:
-    """Where the questions of a § have brought it."""
+    """The state of a § after the questions put so far: answers and adopted motions."""
 
     answers: tuple[Answer, ...] = ()
     adopted: tuple[MotionFacts, ...] = ()
@@ -80,7 +80,7 @@ def list_answers(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Answer]
 
 
 def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts) -> Standing:
-    """Apply the answers in order: the winner of the last question on each part holds (rule K3)."""
+    """Work out a §'s adopted motions: the last question on each part decides (rule K3)."""
     answers = list_answers(facts, paragraph)
     adopted: list[MotionFacts] = []
     rejected = False
@@ -105,7 +105,7 @@ def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts) -> Standing:
 
 
 def _is_defeated(answers: Sequence[Answer], side: Option) -> bool:
-    """Tell whether it has lost, unless the answers go in a circle and the last has to decide."""
+    """Return whether a side has lost, unless the answers form a cycle and the last decides."""
     beaten = _list_beaten(answers, side)
     return any(answer.loser == side and answer.winner not in beaten for answer in answers)
 
@@ -119,7 +119,7 @@ def _list_beaten(answers: Sequence[Answer], winner: Option) -> set[Option]:
 
 
 def _compete(motion: MotionFacts, other: MotionFacts) -> bool:
-    """Tell whether at most one of two motions can hold."""
+    """Return whether two motions exclude each other."""
     both_replace = motions.replaces_parts(motion) and motions.replaces_parts(other)
     both_postpone = {motion.kind, other.kind} <= motions.POSTPONING.keys()
     return motion == other or (
@@ -158,14 +158,14 @@ def list_pending(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Questio
 
 
 def is_plain_approval(paragraph: ParagraphFacts, question: Question) -> bool:
-    """Tell whether nobody opposes it, so that the minutes need not say that it was put."""
+    """Return whether the question is an unopposed approval, which the minutes may omit."""
     return question == MAIN_QUESTION and not options.is_rejection_moved(paragraph)
 
 
 def _pending_postponements(
     moved: tuple[MotionFacts, ...], tried: set[int | None]
 ) -> Iterator[Question]:
-    """Motions of the same kind about the same parts are put as one."""
+    """Yield the postponement questions left; motions of one kind on the same parts are one."""
     for kind in motions.POSTPONING:
         alike: dict[tuple[int, ...], list[MotionFacts]] = {}
         for motion in moved:
@@ -179,7 +179,7 @@ def _pending_postponements(
 def _pending_amendments(
     paragraph: ParagraphFacts, standing: Standing, untried: list[MotionFacts]
 ) -> Iterator[Question]:
-    """Each is put against what holds for its parts so far."""
+    """Yield the amendment questions left, each against what currently holds for its parts."""
     for motion in filter(motions.replaces_parts, untried):
         holder = next((other for other in standing.amendments if _compete(other, motion)), None)
         against = options.option_of(holder) if holder else PROPOSAL

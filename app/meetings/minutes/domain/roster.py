@@ -1,4 +1,4 @@
-"""The lists of the front page, where everybody was, and recusal, in words (K12, K13). Pure."""
+"""The attendance lists of the front page, and the wording of recusals (K12, K13). Pure."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -49,7 +49,7 @@ class RosterLine:
 
 @dataclass(frozen=True, slots=True)
 class Roster:
-    """Everybody who was there, in exactly one of the lists."""
+    """The attendance lists of the front page; each person is in exactly one."""
 
     deciding: tuple[RosterLine, ...]
     not_serving: tuple[RosterLine, ...]
@@ -58,7 +58,7 @@ class Roster:
 
 
 def roster(facts: MinutesFacts) -> Roster:
-    """Return the three lists, the chair first, substitutes in order of call."""
+    """Build the front page's attendance lists, the chair first, substitutes in call order."""
     there = sorted(
         (person for person in facts.attendees if facts.table.ever_present(person)),
         key=_order,
@@ -80,7 +80,7 @@ def _order(person: Attendee) -> tuple[int, int, int]:
 
 
 def roster_at(facts: MinutesFacts, place: int) -> Roster:
-    """Return the three lists for one § alone, as an extract prints them."""
+    """Build the attendance lists for one § alone, as an extract prints them."""
     seats: dict[int, list[Service]] = {}
     for question in facts.table.asked(place):
         for service in facts.table.serving(place, question):
@@ -110,7 +110,7 @@ def roster_at(facts: MinutesFacts, place: int) -> Roster:
 def quorum_runs(facts: MinutesFacts) -> list[tuple[str, Quorum, tuple[Service, ...]]]:
     """Return (§§, quorum, who serves) for each run of §§ where the same people serve.
 
-    Then for each question of a § where others do.
+    The questions of a § where other people serve follow after the runs.
     """
     found: list[tuple[list[int], tuple[Service, ...]]] = []
     for place in facts.table.every:
@@ -140,7 +140,7 @@ def quorum_words(table: PresenceTable, place: int) -> str:
 
 
 def spans_of(facts: MinutesFacts, person: Attendee) -> str:
-    """Return where somebody was: "§§ 61–70", "del av § 63"; nothing for the whole meeting."""
+    """Return the §§ a person attended: "§§ 61–70", "del av § 63"; empty if all of them."""
     there = [facts.table.through(person, place) for place in facts.table.every]
     whole = [place for place, how in enumerate(there, 1) if how is Presence.WHOLE]
     partly = [place for place, how in enumerate(there, 1) if how is Presence.PARTLY]
@@ -183,9 +183,9 @@ def _role(person: Attendee, *, serving: bool = False) -> str:
 
 
 def _with_duties(facts: MinutesFacts, person: Attendee, role: str, place: int | None = None) -> str:
-    """Return the role with what the person did: "ledamot, ordförande §§ 61–63" (rule ATT).
+    """Return the role with the person's duties: "ledamot, ordförande §§ 61–63" (rule ATT).
 
-    ``place`` asks about one § alone.
+    ``place`` limits it to one §.
     """
     done = [role]
     duties = (
@@ -234,9 +234,9 @@ def ground_words(change: Change) -> str:
 
 
 def recusal_sentences(facts: MinutesFacts, place: int) -> list[str]:
-    """Return what is told at a § about recusal, one text for those who are alike in it (K12).
+    """Return the text on recusals that begin at a §; identical ones share a text (K12).
 
-    Who leads or writes instead of somebody recused is told after it.
+    It is followed by who chairs or takes the minutes instead of a recused person.
     """
     groups: dict[tuple[object, ...], list[Told]] = {}
     for person, change in recusals_at(facts, place):
@@ -257,7 +257,7 @@ def recusal_sentences(facts: MinutesFacts, place: int) -> list[str]:
 
 
 def recusals_at(facts: MinutesFacts, place: int) -> list[Told]:
-    """Return every matter of recusal at a place or in a question there, however it ended."""
+    """Return every question of recusal raised at a §, whatever the ruling."""
     return [
         (person, change)
         for person in facts.attendees
@@ -287,7 +287,7 @@ def _group_sentence(facts: MinutesFacts, group: Sequence[Told]) -> str:
 
 
 def _raised(facts: MinutesFacts, names: str, change: Change) -> str:
-    """Return how the question came up, without the final point."""
+    """Describe how the question of recusal was raised, without the final full stop."""
     words = ground_words(change)
     ground = f" ({words})" if words else ""
     ground += about(change.question)
@@ -306,7 +306,7 @@ def _of(facts: MinutesFacts, change: Change) -> str:
 
 
 def _instead(table: PresenceTable, people: Sequence[Attendee], change: Change) -> list[str]:
-    """Tell who serves for those who are recused."""
+    """Return sentences naming the substitutes who serve for the recused people."""
     there = table.serving(change.first, change.question)
     serving = {s.replaces.id: s.person.name for s in there if s.replaces}
     matter = "frågan" if change.question else "ärendet"

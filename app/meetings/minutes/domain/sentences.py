@@ -1,4 +1,4 @@
-"""Sentences of Swedish minutes that the tool composes from rows. Pure."""
+"""The Swedish sentences that Klubba generates for the minutes. Pure."""
 
 from collections.abc import Iterator, Sequence
 from datetime import date, time
@@ -25,7 +25,7 @@ def at_words(at: time | None) -> str:
 
 
 def presence_sentences(facts: MinutesFacts, place: int) -> list[str]:
-    """Return what is told at a § about comings and goings, service, distance and who leads."""
+    """Return a §'s sentences on arrivals, departures, substitutes, distance and the chair."""
     return [
         *_vacant(facts, place),
         *_moves(facts, place),
@@ -37,13 +37,16 @@ def presence_sentences(facts: MinutesFacts, place: int) -> list[str]:
 
 
 def duty_recused(facts: MinutesFacts, place: int) -> bool:
-    """Say whether the chair or the secretary is recused: that is told before who steps in."""
+    """Return whether the chair or the secretary is recused at a §.
+
+    The recusal is then printed before the sentence on who steps in.
+    """
     on_duty = (person for person in facts.attendees if person.chairs or person.takes_minutes)
     return any(presence.recused_in_part(person, place) for person in on_duty)
 
 
 def leading_sentences(facts: MinutesFacts, place: int) -> list[str]:
-    """Return what is told at a § about who else leads or takes the minutes (rule ATT)."""
+    """Return sentences on who steps in as chair or secretary at a § (rule ATT)."""
     table, found = facts.table, []
     if begun := _steps_in(table.chairs, facts.chair, place):
         found.append(f"{begun[0].name} inträder som ordförande under {facts.span_of(*begun[1])}.")
@@ -61,7 +64,7 @@ def leading_sentences(facts: MinutesFacts, place: int) -> list[str]:
 def _steps_in(
     turns: Sequence[tuple[Attendee, list[Run]]], usual: Attendee | None, place: int
 ) -> tuple[Attendee, Run] | None:
-    """Return who else than the usual one begins a run of places at this one, and the run."""
+    """Return the stand-in whose run of §§ begins at this place, and the run, or None."""
     others = ((person, run) for person, runs in turns if person != usual for run in runs)
     return next(((person, run) for person, run in others if run[0] == place), None)
 
@@ -79,7 +82,7 @@ def _number(number: int) -> str:
 
 
 def _vacant(facts: MinutesFacts, place: int) -> Iterator[str]:
-    """Tell first of all how many seats are vacant; they count in the quorum (rule F13/K11)."""
+    """At the first §, yield how many seats are vacant; they count in the quorum (F13/K11)."""
     if place == 1 and facts.table.vacant:
         are = "vakant" if facts.table.vacant == 1 else "vakanta"
         seats = f"{spoken(facts.body_name)} har {facts.table.seats} platser"
@@ -87,7 +90,7 @@ def _vacant(facts: MinutesFacts, place: int) -> Iterator[str]:
 
 
 def leaving_sentences(facts: MinutesFacts, place: int) -> list[str]:
-    """Return what is told last at a §: who leaves the meeting after it."""
+    """Return the sentences at the end of a § on who leaves the meeting after it."""
     return list(_moves(facts, place, after=True))
 
 
@@ -127,7 +130,7 @@ def _span(facts: MinutesFacts, change: Change) -> str:
 
 
 def _serving(facts: MinutesFacts, place: int) -> Iterator[str]:
-    """Tell once who serves for whom, with every §; a recusal tells it in its own sentence."""
+    """Yield who serves for whom, once, with all §§; recusals have their own sentence."""
     for service in facts.table.serving(place):
         if not service.person.substitute:
             continue
@@ -153,7 +156,7 @@ def _serves(service: Service, span: str) -> str:
 
 
 def _distance(facts: MinutesFacts, place: int) -> Iterator[str]:
-    """Tell once who takes part from elsewhere, and what allows it (rule F16)."""
+    """Yield who attends remotely, once each, and the decision that allows it (rule F16)."""
     begins = {person.id: _first_place(facts.table, person) for person in at_distance(facts.table)}
     groups: dict[str, list[str]] = {}
     for person in at_distance(facts.table):
@@ -193,7 +196,7 @@ def _no_quorum(facts: MinutesFacts, place: int) -> Iterator[str]:
 
 
 def change_words(facts: MinutesFacts, change: Change) -> str:
-    """Return an exception in a few words for the roster: "kom före § 61 kl. 10.15"."""
+    """Describe an attendance exception briefly: "kom före § 61 kl. 10.15"."""
     here = facts.spans([change.first])
     at = at_words(change.clock)
     span = f" {_span(facts, change)}"

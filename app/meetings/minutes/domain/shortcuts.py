@@ -1,4 +1,4 @@
-"""What one press can say about a § that nobody has written in."""
+"""One-click outcomes for a § that nobody has edited."""
 
 from enum import StrEnum
 
@@ -23,7 +23,7 @@ class Shortcut(StrEnum):
 
 
 def is_untouched(paragraph: ParagraphFacts) -> bool:
-    """Tell whether the decision is as the agenda left it, with no motion or vote about it."""
+    """Return whether the decision is as the agenda left it, with no motion or vote about it."""
     return (
         paragraph.from_proposal
         and paragraph.deliberation == NOTHING
@@ -54,7 +54,7 @@ def find_shortcut(facts: MinutesFacts, paragraph: ParagraphFacts) -> Shortcut | 
 
 
 def may_take_back(paragraph: ParagraphFacts) -> bool:
-    """Tell whether the § holds an outcome that one press could have given it, and nothing more."""
+    """Return whether the § has only an outcome that a one-click shortcut could have set."""
     is_noted = paragraph.outcome is Outcome.NOTED and not paragraph.proposal
     return (
         (is_noted or is_decided_as_proposed(paragraph))

@@ -1,4 +1,4 @@
-"""The words of minutes: capacities, modes, changes, signers, methods, § numbers. Pure."""
+"""The vocabulary of minutes: capacities, modes, changes, signers, methods, § numbers. Pure."""
 
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
@@ -214,7 +214,7 @@ class ParagraphPanel:
 
 @dataclass(frozen=True, slots=True)
 class ParagraphNote:
-    """What was noted about a § after everybody had signed it: a rättelse (rule UNL)."""
+    """A note added to a § after everybody had signed it: a rättelse (rule UNL)."""
 
     paragraph_id: int
     number: int  # of the note, in a series per meeting
@@ -223,7 +223,7 @@ class ParagraphNote:
 
 
 class MendedAt(StrEnum):
-    """Where a problem is mended."""
+    """The page or section where a problem is fixed."""
 
     PARAGRAPH = "paragraph"
     ATTENDANCE = "attendance"
@@ -235,7 +235,7 @@ class MendedAt(StrEnum):
 
 
 class Weight(StrEnum):
-    """Whether a problem stops the freezing or is only pointed out."""
+    """Whether a problem stops the freezing or is only a warning."""
 
     ERROR = "error"
     WARNING = "warning"
@@ -243,7 +243,7 @@ class Weight(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Problem:
-    """One thing that is missing: a stable code, where to mend it, and a Swedish sentence."""
+    """A problem before freezing: a stable code, where to fix it, and a Swedish message."""
 
     code: str
     position: int | None
@@ -251,8 +251,8 @@ class Problem:
     place: MendedAt = MendedAt.DUTIES
     weight: Weight = Weight.ERROR
     attendee_id: int | None = None  # whom it is about, on a page of several
-    held_on: date | None = None  # when it is mended in the minutes of another meeting
-    field: str = ""  # the id of the field that mends it
+    held_on: date | None = None  # set when it is fixed in another meeting's minutes
+    field: str = ""  # the id of the field that fixes it
     act: tuple[str, int] | None = None  # the kind and id of the motion or question to open
 
 
@@ -273,7 +273,7 @@ def series_of(body_id: int, year: int) -> str:
 
 
 def label(pattern: str, number: int, year: int) -> str:
-    """Return "§ 57", "§ 57/2016" or "Nvsf 57"."""
+    """Format a § number by the body's pattern: "§ 57", "§ 57/2016" or "Nvsf 57"."""
     return filled(pattern, str(number), year)
 
 
@@ -311,9 +311,9 @@ def runs_label(pattern: str, found: Sequence[Run], year: int) -> str:
 
 
 def numbers_in(pattern: str, text: str, year: int) -> set[int]:
-    """Return the numbers that :func:`runs_label` has written: 57, 58, 60 for "§§ 57–58, 60".
+    """Parse a label of §§ back to its numbers: 57, 58, 60 for "§§ 57–58, 60".
 
-    Also when the pattern has been changed since.
+    Works also when the pattern has been changed since.
     """
     before, after = filled(pattern, "\n", year).split("\n")
     singular = text[len(_SIGN) :] if text.startswith(_SIGN * 2) else text
@@ -329,7 +329,8 @@ def _plural(text: str) -> str:
 
 Rows = list[dict[str, Any]]
 
-LISTS = ("beslutande", "ej_tjanstgorande", "ovriga")  # of people, in the data of a document
+# the lists of people in a document's context
+LISTS = ("beslutande", "ej_tjanstgorande", "ovriga")
 
 
 def signed_for(frozen: Mapping[str, Any]) -> list[str]:
@@ -345,9 +346,10 @@ def signatures_at(
     pattern: str,
     year: int,
 ) -> dict[str, Rows]:
-    """Return those who have signed some of these §§, and which when it is not all of them.
+    """Build the signature lines of the people who signed any of these §§.
 
-    ``attested`` is the day of each signature in the order of the signers.
+    A line names its §§ unless it covers all of them. ``attested`` is the date of each signature in
+    the order of the signers.
     """
     chosen = set(numbers)
     rows: Rows = []

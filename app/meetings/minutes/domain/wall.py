@@ -1,7 +1,7 @@
-"""The minutes while they are written: how far each § has come, and what the big screen shows. Pure.
+"""The progress of each § while minutes are written, and the room's big screen. Pure.
 
-Drafts, notes and the background that the secretary writes are not for the room; the proposal is the
-one that was sent, and a secret ballot gives its numbers alone.
+The screen never shows drafts, notes or the secretary's background. The proposal is the one that was
+sent, and a secret ballot shows only its totals.
 """
 
 from collections.abc import Iterator
@@ -39,7 +39,7 @@ class WallBallot:
 
 @dataclass(frozen=True, slots=True)
 class WallLine:
-    """One § of the whole meeting, beside the one that is dealt with."""
+    """One § in the screen's list of all §§."""
 
     label: str
     heading: str
@@ -60,7 +60,7 @@ _ENDED = {
 
 @dataclass(frozen=True, slots=True)
 class Wall:
-    """One § for the room to see."""
+    """What the room's big screen shows for one §."""
 
     label: str
     heading: str
@@ -79,7 +79,7 @@ class Wall:
 
     @property
     def long(self) -> bool:
-        """Say whether there is so much to read that the letters have to be smaller."""
+        """Whether there is so much text that the screen needs smaller type."""
         told = [text for ballot in self.ballots for text in (ballot.about, ballot.outcome)]
         return len(self.motions) > _MOST_MOTIONS or (
             sum(map(len, [*(self.decision if self.ended else self.proposal), *self.motions, *told]))
@@ -88,10 +88,10 @@ class Wall:
 
 
 def wall_of(facts: MinutesFacts, place: int, reader_id: int | None = None) -> Wall:
-    """Return what the room sees of the § at a place; behind closed doors only that it is so.
+    """Build the big screen's view of a §; behind closed doors it shows only that fact.
 
-    The reader (a person's id) who has left the room for a recusal does not follow the deliberation
-    on a device of her own either (rule K12).
+    A reader (``reader_id``, a person id) who is recused cannot follow the deliberation on their own
+    device either (rule K12).
     """
     paragraph = facts.at(place)
     closed = paragraph.behind_closed_doors
@@ -142,7 +142,7 @@ def _ballots(facts: MinutesFacts, paragraph: ParagraphFacts) -> tuple[WallBallot
 
 @dataclass(frozen=True, slots=True)
 class Mark:
-    """A mark in the list of §§: the kind of shape, and the word that says the same."""
+    """A §'s status in the list of §§: the kind of icon, and its label."""
 
     state: str
     word: str
@@ -150,7 +150,7 @@ class Mark:
 
 @cached_by_paragraph
 def mark_of(facts: MinutesFacts, paragraph: ParagraphFacts) -> Mark:
-    """Return what a § still needs, the most pressing thing first."""
+    """Return a §'s status mark: the most urgent thing that it lacks, or that it is done."""
     if frozen := paragraph.immediate_version:  # by itself, so nothing is missing (rule IMM)
         return Mark("done", "justerad" if frozen.attested_on else "låst")
     return next(_lacking(facts, paragraph), _done(facts, paragraph))
@@ -178,7 +178,7 @@ def _lacking(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Mark]:
 
 
 def is_unread(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
-    """Tell whether the § is as the agenda left it, and says nothing that Klubba knows by itself."""
+    """Return whether a § is unreviewed since the agenda, and is not a mere formality."""
     if paragraph.standing is StandingPart.ATTESTERS and facts.attesters:
         return paragraph.from_proposal and paragraph.clauses == paragraph.proposal
     is_formality = paragraph.standing in _FORMALITIES and not paragraph.clauses
@@ -196,18 +196,18 @@ def _disagrees(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
 
 
 def decides(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
-    """Tell whether the § holds a decision that needs a quorum (rule F13)."""
+    """Return whether the § has a decision that needs a quorum (rule F13)."""
     return decide(facts, paragraph).needs_quorum
 
 
 def lacks_decision(paragraph: ParagraphFacts) -> bool:
-    """Say whether a § that asks for a decision has none yet; a matter taken off needs none."""
+    """Return whether a § that needs a decision has none yet; a withdrawn matter needs none."""
     withdrawn = paragraph.outcome is Outcome.WITHDRAWN
     return paragraph.kind in ASKS_FOR_DECISION and not paragraph.clauses and not withdrawn
 
 
 def undecided(facts: MinutesFacts) -> list[ParagraphFacts]:
-    """Return the §§ that still read as proposed with nothing found, or against their last vote."""
+    """Return the §§ still as proposed with no outcome, or contradicting their last vote."""
     return [
         one
         for one in facts.paragraphs

@@ -1,4 +1,4 @@
-"""Forms of the minutes' text, of freezing them and of extracts, and fields that all have."""
+"""Forms for editing and freezing the minutes and for extracts, and shared field helpers."""
 
 from collections.abc import Iterable, Sequence
 from typing import Any, Self
@@ -31,7 +31,7 @@ NOBODY = 0
 
 
 def named(people: Iterable[Attendee], nobody: str = "") -> dict[str, str]:
-    """Return people as choices, after the words for none of them if that can be chosen."""
+    """Return select choices for attendees, led by a "nobody" choice if it has a label."""
     first = {str(NOBODY): nobody} if nobody else {}
     return first | {str(person.id): person.name for person in people}
 
@@ -80,7 +80,7 @@ def find_ruling_fields(facts: MinutesFacts, paragraph: ParagraphFacts) -> Ruling
 
 
 class ParagraphForm(forms.ClauseForm, forms.EditForm):
-    """One § as it is written; ``paragraph`` says which, should the order change meanwhile."""
+    """The editor for one §; ``paragraph`` identifies it, in case the order changes meanwhile."""
 
     autosaved = True
     linked_prefixes = (FIELD_PREFIX,)
@@ -112,7 +112,7 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
 
     @property
     def whole_text(self) -> str:
-        """Return everything that was typed, to be read."""
+        """All the typed text as one readable string."""
         clauses = [f"att {text}" for text in self.clause_texts if text.strip()]
         terms = [
             f"{field.label.text}: {field.raw_data[0]}"
@@ -128,7 +128,7 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was typed but for the ruling, as the services want it."""
+        """The submitted values, except the ruling, as keyword arguments for the services."""
         ruling = [field.name for field in self if field.name.startswith(FIELD_PREFIX)]
         return self.service_kwargs_except("paragraph", *ruling) | {
             "clauses": [str(text) for text in self.clause_texts],
@@ -160,7 +160,7 @@ class NewParagraphForm(forms.Form):
 
 
 class FreezeForm(forms.Form):
-    """Freeze the minutes in the very text that was read."""
+    """Freezes the minutes in exactly the version that the user read."""
 
     version = HiddenField()
     without_unsaved = BooleanField("Lås utan den text som inte är sparad")
@@ -175,7 +175,7 @@ class CloseAndFreezeForm(FreezeForm):
 
 
 class UnlockParagraphForm(forms.Form):
-    """Open again a § that was frozen by itself."""
+    """The reason for unlocking a § that was frozen for immediate attestation."""
 
     reason = forms.LongTextField(
         "Varför behöver paragrafen låsas upp?",

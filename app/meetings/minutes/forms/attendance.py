@@ -38,7 +38,7 @@ MODE_WORDS = {
 
 
 def as_id(value: Any) -> int:
-    """Read the chosen id; a broken one counts as nothing chosen."""
+    """Parse a chosen id; an invalid one counts as nothing chosen."""
     text = str(value)
     return int(text) if text.lstrip("-").isdigit() else NOBODY
 
@@ -96,7 +96,7 @@ class RosterForm(_RowsForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was marked, as the services want it."""
+        """The roster's marks as keyword arguments for the service."""
         marks = [
             RosterMark(row["attendance_id"] or NOBODY, row["present"], row["replaces"] or None)
             for row in self.people.data
@@ -113,7 +113,7 @@ class SpanForm(Form):
     asked: Sequence[str] = ()  # questions of the meeting that have been written in
 
     def choose_span(self, facts: MinutesFacts, *, everything: str | None = None) -> None:
-        """Offer the §§ of the minutes; ``everything`` is the words for the whole meeting."""
+        """Fill the from and to fields with the §§, and optionally the whole meeting."""
         rows = {str(p.id): f"{p.label} {p.heading}" for p in facts.paragraphs}
         first = {str(NOBODY): everything} if everything else {}
         changes = [change for person in facts.attendees for change in person.changes]
@@ -125,7 +125,7 @@ class SpanForm(Form):
         } | rows
 
     def with_span(self, *left_out: str) -> dict[str, Any]:
-        """Return what was typed with the §§ that were chosen; no last one is to the end."""
+        """Return the service's arguments with the chosen §§; no last § means to the end."""
         first, last = self.from_paragraph.data or None, self.to_paragraph.data
         return {
             **self.service_kwargs_except("from_paragraph", "to_paragraph", *left_out),
@@ -135,7 +135,7 @@ class SpanForm(Form):
 
 
 def question_field() -> TextField:
-    """Return the field for what holds in one question of a § only."""
+    """Build the field that limits an exception to one question of a §."""
     return TextField(
         "Bara i en fråga",
         limit=200,
@@ -177,7 +177,7 @@ class GuestForm(SpanForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was typed, as the services want it."""
+        """The submitted values as keyword arguments for the service."""
         return {**self.with_span("person"), "person_id": self.person.data or None}
 
 
@@ -215,7 +215,10 @@ class ExceptionForm(SpanForm):
     def of(
         cls, facts: MinutesFacts, person: Attendee, *, offered: Sequence[Attendee], vacant: bool
     ) -> ExceptionForm:
-        """Return the form with what may happen to this person; ``offered`` are regulars (SUB)."""
+        """Return the form with the exceptions that suit a person's capacity.
+
+        ``offered`` are the regulars that the person may serve for (SUB).
+        """
         form = cls()
         kinds = [k for k in KIND_CHOICES if person.capacity in _FOR_SOME.get(k, Capacity)]
         form.kind.choices = {str(kind): KIND_CHOICES[kind] for kind in kinds}
@@ -226,7 +229,7 @@ class ExceptionForm(SpanForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was typed, as the services want it."""
+        """The submitted values as keyword arguments for the service."""
         chosen = self.replaces.data or NOBODY
         seat = {"replaces_id": chosen if chosen > NOBODY else None, "vacant": chosen == _VACANT}
         return self.with_span("replaces") | seat
@@ -289,7 +292,7 @@ class DutiesForm(InlineConflictForm):
         return form
 
     def duties(self) -> dict[str, Any]:
-        """Return who does what, as the services want it."""
+        """Return the chair, secretary and attestation fields as arguments for the service."""
         return {
             "chair_id": self.chair.data or None,
             "secretary_id": self.secretary.data or None,
@@ -300,7 +303,7 @@ class DutiesForm(InlineConflictForm):
         }
 
     def times(self) -> dict[str, Any]:
-        """Return when and where, as the services want it."""
+        """Return the opening, closing and place fields as arguments for the service."""
         return {
             "opened_at": self.opened_at.data,
             "closed_at": self.closed_at.data,
@@ -320,7 +323,7 @@ class ModeRow(PlainForm):
 
 
 class DistanceForm(_RowsForm):
-    """Everybody on the roster, and the decision."""
+    """How each person attends, and the decision that allows remote attendance."""
 
     basis = TextField(
         "Beslutet som tillåter distans",
@@ -341,7 +344,7 @@ class DistanceForm(_RowsForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was marked, as the services want it."""
+        """The basis and the modes as keyword arguments for the service."""
         marks = [
             ModeMark(row["attendance_id"] or NOBODY, row["mode"], row["reason"] or "")
             for row in self.people.data
@@ -354,7 +357,7 @@ LONG_GROUND = 200  # characters
 
 
 def _ground(value: Any) -> RecusalGround | None:
-    """Read the chosen ground; none is none."""
+    """Parse the chosen ground for recusal; empty gives None."""
     return RecusalGround(value) if value else None
 
 
@@ -389,9 +392,9 @@ class RecusalForm(SpanForm):
     def of(
         cls, facts: MinutesFacts, offered: Sequence[tuple[int, str]], **asked: Any
     ) -> RecusalForm:
-        """Return the form with everybody on the roster; ``offered`` are substitutes in turn (SUB).
+        """Return the form with the roster as choices; ``offered`` are substitutes (SUB).
 
-        ``asked`` is what a link has filled in: person, from_paragraph, ground.
+        Keyword arguments prefill it from a link: person, from_paragraph, ground.
         """
         form = cls(data=asked)
         form.person.choices = named(facts.attendees, "Välj en person")
@@ -403,13 +406,13 @@ class RecusalForm(SpanForm):
         return form
 
     def validate_person(self, field: Any) -> None:
-        """Ask for somebody."""
+        """Require that a person is chosen."""
         if field.data == NOBODY:
             raise ValidationError("Välj vem frågan om jäv gäller.")
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was typed, as the services want it."""
+        """The submitted values as keyword arguments for the service."""
         return {
             **self.with_span("person", "raised_by", "substitute"),
             "attendance_id": self.person.data,
@@ -439,7 +442,7 @@ class MovementForm(Form):
         return form
 
     def to_change(self, facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Any]:
-        """Return the arguments of ``add_change``, for which one leaves after a §."""
+        """Return the arguments for ``add_change``, in which a departure is after a §."""
         place = paragraph.place - (self.movement.data == "left_before")
         return {
             "attendance_id": self.person.data,

@@ -61,18 +61,18 @@ _POINT_OF_ORDER = "En ordningsfråga som inte påverkar beslutet, med egna ord"
 
 
 class AtParagraphForm(Form):
-    """A form about a §; ``paragraph`` says which, should the order change meanwhile."""
+    """A form about a §; ``paragraph`` identifies it, in case the order changes meanwhile."""
 
     paragraph = WholeNumberField("Paragraf", widget=HiddenInput())
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was typed, as the services want it."""
+        """The submitted values as keyword arguments for the services."""
         return self.service_kwargs_except("paragraph")
 
 
 class ActForm(AtParagraphForm, forms.EditForm):
-    """A form about something that happened at a §, with a mark of how it was shown."""
+    """A form for an act at a §, with a content version for detecting edit conflicts."""
 
     ruling: RulingFields | None = None
 
@@ -122,7 +122,7 @@ class MotionForm(ActForm):
 
     @classmethod
     def of(cls, facts: MinutesFacts, one: ParagraphFacts, motion: MotionFacts | None) -> Self:
-        """Return the form of a motion, or an empty one; who has moved it can still be chosen."""
+        """Return the form for a motion, or a new one; its current movers stay selectable."""
         parts = one.draft.parts
         replaces_all = motion and motion.kind is terms.MotionKind.AMENDMENT and not motion.keys
         form = cls.filled(
@@ -145,7 +145,7 @@ class MotionForm(ActForm):
         return form
 
     def to_fact(self, motion_id: int) -> MotionFacts:
-        """Return what was typed, as the services want it.
+        """Convert the submitted form to ``MotionFacts``.
 
         Raises:
             DomainError: on the field of the moved ruling that is wrong.
@@ -254,7 +254,7 @@ class DissentForm(ActForm):
 
     @classmethod
     def of(cls, facts: MinutesFacts, one: ParagraphFacts, dissent: DissentFacts | None) -> Self:
-        """Return the form of a dissent; a new one is notified now, while the meeting goes on."""
+        """Return the form for a dissent; during the meeting a new one defaults to now."""
         if dissent is None:
             now = clock.local_now().time() if facts.state is MeetingState.IN_SESSION else None
             form = cls.filled(one, None, notified_at=now)
@@ -269,7 +269,7 @@ class DissentForm(ActForm):
         return form
 
     def to_fact(self, dissent_id: int) -> DissentFacts:
-        """Return what was typed, as the services want it."""
+        """Convert the submitted form to ``DissentFacts``."""
         return DissentFacts(
             id=dissent_id,
             attendee_id=self.person.data,
@@ -302,7 +302,7 @@ class StatementForm(ActForm):
         return form
 
     def to_fact(self, statement_id: int) -> StatementFacts:
-        """Return what was typed, as the services want it."""
+        """Convert the submitted form to ``StatementFacts``."""
         person = self.person.data or None
         return StatementFacts(statement_id, self.kind.data, self.text.data or "", person)
 
@@ -314,7 +314,7 @@ class NotTakingPartForm(AtParagraphForm, forms.InlineConflictForm):
 
     @classmethod
     def of(cls, facts: MinutesFacts, one: ParagraphFacts) -> Self:
-        """Return the form with those who serve, and those who are marked already."""
+        """Return the form with the serving and the already marked people as choices."""
         marked = one.deliberation.not_taking_part
         form = cls(data={"paragraph": one.id, "people": list(marked)})
         serving = [service.person for service in facts.table.serving(one.place)]
@@ -335,7 +335,7 @@ _WAYS = {
     SLIPS: (terms.BallotKind.ELECTION, True),
     SHOWN: (terms.BallotKind.ELECTION, False),
 }
-# What is sent is Swedish, since the page that shows two ballots side by side shows it.
+# The form values are Swedish, since the edit conflict page displays them.
 _CHOICES = {"ja": terms.Choice.YES, "nej": terms.Choice.NO, "avstår": terms.Choice.ABSTAINS}
 _SENT = {choice: word for word, choice in _CHOICES.items()}
 _SPARE = 3  # empty rows for candidates
@@ -344,7 +344,7 @@ _COUNT = [Optional(), NumberRange(min=0, message="Antalet kan inte vara negativt
 
 
 def way_of(ballot: BallotFacts) -> str:
-    """Return how a ballot is held: what its address says."""
+    """Return the URL slug for how a ballot is held: open, secret or an election."""
     return next(way for way, kept in _WAYS.items() if kept == (ballot.kind, ballot.secret))
 
 
@@ -356,7 +356,10 @@ class Count(WholeNumberField):
 
 
 class VoteField(RadioField):
-    """Nothing chosen is no vote. A plain radio would take what was stored after the page opened."""
+    """A radio field where no choice means no vote.
+
+    A plain RadioField would fall back to a value stored after the page was opened.
+    """
 
     def process_formdata(self, valuelist: list[Any]) -> None:
         super().process_formdata(valuelist or [""])
@@ -412,7 +415,7 @@ class BallotForm(ActForm):
         validate_choice=False,  # asked for only at a tie, and then by the page once more
     )
     lot_fell_on = SelectField("Lotten föll på", validate_choice=False)
-    way, question = OPEN, ""  # as the address says
+    way, question = OPEN, ""  # set from the URL
 
     @classmethod
     def of(
@@ -422,7 +425,7 @@ class BallotForm(ActForm):
         ballot: BallotFacts,
         stored: BallotFacts | None,
     ) -> Self:
-        """Return the form of a ballot: a row for everybody who votes, and spare candidates."""
+        """Return the form for a ballot, with a row per voter and spare candidate rows."""
         voted = {key: _SENT[choice] for key, choice in ballot.votes}
         people = ballots.entitled(facts, one.place, ballot.question)
         values = asdict(ballot) | {
@@ -441,21 +444,21 @@ class BallotForm(ActForm):
         return form
 
     def all_yes(self) -> None:
-        """Let everybody vote yes, so that only the others are left to mark."""
+        """Set every vote to yes, so that only the other votes need marking."""
         for entry in self.votes:
             entry.form.choice.data = _SENT[terms.Choice.YES]
 
     def suggest_casting(self, own: terms.Choice | None) -> None:
-        """Let the chair's own vote be what the casting vote begins as (rule F14)."""
+        """Prefill the casting vote with the chair's own vote (rule F14)."""
         self.casting.data = _SENT[own] if own else ""
 
     def add_candidates(self) -> None:
-        """Give more empty rows for candidates."""
+        """Append more empty candidate rows."""
         for _ in range(min(_SPARE, _MOST - len(self.candidates))):
             self.candidates.append_entry()
 
     def to_fact(self, ballot_id: int) -> BallotFacts:
-        """Return what was typed, as the services want it."""
+        """Convert the submitted form to ``BallotFacts``."""
         kind, secret = _WAYS[self.way]
         question, yes = self.pairs.get(self.sides.data or "", (None, None))
         return BallotFacts(
@@ -494,7 +497,7 @@ def _describe_sides(
 
 
 def new_ballot(way: str, like: BallotFacts) -> BallotFacts:
-    """Return a ballot without votes on the question of another; an unknown way is open."""
+    """Return an empty ballot on another ballot's question; an unknown method means open."""
     kind, secret = _WAYS.get(way, _WAYS[OPEN])
     if kind is terms.BallotKind.ELECTION:
         return BallotFacts(0, kind, secret)
@@ -505,7 +508,7 @@ _NEXT = ""
 
 
 def _day(value: Any) -> date | None:
-    """Read the chosen day; a broken one counts as none chosen."""
+    """Parse the chosen day; an invalid one counts as none chosen."""
     if isinstance(value, date):
         return value
     try:
@@ -542,7 +545,7 @@ class OutcomeForm(AtParagraphForm, forms.InlineConflictForm):
         quorum: bool,
         chosen: str = "",
     ) -> OutcomeForm:
-        """Return the form with what is offered (rule F13) and the days of the coming meetings."""
+        """Return the form with the allowed outcomes (rule F13) and the coming meeting days."""
         planned = list(days)
         until = paragraph.tabled_until
         postponed = decide(facts, paragraph).postponements
@@ -571,7 +574,7 @@ class OutcomeForm(AtParagraphForm, forms.InlineConflictForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return what was chosen, as the services want it."""
+        """The chosen outcome as keyword arguments for the service."""
         return {
             "outcome": terms.Outcome(self.outcome.data),
             "reason": self.reason.data or "",

@@ -60,9 +60,9 @@ def _unless_unchosen(form: Any, field: Any) -> None:
 class RulingFields:
     """Builds the fields for a matter, and reads them back.
 
-    ``shown`` is what they are filled with. Terms that it lacks come from the ``base`` ruling that
-    it stands in for, or from the ``proposed`` one. ``no_ruling`` is the label of the choice to
-    rule on nothing, if that is offered.
+    ``shown`` is the ruling that fills them. Terms that it lacks come from the ``base`` ruling that
+    it replaces, or from the ``proposed`` one. ``no_ruling`` is the label of the choice to rule on
+    nothing, if that is offered.
     """
 
     matter: RuledMatter
@@ -126,7 +126,7 @@ class RulingFields:
         return VERDICT_FIELD in request.form
 
     def read(self, form: forms.Form) -> MatterRuling | None:
-        """Return what the validated form holds, complete or not."""
+        """Return the ruling in the validated form, complete or not; None if none is chosen."""
         if form[VERDICT_FIELD].data in {None, "", NO_RULING}:
             return None
         verdict = Verdict(form[VERDICT_FIELD].data)
@@ -146,7 +146,7 @@ class RulingFields:
         return self.matter.build_ruling(verdict, terms)
 
     def check(self, form: forms.Form, ruling: MatterRuling, actor: Actor | None = None) -> None:
-        """Raise a DomainError on the field that is wrong.
+        """Validate a ruling, and raise DomainError on the field that is wrong.
 
         With an ``actor``, inside a transaction, an explanation of a number is recorded first.
         """

@@ -1,4 +1,4 @@
-"""What other packages may ask about minutes."""
+"""Queries on minutes that other packages may use."""
 
 from app.meetings.minutes.queries.frozen import (
     attestation,

@@ -1,4 +1,4 @@
-"""Questions about frozen minutes: versions, signatures, extracts, the year's decisions."""
+"""Queries on frozen minutes: versions, signatures, extracts, the year's decisions."""
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
@@ -52,7 +52,7 @@ class DecisionRow(NamedTuple):
 
     @property
     def attested(self) -> bool:
-        """Say whether the § has been attested, by itself or with its minutes (rule O5)."""
+        """Whether the § has been attested, by itself or with its minutes (rule O5)."""
         return self.immediate or self.state in ATTESTED
 
 
@@ -70,7 +70,7 @@ class WaitingRow:
 
 @dataclass(frozen=True, slots=True)
 class SigningRow:
-    """Somebody who signs the frozen version that holds, and whether they have."""
+    """A signer of the current frozen version, and whether they have signed."""
 
     person_id: int
     name: str
@@ -79,7 +79,7 @@ class SigningRow:
 
 
 def signing(session: Session, meeting_id: int) -> list[SigningRow]:
-    """Return who signs the meeting's frozen minutes, in one statement; empty while drafting."""
+    """List the signers of a meeting's frozen minutes and whether each has signed."""
     given = Attestation.id.is_not(None).label("signed")
     statement = (
         of_signers(Signer.name, given).where(versions_of(meeting_id, None)).order_by(Signer.id)
@@ -88,7 +88,7 @@ def signing(session: Session, meeting_id: int) -> list[SigningRow]:
 
 
 def of_signers(*columns: Any) -> Select[*tuple[Any, ...]]:
-    """Ask about the signers of versions that hold: who, when the meeting ended, and more."""
+    """Select the signers of unvoided versions, their meeting's end date and more columns."""
     return (
         select(Signer.person_id, over_on().label("over_on"), *columns)
         .join(MinutesVersion, MinutesVersion.id == Signer.minutes_version_id)
@@ -100,7 +100,7 @@ def of_signers(*columns: Any) -> Select[*tuple[Any, ...]]:
 
 
 def over_on() -> ColumnElement[date]:
-    """Return the day that a meeting ended, or is planned to, in a statement with its minutes."""
+    """Build the SQL expression for a meeting's actual or planned end date; needs Minutes."""
     held = func.coalesce(Minutes.closed_on, Meeting.held_on)
     planned = func.coalesce(Meeting.ends_on, Meeting.held_on)
     return case((Minutes.closed_at.is_not(None), held), else_=planned)
@@ -121,7 +121,7 @@ def _given() -> ColumnElement[bool]:
 
 
 def waiting_signatures(session: Session) -> list[WaitingRow]:
-    """Return every signature that something frozen waits for, in one statement."""
+    """List all missing signatures on frozen minutes and §§, in one statement."""
     return db.fetch_all(session, WaitingRow, _select_waiting_signatures())
 
 
@@ -137,7 +137,7 @@ def _select_waiting_signatures() -> Statement:
 
 
 def with_signatures() -> Select[MinutesVersion]:
-    """Select versions with file, signers and signatures, read anew: somebody may have signed."""
+    """Select versions with file, signers and signatures, refreshed from the database."""
     return (
         select(MinutesVersion)
         .options(
@@ -152,7 +152,7 @@ def with_signatures() -> Select[MinutesVersion]:
 def current_version(
     session: Session, meeting_id: int, paragraph_id: int | None = None
 ) -> MinutesVersion | None:
-    """Return the frozen version that holds, with signers and signatures; None while drafting.
+    """Return the unvoided frozen version with signers and signatures; None while drafting.
 
     With ``paragraph_id``, that of a § attested at once (rule IMM).
     """
@@ -161,7 +161,7 @@ def current_version(
 
 
 def versions_of(meeting_id: int, paragraph_id: int | None) -> ColumnElement[bool]:
-    """Hold for the versions of the whole minutes, or of one § attested at once."""
+    """Build the SQL condition for versions of the whole minutes, or of one § attested alone."""
     own = MinutesVersion.paragraph_id == paragraph_id  # None: IS NULL
     return and_(MinutesVersion.meeting_id == meeting_id, own)
 
@@ -209,7 +209,7 @@ def version(session: Session, version_id: int) -> MinutesVersion:
 def versions(
     session: Session, meeting_id: int, paragraph_id: int | None = None
 ) -> Sequence[MinutesVersion]:
-    """Return every version that was frozen, the oldest first."""
+    """Return all frozen versions of the minutes, or of one §, the oldest first."""
     return session.scalars(
         select(MinutesVersion)
         .where(versions_of(meeting_id, paragraph_id))
@@ -266,7 +266,7 @@ def extracts(session: Session, meeting_id: int) -> Sequence[Extract]:
 
 
 def listed_states(*, attested_only: bool) -> list[MeetingState]:
-    """Return the states of the minutes in the list: a draft has no way into it (rule O5)."""
+    """Return the meeting states shown in the list of decisions; never drafts (rule O5)."""
     return [*sorted(ATTESTED), *([] if attested_only else [MeetingState.FROZEN])]
 
 
@@ -300,7 +300,7 @@ def decisions(session: Session, *, year: int, attested_only: bool) -> list[Decis
 
 
 def is_attested_immediately() -> ColumnElement[bool]:
-    """Hold for a § that everybody has attested by itself, before the minutes are (rule IMM)."""
+    """Build the SQL condition that a § is fully attested by itself (rule IMM)."""
     unsigned = (
         select(Signer.id)
         .outerjoin(Attestation, _given())
@@ -361,7 +361,7 @@ def _paragraphs_of(*, states: Sequence[MeetingState], first: date, last: date) -
 
 
 def signs_with_annex(session: Session, actor: Actor, annex: AnnexRow) -> bool:
-    """Say whether somebody signs, or has signed, frozen minutes or a § that an annex belongs to."""
+    """Return whether the user is a signer of frozen minutes or a § that has this annex."""
     its = or_(
         MinutesVersion.paragraph_id.is_(None), Paragraph.agenda_item_id == Annex.agenda_item_id
     )
@@ -376,7 +376,7 @@ def signs_with_annex(session: Session, actor: Actor, annex: AnnexRow) -> bool:
 
 
 def immediate_versions(session: Session, meeting_id: int) -> Sequence[MinutesVersion]:
-    """Return the holding versions of the §§ attested at once, in the order of the §§ (IMM)."""
+    """Return the unvoided versions of the §§ attested at once, in § order (IMM)."""
     return session.scalars(
         with_signatures()
         .join(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
@@ -386,7 +386,7 @@ def immediate_versions(session: Session, meeting_id: int) -> Sequence[MinutesVer
 
 
 def has_immediate_version(session: Session, paragraph_id: int) -> bool:
-    """Say whether a § is frozen by itself right now, signed by all or not."""
+    """Return whether a § is currently frozen by itself, fully signed or not."""
     held = select(MinutesVersion.id).where(
         MinutesVersion.paragraph_id == paragraph_id, MinutesVersion.voided_at.is_(None)
     )
@@ -394,7 +394,7 @@ def has_immediate_version(session: Session, paragraph_id: int) -> bool:
 
 
 def immediate_facts(session: Session, meeting_id: int) -> dict[int, ImmediateFacts]:
-    """Return the holding version of each § that is frozen by itself, in one statement."""
+    """Return the unvoided version of each § that is frozen by itself, by § id."""
     rows = session.execute(
         select(
             MinutesVersion.paragraph_id,
@@ -429,6 +429,6 @@ def signatures(session: Session) -> Sequence[Attestation]:
 
 
 def logged(session: Session, action: str) -> Sequence[AuditEntry]:
-    """Return what the log says of one action, the oldest first."""
+    """Return all audit entries with this action, the oldest first."""
     asked = select(AuditEntry).where(AuditEntry.action == action)
     return session.scalars(asked.order_by(AuditEntry.id)).all()

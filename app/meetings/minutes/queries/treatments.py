@@ -29,7 +29,7 @@ class Treatment:
 
 
 def list_open_treatments(session: Session, case_id: int) -> list[Treatment]:
-    """List them by meeting, the earliest first."""
+    """List the open agenda items and unsigned §§ that may decide a case, earliest first."""
     items = session.scalars(
         select(AgendaItem)
         .join(AgendaItem.meeting)
@@ -58,7 +58,7 @@ def list_open_treatments(session: Session, case_id: int) -> list[Treatment]:
 
 
 def has_locked_ruling(session: Session, case_ids: Collection[int | None]) -> bool:
-    """Tell whether a § with a ruling on one of these cases only waits for its signatures.
+    """Return whether a frozen § with a ruling on one of these cases awaits its signatures.
 
     The lock has checked that the ruling can take effect, so what it rests on must not change.
     """

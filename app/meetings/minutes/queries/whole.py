@@ -53,9 +53,9 @@ def _select_kinds(*, meeting_id: int) -> db.Statement:
 
 
 def deliberations(session: Session, meeting_id: int) -> dict[int, facts.Deliberation]:
-    """Return what happened at each § by its id; §§ where nothing did are left out.
+    """Return each §'s motions, ballots and other acts by § id; §§ without any are left out.
 
-    One statement for an ordinary meeting; one to three more for each kind of thing that happened.
+    One statement for an ordinary meeting; one to three more for each kind of act that occurs.
     """
     kinds = db.execute(session, _select_kinds(meeting_id=meeting_id)).scalars().all()
     found: dict[int, dict[str, tuple[Any, ...]]] = {}
@@ -126,7 +126,7 @@ _FACTS: dict[str, Callable[[Any], Any]] = {
 
 
 def happened_at(session: Session, paragraph_id: int) -> bool:
-    """Say whether anything but the decision happened at a §."""
+    """Return whether a § has any motion, proposition, ballot, opt-out, dissent or statement."""
     each = [
         select(table.paragraph_id).where(table.paragraph_id == paragraph_id)
         for table in _TABLES.values()
@@ -135,14 +135,14 @@ def happened_at(session: Session, paragraph_id: int) -> bool:
 
 
 def has_deliberation(session: Session, paragraph_id: int) -> bool:
-    """Tell whether anything was moved, put or voted on at a §."""
+    """Return whether a § has any motion, proposition or ballot."""
     tables = (models.Motion, models.Proposition, models.Ballot)
     each = [select(table.id).where(table.paragraph_id == paragraph_id) for table in tables]
     return session.scalar(select(union_all(*each).exists())) is True
 
 
 def named_in_deliberations(session: Session, attendance_id: int) -> bool:
-    """Say whether somebody on the roster moved, voted, dissented or stated something."""
+    """Return whether an attendee has moved, voted, opted out, dissented or made a statement."""
     each = [
         select(column.label("who")).where(column == attendance_id)
         for column in (
@@ -170,7 +170,7 @@ def _select_minutes(*, meeting_id: int) -> db.Statement:
 
 
 def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
-    """Return everything that the minutes of a meeting say; raises NotFound before it is opened.
+    """Load a meeting's complete minutes as facts; raises NotFound before it is opened.
 
     Ten statements, whatever the number of people and §§; one more while §§ lack numbers, one if
     items were taken out of order, one if a § is attested at once, some if there were motions,
@@ -190,7 +190,7 @@ def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
 
 @db.prepared
 def _select_beside_paragraph(*, paragraph_id: int) -> db.Statement:
-    """One row for each proposed att-sats, and one if there is none."""
+    """Select a §'s minutes and proposal: a row per proposed att-sats, and one if none."""
     paragraph, version = models.Paragraph, models.MinutesVersion
     is_frozen = exists().where(version.paragraph_id == paragraph.id, version.voided_at.is_(None))
     happened = (exists().where(table.paragraph_id == paragraph.id) for table in _TABLES.values())
@@ -211,7 +211,7 @@ def _select_beside_paragraph(*, paragraph_id: int) -> db.Statement:
 
 
 def read_alone(session: Session, row: models.Paragraph) -> facts.MinutesFacts | None:
-    """Return minutes that hold just this §, and only what its decision is computed from.
+    """Load minutes facts with only this §, enough to compute its decision, or None.
 
     The § has place 1 and no number or annexes, and there is no roster. So this is None for a §
     with a motion, a vote or the like, which depend on who was there, and for one that is frozen.
@@ -412,7 +412,7 @@ def with_saved_paragraph(minutes: facts.MinutesFacts, row: models.Paragraph) -> 
 
 
 def _numbers(session: Session, series: str, given: Iterable[int | None]) -> list[int]:
-    """Return the final numbers, and preliminary ones after the series' last where they lack."""
+    """Return the § numbers, filling missing ones with preliminary numbers from the series."""
     numbers = list(given)
     missing = any(number is None for number in numbers)
     following = counters.get_last(session, counter_name(series)) if missing else 0

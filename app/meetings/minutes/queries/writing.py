@@ -1,4 +1,4 @@
-"""Questions while minutes are written: rows one at a time, the room, the series of § numbers."""
+"""Queries used while minutes are written: single rows, the room, the § number series."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -33,9 +33,9 @@ def agenda(session: Session, meeting_id: int) -> Sequence[AgendaItem]:
 
 
 def unfinished(session: Session, person_id: int | None = None) -> dict[date, date]:
-    """Return the days of the meetings whose minutes are being written, with those they ended.
+    """Map the day of each meeting whose minutes are being written to the day it ended.
 
-    With a person, those that he or she is to write as their secretary.
+    With ``person_id``, only the meetings where that person is the secretary.
     """
     statement = _select_unfinished(person_id is not None, person_id=person_id)
     return {row.day: row.over_on for row in db.fetch_rows(session, statement)}
@@ -67,7 +67,7 @@ def invited_guests(session: Session, meeting_id: int) -> Sequence[Person]:
 
 
 def earlier_distance_basis(session: Session, facts: MinutesFacts) -> str:
-    """Return the decision that the same body's latest earlier minutes named (rule F16), or ""."""
+    """Return the basis for remote attendance in the body's latest earlier minutes (rule F16)."""
     found = session.scalar(
         select(models.Minutes.distance_basis)
         .join(Meeting, Meeting.id == models.Minutes.meeting_id)
@@ -83,7 +83,7 @@ def earlier_distance_basis(session: Session, facts: MinutesFacts) -> str:
 
 
 def paragraphs_of(session: Session, meeting_id: int) -> Sequence[models.Paragraph]:
-    """Return the rows of the §§ in order."""
+    """Return a meeting's Paragraph entities in order."""
     return session.scalars(
         select(models.Paragraph)
         .where(models.Paragraph.meeting_id == meeting_id)
@@ -135,7 +135,7 @@ def _select_adjournments(*, meeting_id: int) -> db.Statement:
 
 
 def attended_by_seat(session: Session, seat: Seat) -> bool:
-    """Say whether somebody is on the roster of a meeting of the body while the seat has held."""
+    """Return whether the seat's holder is on the roster of a meeting within its term."""
     found = (
         select(models.Attendance.id)
         .join(Meeting, Meeting.id == models.Attendance.meeting_id)
@@ -162,14 +162,14 @@ def unsaved(session: Session, meeting_id: int) -> Sequence[models.UnsavedText]:
 
 
 def room_of(session: Session, meeting_id: int) -> models.Room | None:
-    """Return where the room is, or None before the first § has been taken up."""
+    """Return the row for the § currently being dealt with, or None before the first."""
     return session.get(models.Room, meeting_id)
 
 
 def planned_minutes(session: Session, meeting_id: int) -> dict[int, int]:
     """Return how many minutes the agenda gives each §, by the §'s id; those without are left out.
 
-    What lies under an item that became a part of the § above is not counted.
+    Sub-items that were merged into the § above are not counted.
     """
     rows = session.execute(
         select(models.Paragraph.id, AgendaItem.planned_minutes)
@@ -180,10 +180,10 @@ def planned_minutes(session: Session, meeting_id: int) -> dict[int, int]:
 
 
 def wall_stamp(session: Session, meeting_id: int) -> tuple[Any, ...]:
-    """Return what changes whenever the wall may have something new to show, in one statement.
+    """Return a tuple that changes whenever the big screen may need refreshing; one query.
 
-    Every verb leaves a row in the log except moving the room and the saves of one sitting after
-    the first; of those only the § and its heading are seen on the wall.
+    Every action writes an audit entry, except moving to another § and repeated saves in one editing
+    session. Of those, only the § and its heading appear on the screen.
     """
     return (
         session.execute(
@@ -215,7 +215,7 @@ class TreatmentRow:
 
 
 def treatments(session: Session, case_id: int) -> list[TreatmentRow]:
-    """Return where the case is or was on the table, the latest meeting first; one statement."""
+    """Return the §§ and agenda items about a case, the latest meeting first; one statement."""
     found = _on_the_table(case_id)
     rows = session.execute(
         select(Meeting, found.c.heading, found.c.number)

@@ -1,4 +1,4 @@
-"""Pages of minutes: the meeting behind an address, and whether this person may do this to them."""
+"""Shared helpers of the minutes' routes: loading, authorization and URLs."""
 
 from __future__ import annotations
 
@@ -33,9 +33,9 @@ T = TypeVar("T")
 
 
 def meeting_with_minutes(day: date, needed: Permission, *, hold: bool = False) -> Meeting:
-    """Return the meeting of a day when the person may do this to its minutes.
+    """Return the day's meeting if the user has this permission on its minutes.
 
-    403 for somebody outside the body, 404 for whoever may not read the draft (rule O5).
+    403 for a user outside the body, 404 for one who may not read the draft (rule O5).
     """
     meeting = agenda_queries.meeting_on(db.session(), day, hold=hold)
     if not READ_MINUTES.allows(current_actor(), meeting):
@@ -46,13 +46,13 @@ def meeting_with_minutes(day: date, needed: Permission, *, hold: bool = False) -
 
 
 def opened(day: date) -> tuple[Meeting, MinutesFacts]:
-    """Return the meeting of a day and its minutes, to somebody who may write them."""
+    """Return the day's meeting and its minutes, if the user may write them."""
     meeting = meeting_with_minutes(day, WRITE_MINUTES)
     return meeting, queries.minutes_whole(db.session(), meeting.id)
 
 
 def being_written(day: date) -> tuple[Meeting, MinutesFacts]:
-    """Return the same while the minutes are written; once they are frozen, lead to them."""
+    """Return the day's meeting and its editable minutes; redirect if they are frozen."""
     meeting, facts = opened(day)
     if not facts.writable:
         abort(redirect_to("minutes.read", day=day))
@@ -60,48 +60,48 @@ def being_written(day: date) -> tuple[Meeting, MinutesFacts]:
 
 
 def paragraph_at(facts: MinutesFacts, place: int) -> ParagraphFacts:
-    """Return the § at the place of an address; raises NotFound."""
+    """Return the § at the place given in the URL; raises NotFound."""
     if place not in facts.table.every:
         raise NotFound
     return facts.at(place)
 
 
 def paragraph_sent(facts: MinutesFacts) -> ParagraphFacts | None:
-    """Return the § that a form says it is about: the order may have changed since it was shown."""
+    """Return the § whose id the form posted; its place may have changed since it was shown."""
     return facts.paragraph(request.form.get("paragraph", 0, type=int))
 
 
 def do(act: Callable[..., T], meeting: Meeting, /, **given: Any) -> T:
-    """Do to the minutes what a button without a form asks for."""
+    """Call a minutes service as the current user, in a transaction of its own."""
     with db.transaction() as session:
         return act(session, actor=require_actor(), meeting=meeting, **given)
 
 
 def inside(meeting: Meeting) -> bool:
-    """Say whether the pages of the meeting itself, and its papers, are open to this person."""
+    """Return whether the user may open the meeting's own pages and papers."""
     return READ_AGENDA.allows(current_actor(), meeting)
 
 
-# What the links of meeting mode, and of the chair's page, add to an address.
+# The query arguments that links from meeting mode and from the chair's page add.
 FROM_ROOM: dict[str, Any] = {"fran": "motet"}
 FROM_LEADING: dict[str, Any] = {"fran": "led"}
 _PAGES = {"motet": "minutes.room", "led": "minutes.lead"}
 
 
 def origin() -> dict[str, Any]:
-    """Return what the addresses on the way must keep of where somebody came from."""
+    """Return the query argument that records which page the user came from, if any."""
     came = request.args.get("fran", "")
     return {"fran": came} if came in _PAGES else {}
 
 
 def row_address(day: date, place: int | None, anchor: str | None = None) -> str:
-    """Return the address of the minutes with one § open."""
+    """Return the URL of the minutes editor with one § open."""
     row = f"rad-{place}" if place else None
     return url_for("minutes.edit", day=day, oppen=place, _anchor=anchor or row)
 
 
 def paragraph_address(day: date, place: int, anchor: str | None = None) -> str:
-    """Return the address of the page in the room that one came from, or else of the open §."""
+    """Return the URL of the room page that the user came from, or else of the open §."""
     if came := origin():
         return url_for(_PAGES[came["fran"]], day=day)
     return row_address(day, place, anchor)
@@ -110,7 +110,7 @@ def paragraph_address(day: date, place: int, anchor: str | None = None) -> str:
 def back_to_paragraph(
     sentence: str, day: date, place: int, anchor: str | None = None
 ) -> ViewResponse:
-    """Go there, where the sentence says what was done."""
+    """Flash a success message, and redirect to the § or the room page the user came from."""
     flash(sentence, "success")
     return see_other(paragraph_address(day, place, anchor))
 

@@ -102,7 +102,7 @@ def _row(facts: MinutesFacts, form: forms.RosterForm, person: Attendee) -> dict[
 
 
 def _warnings(facts: MinutesFacts, seated: set[int]) -> list[str]:
-    """Return what is odd but allowed: somebody back again, a seat nobody fills (rule SUB)."""
+    """List warnings about the roster, such as a return to service or an empty seat (rule SUB)."""
     found = [
         f"{person.name} har lämnat sammanträdet och tjänstgör igen. Den som har avbrutit sin "
         "tjänstgöring av annat skäl än jäv ska normalt inte börja tjänstgöra på nytt."
@@ -114,7 +114,7 @@ def _warnings(facts: MinutesFacts, seated: set[int]) -> list[str]:
 
 
 def _offer(facts: MinutesFacts, person: Attendee) -> str:
-    """Say who is next in order of call for a regular's empty seat (rule SUB)."""
+    """Return a sentence on who is next in call order for a regular's empty seat (rule SUB)."""
     empty = [place for place in facts.table.every if _is_empty(facts.table, person, place)]
     free = offered(facts.table, empty[0], person) if empty else []
     if not free:
@@ -127,7 +127,7 @@ def _offer(facts: MinutesFacts, person: Attendee) -> str:
 
 
 def _is_empty(table: PresenceTable, person: Attendee, place: int) -> bool:
-    """Say whether a regular's seat is filled by nobody at a place."""
+    """Return whether neither a regular nor a substitute fills the seat at a §."""
     if not person.seated or table.of(person, place) is Presence.WHOLE:
         return False
     return all(s.replaces is None or s.replaces.id != person.id for s in table.serving(place))
@@ -136,7 +136,7 @@ def _is_empty(table: PresenceTable, person: Attendee, place: int) -> bool:
 @routes.pages.post(f"{_PAGE}/ledamoter")
 @requires(WRITE_MINUTES)
 def follow_seats(day: date) -> ViewResponse:
-    """Take the body's people anew from the seats of the day."""
+    """Update the roster from the seats that are valid on the meeting's day."""
     meeting, _ = routes.being_written(day)
     form = Form()
     if form.run_on_submit(session_services.follow_seats, meeting=meeting):
@@ -206,7 +206,7 @@ def add_person(day: date) -> ViewResponse:
 @routes.pages.route(f"{_PAGE}/uppdrag", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def duties(day: date) -> ViewResponse:
-    """Say who leads, takes the minutes and attests, and when the meeting really was."""
+    """Show and save the chair, secretary, attesters and the meeting's actual times."""
     meeting, facts = routes.opened(day)
     form = forms.DutiesForm.of(facts)
     if form.validate_on_submit():
@@ -287,7 +287,7 @@ def details(day: date, attendance_id: int) -> ViewResponse:
 @routes.pages.post(f"{_PERSON}/ta-bort")
 @requires(WRITE_MINUTES)
 def remove_person(day: date, attendance_id: int) -> ViewResponse:
-    """Take somebody from outside off the roster."""
+    """Remove a guest or other non-member from the roster."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     routes.do(attendance_services.remove_person, meeting, attendance_id=attendance_id)
     return flash_and_redirect("Personen är borttagen ur närvaron.", "minutes.attendance", day=day)
@@ -296,7 +296,7 @@ def remove_person(day: date, attendance_id: int) -> ViewResponse:
 @routes.pages.post(f"{_PERSON}/<int:change_id>/ta-bort")
 @requires(WRITE_MINUTES)
 def remove_change(day: date, attendance_id: int, change_id: int) -> ViewResponse:
-    """Remove an exception."""
+    """Remove an exception from a person's attendance."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     routes.do(changes.remove_change, meeting, attendance_id=attendance_id, change_id=change_id)
     return _to_person("Närvaroändringen är borttagen.", day, attendance_id)
@@ -309,7 +309,7 @@ def _to_person(sentence: str, day: date, attendance_id: int) -> ViewResponse:
 @routes.pages.route("/<day:day>/narvaro/distans", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def distance(day: date) -> ViewResponse:
-    """Show and save the decision and everybody's way of taking part."""
+    """Show and save who attends remotely, and the decision that allows it."""
     meeting, facts = routes.being_written(day)
     suggestion = "" if facts.distance_basis else writing.earlier_distance_basis(db.session(), facts)
     form = forms.DistanceForm.of(facts, suggestion)
@@ -333,7 +333,7 @@ _ANSWERS = {
 
 
 def _called(facts: MinutesFacts) -> list[Attendee]:
-    """Return who is called: the seats in order, then the substitutes in order of call."""
+    """Return the people in roll call order: regulars, then substitutes in call order."""
     seats = [p for p in facts.attendees if p.seated]
     return seats + sorted((p for p in facts.attendees if p.substitute), key=lambda p: p.position)
 
@@ -341,7 +341,7 @@ def _called(facts: MinutesFacts) -> list[Attendee]:
 @routes.pages.get(_ROLL_CALL_PAGE)
 @requires(WRITE_MINUTES)
 def roll_call(day: date) -> ViewResponse:
-    """Begin with the first seat."""
+    """Start the roll call by redirecting to the first person."""
     _, facts = routes.opened(day)
     people = _called(facts)
     if not people:
@@ -352,7 +352,7 @@ def roll_call(day: date) -> ViewResponse:
 @routes.pages.route(_ONE, methods=GET_POST)
 @requires(WRITE_MINUTES)
 def call(day: date, attendance_id: int) -> ViewResponse:
-    """Call one person; for a regular who is away, ask who serves."""
+    """Show and save one person's roll call; for an absent regular, ask who serves."""
     meeting, facts = routes.being_written(day)
     people = _called(facts)
     at = db.or_404(next((n for n, one in enumerate(people) if one.id == attendance_id), None))
@@ -364,7 +364,7 @@ def call(day: date, attendance_id: int) -> ViewResponse:
 def _answered(
     meeting: Meeting, facts: MinutesFacts, people: list[Attendee], at: int
 ) -> ViewResponse:
-    """Write down the answer, then ask who serves or go on to the next."""
+    """Save a roll call answer, then ask for a substitute or go on to the next person."""
     person, answer = people[at], request.form.get("do", "")
     if answer in _ANSWERS:
         routes.do(
@@ -420,7 +420,7 @@ def _page(meeting: Meeting, facts: MinutesFacts, people: list[Attendee], at: int
 
 
 def _mark(facts: MinutesFacts, person: Attendee) -> str:
-    """Return what is written down about somebody now."""
+    """Describe a person's recorded presence: absent, present or remote, and for whom."""
     regular = facts.attendee(person.replaces_id)
     if not person.present:
         return "Frånvarande"

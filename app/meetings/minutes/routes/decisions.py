@@ -31,7 +31,7 @@ AS_PROPOSED, CONFIRM, RESTORE = "as_proposed", "confirm", "restore"
 def describe_decision(
     facts: MinutesFacts, paragraph: ParagraphFacts, fields: RulingFields | None
 ) -> dict[str, Any]:
-    """Return what ``_decision.html`` shows."""
+    """Build the template data for ``_decision.html``."""
     decision, session = decide(facts, paragraph), db.session()
     motion, proposed = decision.ruling_motion, paragraph.proposed_ruling
     query = rulings.find_query(session, facts, paragraph, decision)
@@ -91,7 +91,7 @@ def ruling_arguments(form: ParagraphForm, *, by_hand: bool) -> dict[str, Any]:
 
 
 def apply_button(session: Session, meeting: Meeting, paragraph: ParagraphFacts) -> bool:
-    """Do what the pressed button says, after the § was saved. False if it could not be done."""
+    """Run the pressed button's action after the § is saved; return False if it is refused."""
     action = request.form.get("do")
     where: dict[str, Any] = {
         "actor": require_actor(),
@@ -110,7 +110,7 @@ def apply_button(session: Session, meeting: Meeting, paragraph: ParagraphFacts) 
 
 
 def autosave_parts(before: MinutesFacts, row: Paragraph) -> dict[str, Any]:
-    """Return the decision as it now reads, for the page that autosaved it."""
+    """Render the decision's page fragments after an autosave."""
     facts = queries.with_saved_paragraph(before, row)
     paragraph = facts.by_id(row.id)
     shown = describe_decision(facts, paragraph, find_ruling_fields(facts, paragraph))

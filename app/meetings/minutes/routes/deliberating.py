@@ -1,4 +1,4 @@
-"""What happened at a §: pages where motions, ballots, dissents and statements are written."""
+"""Routes for recording a §'s motions, propositions, ballots, dissents and statements."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ def _endpoint(part: ActKind) -> str:
 
 
 def _act_page(part: ActKind) -> Callable[[View], View]:
-    """Give a view the address of something new and that of something written."""
+    """Return a decorator that routes a view for both creating and editing an act."""
     rule = f"{routes.ONE}/{PATHS[part]}"
     new = routes.pages.route(rule, methods=GET_POST, defaults={"row_id": 0})
     stored = routes.pages.route(f"{rule}/{ROW}", methods=GET_POST)
@@ -70,16 +70,16 @@ def _act_page(part: ActKind) -> Callable[[View], View]:
 
 @dataclass(frozen=True, slots=True)
 class Here:
-    """The § that a page is about, and everything around it."""
+    """The § that a page is about, with its meeting and minutes."""
 
     meeting: Meeting
     facts: MinutesFacts
     one: ParagraphFacts
 
     def stored(self, part: ActKind, row_id: int) -> Any:
-        """Return what is to be changed, None for something new; 404 for what is gone.
+        """Return the act being edited, or None for a new one; 404 on GET if it is gone.
 
-        What somebody has removed while it was changed is written in anew when it is posted.
+        An act that somebody removed during the edit is created again when it is posted.
         """
         found = self.one.deliberation.find(part, row_id)
         if row_id and found is None and request.method == "GET":
@@ -87,7 +87,7 @@ class Here:
         return found
 
     def written(self, form: forms.ActForm, save: Callable[..., Any], **thing: Thing) -> Any:
-        """Write something in; None when it was refused, and the form tells why."""
+        """Save an act through a service; None if refused, with the errors on the form."""
         where = {"meeting": self.meeting, "paragraph_id": self.one.id}
         return form.run_for_result(
             save, actor=require_actor(), version=form.expected_version, **where, **thing
@@ -95,9 +95,9 @@ class Here:
 
 
 def here(day: date, place: int) -> Here:
-    """Return the § of an address, or the one that a form says, should the order have changed.
+    """Load the § that the form names, or else the one at the URL's place.
 
-    403 and 404 as the editor; refused with a sentence when the minutes are not written.
+    403 and 404 as in the editor; raises DomainError when the minutes are not open for writing.
     """
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state not in WRITING_STATES:
@@ -107,7 +107,7 @@ def here(day: date, place: int) -> Here:
 
 
 def act_page(at: Here, part: ActKind, thing: Any, form: Form, **more: Any) -> ViewResponse:
-    """Show the page where something is written."""
+    """Render the form page for a motion, ballot or other act."""
     return render_in_paragraph(
         f"meetings/minutes/act_{part.name.lower()}.html",
         form,
@@ -124,7 +124,7 @@ def act_page(at: Here, part: ActKind, thing: Any, form: Form, **more: Any) -> Vi
 
 
 def back_to(at: Here, part: ActKind, sentence: str) -> ViewResponse:
-    """Go back to the §, or on to one more of the same kind."""
+    """Redirect to the §, or to a new form for one more act of the same kind."""
     day, place = at.meeting.day, at.one.place
     if request.form.get("do") == "more":
         return flash_and_redirect(
@@ -136,7 +136,7 @@ def back_to(at: Here, part: ActKind, sentence: str) -> ViewResponse:
 def _write_in(
     at: Here, part: ActKind, row_id: int, kind: Any, save: Callable[..., Any], sentence: str
 ) -> ViewResponse:
-    """Show the form, of a ``kind``, of something that happened, and save it."""
+    """Show the form for an act at a §, and save it when it is submitted."""
     stored = at.stored(part, row_id)
     form = kind.of(at.facts, at.one, stored)
     if form.validate_on_submit():
@@ -153,7 +153,7 @@ def _write_in(
 @_act_page(ActKind.MOTION)
 @requires(WRITE_MINUTES)
 def motion(day: date, place: int, row_id: int) -> ViewResponse:
-    """Write in who moves what."""
+    """Add or edit a motion at a §."""
     at, form, save = here(day, place), forms.MotionForm, deliberating.save_motion
     return _write_in(at, ActKind.MOTION, row_id, form, save, "Yrkandet är sparat.")
 
@@ -161,7 +161,7 @@ def motion(day: date, place: int, row_id: int) -> ViewResponse:
 @_act_page(ActKind.PROPOSITION)
 @requires(WRITE_MINUTES)
 def proposition(day: date, place: int, row_id: int) -> ViewResponse:
-    """Write in how the chair put the question, and what the chair found."""
+    """Add or edit a proposition: the question that the chair put, and the finding."""
     at, form, save = here(day, place), forms.PropositionForm, deliberating.save_proposition
     return _write_in(at, ActKind.PROPOSITION, row_id, form, save, "Propositionen är sparad.")
 
@@ -169,7 +169,7 @@ def proposition(day: date, place: int, row_id: int) -> ViewResponse:
 @_act_page(ActKind.DISSENT)
 @requires(WRITE_MINUTES)
 def dissent(day: date, place: int, row_id: int) -> ViewResponse:
-    """Write in who dissents from the decision, and why."""
+    """Add or edit a dissent from a §'s decision."""
     at, form, save = here(day, place), forms.DissentForm, deliberating.save_dissent
     return _write_in(at, ActKind.DISSENT, row_id, form, save, "Reservationen är sparad.")
 
@@ -177,7 +177,7 @@ def dissent(day: date, place: int, row_id: int) -> ViewResponse:
 @_act_page(ActKind.STATEMENT)
 @requires(WRITE_MINUTES)
 def statement(day: date, place: int, row_id: int) -> ViewResponse:
-    """Write in a särskilt yttrande or a note for the minutes."""
+    """Add or edit a särskilt yttrande or a note for the minutes."""
     at, form, save = here(day, place), forms.StatementForm, deliberating.save_statement
     return _write_in(at, ActKind.STATEMENT, row_id, form, save, "Yttrandet är sparat.")
 
@@ -206,7 +206,7 @@ def not_taking_part(day: date, place: int) -> ViewResponse:
 @routes.pages.post(f"{_ACT}/ta-bort")
 @requires(WRITE_MINUTES)
 def remove_act(day: date, place: int, path: str, row_id: int) -> ViewResponse:
-    """Remove something; what it said stays in the log, where it can be read."""
+    """Remove a motion, ballot or other act from a §; its text is kept in the audit log."""
     at = here(day, place)
     routes.do(
         deliberating.remove_from_paragraph,
@@ -226,7 +226,7 @@ def remove_act(day: date, place: int, path: str, row_id: int) -> ViewResponse:
 @routes.pages.post(f"{_ACT}/flytta")
 @requires(WRITE_MINUTES)
 def move_act(day: date, place: int, path: str, row_id: int) -> ViewResponse:
-    """Move something one place up or down among its kind."""
+    """Move a motion, ballot or other act one step up or down within its §."""
     at = here(day, place)
     routes.do(
         deliberating.move_in_paragraph,
@@ -240,7 +240,7 @@ def move_act(day: date, place: int, path: str, row_id: int) -> ViewResponse:
 
 
 def deliberation_section(facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any]:
-    """Return what the page of a § shows of what happened there, and what is missing in it."""
+    """Build the editor's section on a §'s acts: their rows, problems and add links."""
     at: dict[str, Any] = {"day": facts.held_on, "place": one.place}
     about_acts = (each for each in decision_problems(facts, one) if not each.field)
     problems = [*deliberation_problems(facts, one), *about_acts]
@@ -288,7 +288,7 @@ def _act(one: ParagraphFacts, act: Act, at: dict[str, Any]) -> dict[str, Any]:
 @_act_page(ActKind.BALLOT)
 @requires(WRITE_MINUTES)
 def ballot(day: date, place: int, row_id: int) -> ViewResponse:
-    """Write in a whole ballot; a tie asks for the casting vote, or for the lot (rule F14)."""
+    """Add or edit a ballot; a tie asks for the casting vote or the lot (rule F14)."""
     at = here(day, place)
     stored = at.stored(ActKind.BALLOT, row_id)
     shown = _shown(at, stored)
@@ -305,9 +305,9 @@ def ballot(day: date, place: int, row_id: int) -> ViewResponse:
 
 
 def _shown(at: Here, stored: BallotFacts | None) -> BallotFacts:
-    """Return the ballot to show: the stored one, held another way when the address says so.
+    """Return the ballot to display: stored or new, with the method that the URL asks for.
 
-    The address also says which question of the § it is about, where others take part in one.
+    The URL also says which question of the § it is about, when one has other participants.
     """
     way = request.args.get("slag", "")
     asked = request.args.get("fraga", stored.question if stored else "")
@@ -323,7 +323,7 @@ def _shown(at: Here, stored: BallotFacts | None) -> BallotFacts:
 
 
 def _likely_question(at: Here) -> options.Question:
-    """Return the question to preselect: the address's, the one just put, or the next."""
+    """Return the question to preselect: the URL's, the one just put, or the next."""
     named = [q for q in options.list_questions(at.one) if q.token == request.args.get("om")]
     last = [act for act in at.one.deliberation.in_turn[-1:] if isinstance(act, PropositionFacts)]
     just_put = filter(None, (questions.question_of(at.one, act) for act in last))
@@ -333,7 +333,7 @@ def _likely_question(at: Here) -> options.Question:
 
 
 def _saved(at: Here, row_id: int) -> ViewResponse:
-    """Go back to the §, but stay while a tie waits for the chair or the lot."""
+    """Redirect to the §, or back to the ballot while a tie awaits the chair or the lot."""
     now = here(at.meeting.day, at.one.place)
     found = now.stored(ActKind.BALLOT, row_id)
     if not result(now.facts, now.one.place, found).undecided:
@@ -382,7 +382,7 @@ def _page(
 
 
 def _address(at: Here, stored: BallotFacts | None, way: str, question: str) -> str:
-    """Return where the ballot is held another way, or about another question of the §."""
+    """Return the URL of the ballot form for another method or question of the §."""
     where: dict[str, Any] = {"day": at.meeting.day, "place": at.one.place, **routes.origin()}
     where |= {"row_id": stored.id} if stored else {"om": request.args.get("om")}
     where |= {"fraga": question} if len(at.facts.table.asked(at.one.place)) > 1 else {}

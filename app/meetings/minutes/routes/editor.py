@@ -1,4 +1,4 @@
-"""The page of the minutes, and the § that is open in it: saved as it is typed."""
+"""The minutes editor: all §§, with the open one autosaved as it is typed."""
 
 from __future__ import annotations
 
@@ -43,10 +43,10 @@ _TEMPLATE = "meetings/minutes/editor.html"
 
 
 def open_for_saving(day: date) -> tuple[Meeting, LockedMinutes]:
-    """Return the meeting and its minutes, read once, with the § that the form names locked."""
+    """Load the meeting and its minutes once, locking the § that the form names."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES, hold=True)
     paragraph_id = request.form.get("paragraph", 0, type=int)
-    is_autosave = wants_json() and not request.form.get("do")  # its answer shows no other §
+    is_autosave = wants_json() and not request.form.get("do")  # its response shows no other §
     return meeting, lock_and_read(db.session(), meeting, paragraph_id, alone=is_autosave)
 
 
@@ -59,10 +59,10 @@ def save_typed(
     also: Callable[[Session], object],
     locked: LockedMinutes,
 ) -> Paragraph | None:
-    """Save a § and return it; None when the form is refused.
+    """Save a § from its form and return it; None when the form is refused.
 
-    What could not be saved is kept, and asked about before the minutes are locked (rule K6). So it
-    is when somebody else saved first, since the writer has both texts to put together then.
+    Text that could not be saved is stored, and asked about before the minutes are frozen (rule K6).
+    The same goes for an edit conflict, where the writer has two texts to merge.
     """
     typed = form.whole_text
     if form.validate_on_submit():
@@ -120,7 +120,7 @@ def edit(day: date) -> ViewResponse:
 @routes.pages.get(routes.ONE)
 @requires(WRITE_MINUTES)
 def edit_paragraph(day: date, place: int) -> ViewResponse:
-    """Lead from the address that a § had in releases 1 and 2."""
+    """Redirect from the URL that a § had in releases 1 and 2."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state in WRITING_STATES:
         routes.paragraph_at(queries.minutes_whole(db.session(), meeting.id), place)
@@ -130,7 +130,7 @@ def edit_paragraph(day: date, place: int) -> ViewResponse:
 @routes.pages.post(routes.ONE)
 @requires(WRITE_MINUTES)
 def save(day: date, place: int) -> ViewResponse:
-    """Save one §, for a person or for autosave; the form says which § it is."""
+    """Save one §, manually or by autosave; the form identifies the §."""
     del place  # the order may have changed since the page was shown
     meeting, locked = open_for_saving(day)
     facts = locked.facts
@@ -170,7 +170,7 @@ def _next_address(facts: MinutesFacts, paragraph: ParagraphFacts, *, moves_on: b
 
 
 def gone(meeting: Meeting, form: ParagraphForm) -> ViewResponse:
-    """Show what was typed in a § that somebody else has removed meanwhile; nothing is lost."""
+    """Show what was typed in a § that somebody else has removed meanwhile, with status 409."""
     if wants_json():
         return jsonify(error=409), 409
     return render_template("meetings/minutes/editor_gone.html", meeting=meeting, form=form), 409
@@ -201,7 +201,7 @@ def _page(
 
 
 def _untouched(paragraph: ParagraphFacts, form: ParagraphForm) -> set[int]:
-    """Return the rows that still read as the proposal did and that nobody has saved by hand."""
+    """Return the indexes of att-satser still as proposed and never saved by hand."""
     if not paragraph.from_proposal:
         return set()
     rows = enumerate(form.clauses.data)
@@ -209,7 +209,7 @@ def _untouched(paragraph: ParagraphFacts, form: ParagraphForm) -> set[int]:
 
 
 def _additions(facts: MinutesFacts, paragraph: ParagraphFacts) -> str:
-    """Return the decision that names what was added, when the § on the agenda lacks it."""
+    """Return an att-sats naming the added items, if the § on the agenda lacks one."""
     added = additions(facts.paragraphs)
     if paragraph.standing is not StandingPart.AGENDA or not added:
         return ""
@@ -243,7 +243,7 @@ def add_paragraph(day: date) -> ViewResponse:
 @routes.pages.post(f"{routes.PAGE}/tillagg")
 @requires(WRITE_MINUTES)
 def name_additions(day: date) -> ViewResponse:
-    """Let the decision on the agenda name what was added at the meeting."""
+    """Write the items added at the meeting into the decision on the agenda."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     row = routes.do(
         writing.name_additions,
@@ -268,7 +268,7 @@ def move_paragraph(day: date, place: int) -> ViewResponse:
 @routes.pages.route(f"{routes.ONE}/ta-bort", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def remove_paragraph(day: date, place: int) -> ViewResponse:
-    """Ask, then remove a § that has no number yet."""
+    """Confirm, then remove a § that has no number yet."""
     meeting, facts = routes.opened(day)
     named = "paragraph" in request.form  # another § may have taken its place meanwhile
     paragraph = routes.paragraph_sent(facts) if named else routes.paragraph_at(facts, place)

@@ -44,7 +44,7 @@ _RULE = "omedelbar justering"
 
 @dataclass(frozen=True, slots=True)
 class ImmediatePanel:
-    """What is shown of the attestation at once of a §, where the minutes are written."""
+    """The editor's panel on a §'s immediate attestation."""
 
     label: str
     href: str
@@ -64,7 +64,7 @@ class ImmediatePanel:
 
     @property
     def done(self) -> bool:
-        """Say whether everybody has signed."""
+        """Whether everybody has signed."""
         return self.version is not None and not self.version.waiting
 
 
@@ -84,7 +84,7 @@ def immediate_panel(
 
 
 def signing_people(version: MinutesVersion) -> list[dict[str, str]]:
-    """Return who signs a version, and when they did."""
+    """Build a display row for each signer of a version, with the date if signed."""
     return [
         {
             "name": one.name,
@@ -97,7 +97,7 @@ def signing_people(version: MinutesVersion) -> list[dict[str, str]]:
 
 
 def immediate_tasks(row: WaitingRow, actor: Actor, charter: Charter) -> list[Task]:
-    """Return what is left to do about a signature that a § by itself waits for (rule IMM)."""
+    """Return the user's task, if any, for a missing signature on a single § (rule IMM)."""
     name = label(
         charter.pattern_of(row.body_id, row.held_on.year), row.number or 0, row.held_on.year
     )
@@ -111,7 +111,7 @@ def immediate_tasks(row: WaitingRow, actor: Actor, charter: Charter) -> list[Tas
 
 
 def immediate_links(session: Session, meeting: Meeting, actor: Actor) -> Panel:
-    """Return the §§ that are frozen by themselves, on the meeting's page until the minutes are."""
+    """Build the meeting page's panel of §§ frozen by themselves, until the minutes are."""
     if meeting.state not in WRITING_STATES:
         return Panel()
     found = queries.immediate_versions(session, meeting.id)
@@ -135,9 +135,9 @@ def _link(meeting: Meeting, version: MinutesVersion) -> PanelLink:
 def _found(
     day: date, number: int
 ) -> tuple[Meeting, MinutesFacts, ParagraphFacts, MinutesVersion | None]:
-    """Return the § with this number and its own version.
+    """Return the meeting, minutes, § and current version for an immediately attested §.
 
-    404 when nobody has declared it attested at once, and for whoever may not read it (rule O5).
+    404 when the § is not declared attested at once, or the user may not read it (rule O5).
     """
     session, actor = db.session(), require_actor()
     meeting = agenda_queries.meeting_on(session, day)
@@ -155,14 +155,14 @@ def _found(
 @pages.get(_PAGE)
 @requires(policies.READ_IMMEDIATE)
 def immediate(day: date, number: int) -> ViewResponse:
-    """Show the § as its own document, what is missing or who has signed."""
+    """Show an immediately attested § as its own document, with its problems or signers."""
     return _page(*_found(day, number))
 
 
 @pages.get(f"{_PAGE}.docx")
 @requires(policies.READ_IMMEDIATE)
 def immediate_word(day: date, number: int) -> ViewResponse:
-    """Give the Word document: signed, or as it was frozen."""
+    """Download an immediately attested § as a Word document: signed, or as frozen."""
     *_, version = _found(day, number)
     return _file(access.file_to_read(db.session(), db.or_404(version)))
 
@@ -190,7 +190,7 @@ def freeze_immediate(day: date, number: int) -> ViewResponse:
 @pages.post(f"{_PAGE}/las-upp")
 @requires(policies.FREEZE_MINUTES)
 def unlock_immediate(day: date, number: int) -> ViewResponse:
-    """Open the § again; the signatures given no longer hold (rule UNL)."""
+    """Unlock a § that was frozen by itself, which voids its signatures (rule UNL)."""
     meeting, facts, one, version = _found(day, number)
     authorize(policies.FREEZE_MINUTES, meeting)
     form = UnlockParagraphForm(prefix="las-upp-")
@@ -242,7 +242,7 @@ def _page(
 def _draft(
     meeting: Meeting, facts: MinutesFacts, one: ParagraphFacts, wrong: Form | None
 ) -> dict[str, Any]:
-    """Return the § as it would be frozen now, with what stops it."""
+    """Build the page context for the § as it would be frozen now, with its problems."""
     context = freezing.immediate_context(db.session(), facts, one)
     form = FreezeForm.submitted_or_blank(wrong)
     form.version.data = freezing.fingerprint_of(context)
@@ -261,7 +261,7 @@ def _draft(
 @pages.get("/<day:day>/lydelse/<int:version_id>")
 @requires(policies.READ_VOIDED)
 def voided(day: date, version_id: int) -> ViewResponse:
-    """Show a version that was unlocked, as it was frozen, and say that it does not hold (UNL)."""
+    """Show a voided version as it was frozen, marked as no longer valid (UNL)."""
     version = _voided(day, version_id)
     template = "meetings/minutes/voided_whole.html"
     if version.paragraph_id is not None:
@@ -274,7 +274,7 @@ def voided(day: date, version_id: int) -> ViewResponse:
 @pages.get("/<day:day>/lydelse/<int:version_id>.docx")
 @requires(policies.READ_VOIDED)
 def voided_word(day: date, version_id: int) -> ViewResponse:
-    """Give the Word document that no longer holds."""
+    """Download the Word document of a voided version."""
     return _file(_voided(day, version_id).file_version, prefix="galler-inte-")
 
 

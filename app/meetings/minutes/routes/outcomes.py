@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 
 
 def course_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Any]:
-    """Return what the § page shows of the matter's course; what hangs at it costs a statement."""
+    """Build the editor's panel on a §'s outcome, adjournments and other packages' panels."""
     election = paragraph.kind is ItemKind.ELECTION and paragraph.standing is StandingPart.NONE
     return {
         "ending": course_words(facts, paragraph),
@@ -50,14 +50,14 @@ def course_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, An
 
 
 def _chosen(facts: MinutesFacts, place: int) -> ParagraphFacts:
-    """Return the § that the form says, or the one at the place of the address."""
+    """Return the § that the form names, or else the one at the URL's place."""
     return routes.paragraph_sent(facts) or routes.paragraph_at(facts, place)
 
 
 @routes.pages.route(f"{routes.ONE}/utfall", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def outcome(day: date, place: int) -> ViewResponse:
-    """Say what becomes of the matter; its att-sats is written into the decision."""
+    """Show and save a §'s outcome; its att-sats is written into the decision."""
     meeting, facts = routes.being_written(day)
     one = _chosen(facts, place)
     quorum = facts.table.quorum(one.place)
@@ -89,7 +89,7 @@ def _coming(meeting: Meeting) -> Sequence[date]:
 @routes.pages.route(f"{routes.ONE}/ajournering", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def adjourn(day: date, place: int) -> ViewResponse:
-    """Tell when the meeting was adjourned at a §."""
+    """Record an adjournment of the meeting at a §."""
     meeting, facts = routes.being_written(day)
     one = _chosen(facts, place)
     form = AdjournmentForm(paragraph=one.id)
@@ -110,7 +110,7 @@ def remove_adjournment(day: date, place: int, adjournment_id: int) -> ViewRespon
 @routes.pages.post(f"{routes.ONE}/dorrar")
 @requires(WRITE_MINUTES)
 def closed_doors(day: date, place: int) -> ViewResponse:
-    """Say whether the matter was dealt with behind closed doors."""
+    """Mark a § as dealt with behind closed doors, or remove the mark."""
     meeting, facts = routes.opened(day)
     one = _chosen(facts, place)
     closed = request.form.get("do") == "close"
@@ -123,7 +123,7 @@ def closed_doors(day: date, place: int) -> ViewResponse:
 @routes.pages.route(f"{routes.ONE}/omedelbart", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def declare_immediate(day: date, place: int) -> ViewResponse:
-    """Ask, then declare a § attested at once; its number is given now (rules IMM, NUM)."""
+    """Confirm, then declare a § attested at once; it is numbered now (rules IMM, NUM)."""
     meeting, facts = routes.being_written(day)
     one = _chosen(facts, place)
     if request.method == "POST":
@@ -172,7 +172,7 @@ def election(day: date, place: int) -> ViewResponse:
 @routes.pages.route("/<day:day>/narvaro/jav", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def recusal(day: date) -> ViewResponse:
-    """Write down a matter of recusal with who serves instead; links fill in person and ground."""
+    """Record a question of recusal and who serves instead; links prefill the form."""
     meeting, facts = routes.being_written(day)
     person, paragraph = _asked(facts)
     form = RecusalForm.of(
@@ -220,7 +220,7 @@ def substitute_words(table: PresenceTable, person: Attendee, place: int, *, firs
 
 
 def _recused(meeting: Meeting, form: RecusalForm, question: str) -> ViewResponse:
-    """Go back to the §, say who leads it now, and where the law is silent."""
+    """Redirect to the §, with messages on who chairs it and on partial recusal."""
     facts = queries.minutes_whole(db.session(), meeting.id)
     paragraph = facts.by_id(form.from_paragraph.data)
     table = facts.table
@@ -264,7 +264,7 @@ def _written(facts: MinutesFacts, place: int) -> list[dict[str, Any]]:
 def recusal_panel(
     facts: MinutesFacts, place: int, hints: Iterable[RecusalHint]
 ) -> list[dict[str, str]]:
-    """Return what stands beside a §: who is recused or was tried, then whom the case points to."""
+    """Build the rows beside a §: recorded recusals, then the people that the case hints at."""
     found = recusals_at(facts, place)
     known = {person.person_id for person, _ in found}
     rows = [_row(facts, person, change) for person, change in found]

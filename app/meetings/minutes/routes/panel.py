@@ -1,4 +1,4 @@
-"""What minutes show elsewhere: on a meeting's page, on a case's, and in what a person has to do."""
+"""The panels and tasks that minutes add to a meeting's page, a case's page and Att göra."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ _ACT = "Läs och justera"
 
 
 def minutes_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
-    """Return the links to the minutes and what their attestation lacks."""
+    """Build the meeting page's panel with links to the minutes and missing signatures."""
     if meeting.state is MeetingState.IN_SESSION:
         return _in_session(meeting, writes=actor.may(policies.WRITE_MINUTES, meeting))
     frozen = meeting.state is MeetingState.FROZEN
@@ -61,7 +61,7 @@ def minutes_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
 
 
 def _in_session(meeting: Meeting, *, writes: bool) -> Panel:
-    """Return what is done in the room, and for everybody there the big screen."""
+    """Build the panel for a meeting in session: the writers' links, and the big screen."""
     wall = PanelLink("Storbildsvy", url_for("minutes.wall", day=meeting.day))
     heading = "Protokoll" if writes else "I rummet"
     return Panel(heading=heading, links=(*(_writing(meeting) if writes else ()), wall))
@@ -104,7 +104,7 @@ def _links(meeting: Meeting, actor: Actor) -> list[PanelLink]:
 
 
 def _lacks(session: Session, meeting: Meeting, rows: Sequence[SigningRow]) -> list[PanelLack]:
-    """Return who has not signed; red when the time is out (rule K7)."""
+    """List a warning for each missing signature; marked late after the deadline (rule K7)."""
     waiting = [row for row in rows if not row.signed]
     if not waiting:
         return []
@@ -115,7 +115,7 @@ def _lacks(session: Session, meeting: Meeting, rows: Sequence[SigningRow]) -> li
 
 
 def _signs(rows: Sequence[SigningRow], actor: Actor) -> bool:
-    """Say whether the signature of this very person is waited for."""
+    """Return whether the user's own signature is still missing."""
     return any(row.person_id == actor.person_id and not row.signed for row in rows)
 
 
@@ -126,7 +126,7 @@ def _next_text(rows: Sequence[SigningRow], actor: Actor) -> str:
 
 
 def minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return what a person has to sign, and what the office has to write and see to (rule K7)."""
+    """List the user's tasks to write or sign minutes, and the office's follow-ups (rule K7)."""
     rows = waiting_signatures(session)
     office = actor.may(policies.FREEZE_MINUTES)
     days = writing.unfinished(session, None if office else actor.person_id)
@@ -170,7 +170,7 @@ _CASE_PANEL_STATES = {
 def decision_places(
     session: Session, actor: Actor, cited: Collection[DecisionCited]
 ) -> dict[DecisionCited, str]:
-    """Return where somebody reads decided §§, of those whose minutes she may read (rule O5)."""
+    """Return the URL of each cited § whose minutes the user may read (rule O5)."""
     behind = {
         row.record_id: row for row in versions_behind(session, {one.record_id for one in cited})
     }
@@ -183,7 +183,7 @@ def decision_places(
 
 
 def _place(behind: VersionBehind, name: str, actor: Actor) -> str:
-    """Return the address of a § in the minutes, or of the document of one attested at once."""
+    """Return the URL of a § in the minutes or in its own document; empty if unreadable."""
     meeting = behind.version.meeting
     if behind.number is not None:
         may = actor.may(policies.READ_IMMEDIATE, behind.version)
@@ -193,7 +193,7 @@ def _place(behind: VersionBehind, name: str, actor: Actor) -> str:
 
 
 def treatment_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
-    """Return the meetings that treat the case, as far as the person may read them (rule O5)."""
+    """Build the case page's panel of meetings about the case that the user may read (rule O5)."""
     rows = [
         row for row in writing.treatments(session, case.id) if actor.may(READ_AGENDA, row.meeting)
     ]
@@ -209,9 +209,9 @@ def treatment_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
 def _immediate(
     session: Session, rows: Sequence[TreatmentRow], actor: Actor
 ) -> dict[tuple[int, int], bool]:
-    """Return the §§ frozen by themselves before their minutes, and whether all have signed (IMM).
+    """Map (meeting id, number) of readable §§ frozen alone to whether all have signed (IMM).
 
-    By meeting and number, of those that the person may read.
+    Only for meetings whose whole minutes are not yet frozen.
     """
     waiting = {
         row.meeting.id

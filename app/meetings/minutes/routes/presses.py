@@ -1,4 +1,4 @@
-"""What one press does on the page of the minutes: finish §§, name the attester, mark presence."""
+"""One-click actions in the minutes editor: finish §§, choose attesters, mark presence."""
 
 from __future__ import annotations
 
@@ -25,6 +25,7 @@ if TYPE_CHECKING:
 
 
 def _try(action: Callable[..., Any], meeting: Meeting, **arguments: Any) -> bool:
+    """Run a minutes service; flash its error and return False if it is refused."""
     try:
         routes.do(action, meeting, **arguments)
     except DomainError as error:
@@ -34,7 +35,7 @@ def _try(action: Callable[..., Any], meeting: Meeting, **arguments: Any) -> bool
 
 
 def _return(facts: MinutesFacts, anchor: str, **query: Any) -> ViewResponse:
-    """Go back to the page, with the § still open that was open."""
+    """Redirect to the editor, keeping the same § open."""
     opened = facts.paragraph(request.form.get("open", 0, type=int))
     place = opened.place if opened else None
     return routes.see_other(
@@ -45,7 +46,7 @@ def _return(facts: MinutesFacts, anchor: str, **query: Any) -> ViewResponse:
 @routes.pages.post(f"{routes.PAGE}/klar")
 @requires(WRITE_MINUTES)
 def finish_paragraph(day: date) -> ViewResponse:
-    """Finish one § and go on to the next."""
+    """Apply a one-click outcome to a §, and go on to the next."""
     meeting, facts = routes.being_written(day)
     paragraph = db.or_404(routes.paragraph_sent(facts))
     shortcut = db.or_404(request.form.get("do", type=Shortcut))
@@ -58,7 +59,7 @@ def finish_paragraph(day: date) -> ViewResponse:
 @routes.pages.post(f"{routes.PAGE}/klara")
 @requires(WRITE_MINUTES)
 def finish_paragraphs(day: date) -> ViewResponse:
-    """Finish the §§ that were listed beside the button."""
+    """Apply the one-click outcomes to all the §§ that were listed beside the button."""
     meeting, facts = routes.being_written(day)
     listed = request.form.getlist("paragraph", type=int)
     finished = routes.do(shortcuts.apply_shortcuts, meeting, paragraph_ids=listed)
@@ -68,6 +69,7 @@ def finish_paragraphs(day: date) -> ViewResponse:
 @routes.pages.post(f"{routes.PAGE}/angra")
 @requires(WRITE_MINUTES)
 def take_back(day: date) -> ViewResponse:
+    """Undo the one-click outcomes of the posted §§."""
     meeting, facts = routes.being_written(day)
     first = db.or_404(routes.paragraph_sent(facts))
     _try(shortcuts.take_back, meeting, paragraph_ids=request.form.getlist("paragraph", type=int))
@@ -88,7 +90,7 @@ def choose_attesters(day: date) -> ViewResponse:
 @routes.pages.post(f"{routes.PAGE}/narvaro")
 @requires(WRITE_MINUTES)
 def tick_presence(day: date) -> ViewResponse:
-    """Save the ticks that were changed, so that another writer's ticks stay."""
+    """Save only the presence ticks that changed, so that another writer's ticks are kept."""
     meeting, facts = routes.being_written(day)
     present = set(request.form.getlist("present", type=int))
     changed = set(request.form.getlist("changed", type=int)) or present.symmetric_difference(
@@ -110,7 +112,7 @@ def tick_presence(day: date) -> ViewResponse:
 @routes.pages.route(f"{routes.ONE}/kom-eller-gick", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def movement(day: date, place: int) -> ViewResponse:
-    """Record that somebody came or left; it holds from this §."""
+    """Record that somebody arrived or left at this §."""
     meeting, facts = routes.being_written(day)
     paragraph = routes.paragraph_sent(facts) or routes.paragraph_at(facts, place)
     form = MovementForm.of(facts, paragraph)

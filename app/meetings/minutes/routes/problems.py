@@ -1,4 +1,4 @@
-"""What is missing in the minutes, as links to the field that mends each thing (rule K6)."""
+"""Problems in the minutes, as links to the field that fixes each (rule K6)."""
 
 from collections.abc import Iterable
 from datetime import date
@@ -49,12 +49,12 @@ ANCHORS = {
 
 
 def place_of(day: date, problem: Problem) -> str:
-    """Return the address where a problem is mended, with what takes focus there."""
+    """Return the URL where a problem is fixed, with the anchor of the field to focus."""
     day = problem.held_on or day
     if problem.act:
         return act_address(day, problem.position, *problem.act)
     anchor = problem.field or ANCHORS.get(problem.code.partition(".")[2])
-    if problem.place is MendedAt.PARAGRAPH:  # most that is missing there is something that happened
+    if problem.place is MendedAt.PARAGRAPH:  # most problems there concern a motion or ballot
         return row_address(day, problem.position, anchor or ACTS_ANCHOR)
     endpoint, first = _PAGES[problem.place]
     person = f"person-{problem.attendee_id}" if problem.attendee_id else None
@@ -62,7 +62,7 @@ def place_of(day: date, problem: Problem) -> str:
 
 
 def listed(day: date, problems: Iterable[Problem], weight: Weight) -> list[dict[str, Any]]:
-    """Return the problems of a weight as lines that lead to their places (rule K6)."""
+    """Return display rows, each with a link to its fix, for problems of one severity (K6)."""
     kind = "missing" if weight is Weight.ERROR else "warning"
     return [
         {"text": problem.sentence, "href": place_of(day, problem), "kind": kind}

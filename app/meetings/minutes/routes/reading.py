@@ -49,14 +49,14 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 _IMMEDIATE = "omedelbart_justerad"
-_CLAUSE = 160  # letters of a decision in the list
+_CLAUSE = 160  # of an att-sats in the list of decisions
 _EXTRACTS = "/<day:day>/utdrag"
 
 
 @routes.pages.get("/<day:day>/protokoll")
 @requires(policies.READ_MINUTES)
 def read(day: date) -> ViewResponse:
-    """Show the minutes: as they were frozen, or as they stand to those who write them."""
+    """Show the minutes as frozen, or the current draft to the people who write them."""
     meeting = routes.meeting_with_minutes(day, policies.READ_MINUTES)
     session, actor = db.session(), require_actor()
     version = queries.current_version(session, meeting.id)
@@ -82,13 +82,13 @@ def read(day: date) -> ViewResponse:
 
 
 def confirmations_to_sign(version: MinutesVersion | None) -> dict[int, str]:
-    """Return the answers about free text by § number, while somebody has yet to sign."""
+    """Return the confirmations about free text by § number, until everybody has signed."""
     is_waiting = version is not None and version.voided_at is None and version.waiting
     return list_confirmations(db.session(), version.meeting_id) if version and is_waiting else {}
 
 
 def _notes(meeting: Meeting) -> dict[int, tuple[ParagraphNote, ...]]:
-    """Return what was noted about the §§ after they were attested, by their numbers (UNL)."""
+    """Return the corrections made after attestation, by § number (UNL)."""
     session = db.session()
     numbers = {row.id: row.number or 0 for row in queries.paragraphs_of(session, meeting.id)}
     return {
@@ -98,7 +98,7 @@ def _notes(meeting: Meeting) -> dict[int, tuple[ParagraphNote, ...]]:
 
 
 def _attested_immediately(meeting: Meeting, context: Context) -> list[int]:
-    """Return the numbers of the §§ that the minutes refer to and that are kept here (rule IMM)."""
+    """Return the numbers of the §§ whose separate attested document exists here (rule IMM)."""
     rows = cast("list[dict[str, Any]]", context["paragrafer"])
     said = {row["tal"] for row in rows if outcomes.OWN_DOCUMENT in row[_IMMEDIATE]}
     kept = queries.immediate_versions(db.session(), meeting.id) if said else ()
@@ -108,7 +108,7 @@ def _attested_immediately(meeting: Meeting, context: Context) -> list[int]:
 @routes.pages.get("/<day:day>/protokoll.docx")
 @requires(policies.READ_MINUTES)
 def word(day: date) -> ViewResponse:
-    """Give the Word document: signed, as it was frozen, or as it would be made now."""
+    """Download the minutes as Word: signed, as frozen, or the current draft."""
     meeting = routes.meeting_with_minutes(day, policies.READ_MINUTES)
     session = db.session()
     if version := queries.current_version(session, meeting.id):
@@ -133,7 +133,8 @@ def decisions(year: int) -> ViewResponse:
     if not date.min.year < year <= date.max.year:
         raise NotFound
     session, attested_only = db.session(), _attested_only()
-    may = partial(require_actor().may, READ_MEETINGS)  # of a committee's, its own members read
+    # a committee's decisions are for its own members
+    may = partial(require_actor().may, READ_MEETINGS)
     rows = [*filter(may, frozen.decisions(session, year=year, attested_only=attested_only))]
     missing = writing.unlisted_numbers(session, year=year, attested_only=attested_only)
     years = frozen.decision_years(session, attested_only=attested_only)
@@ -172,7 +173,7 @@ def _listed(
     charter: Charter,
     year: int,
 ) -> list[_Listed]:
-    """Return the rows of the list with the gaps among them, each where its number would stand."""
+    """Build the rows of the list of decisions, with gaps in the numbering in their places."""
     notes = access.notes_of(db.session(), [row.paragraph_id for row in rows])
     minutes = {day: url_for("minutes.read", day=day) for day in {row.held_on for row in rows}}
     places = []
@@ -208,7 +209,7 @@ def shorten(text: str) -> str:
 @routes.pages.get("/<day:day>/las")
 @requires(policies.FREEZE_MINUTES)
 def freeze(day: date) -> ViewResponse:
-    """Show what is missing, or the button."""
+    """Show the page for freezing the minutes: their problems, or the freeze button."""
     meeting = routes.meeting_with_minutes(day, policies.FREEZE_MINUTES)
     if queries.current_version(db.session(), meeting.id) is not None:
         return redirect_to("signing.attestation", day=day)
@@ -232,7 +233,7 @@ def do_freeze(day: date) -> ViewResponse:
 @routes.pages.post("/<day:day>/osparat/<int:number>")
 @requires(policies.FREEZE_MINUTES)
 def dismiss_unsaved(day: date, number: int) -> ViewResponse:
-    """Take away a text that was never saved and that nobody needs."""
+    """Discard a text that could not be saved and is no longer needed."""
     meeting = routes.meeting_with_minutes(day, policies.FREEZE_MINUTES)
     routes.do(dismiss, meeting, unsaved_id=number)
     return flash_and_redirect(
@@ -241,7 +242,7 @@ def dismiss_unsaved(day: date, number: int) -> ViewResponse:
 
 
 def _build_freeze_form(meeting: Meeting) -> FreezeForm:
-    """A meeting that is still open is closed by the same press."""
+    """Return the freeze form; for a meeting in session it also asks for the closing time."""
     if meeting.state is not MeetingState.IN_SESSION:
         return FreezeForm()
     facts = queries.minutes_whole(db.session(), meeting.id)
@@ -325,7 +326,7 @@ def make_extract(day: date) -> ViewResponse:
 @routes.pages.get(f"{_EXTRACTS}/fil/<int:extract_id>.docx")
 @requires(policies.TAKE_EXTRACTS)
 def extract_file(day: date, extract_id: int) -> ViewResponse:
-    """Give an extract that has been taken."""
+    """Download an extract that has been made earlier."""
     meeting = _attested(day)
     taken = {one.id: one.file_version for one in frozen.extracts(db.session(), meeting.id)}
     return download_stored(db.or_404(taken.get(extract_id)))

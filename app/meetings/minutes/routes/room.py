@@ -60,12 +60,12 @@ class RoomView:
 
     @property
     def paragraph(self) -> ParagraphFacts:
-        """Return the § that is dealt with; the first one before any has been taken up."""
+        """The § being dealt with; the first one before any has been taken up."""
         found = self.facts.paragraph(self.at.paragraph_id) if self.at else None
         return found or self.facts.at(1)
 
     def sheet(self, paragraph: ParagraphFacts, form: ParagraphForm | None = None) -> dict[str, Any]:
-        """Return what the template of one § needs; ``form`` when something was typed in it."""
+        """Build the template context for one §; pass ``form`` to keep what was typed."""
         facts, place = self.facts, paragraph.place
         here = self.at is not None and self.at.paragraph_id == paragraph.id
         form = form or ParagraphForm.of(facts, paragraph, formdata=None)
@@ -95,7 +95,7 @@ class RoomView:
         }
 
     def rows(self, current: ParagraphFacts) -> list[dict[str, Any]]:
-        """Return the list of §§ with their marks."""
+        """Build the list of §§ with their progress marks."""
         return [
             {
                 "id": one.id,
@@ -108,7 +108,7 @@ class RoomView:
         ]
 
 
-# What may happen at a §, in the order that it usually does: words, endpoint.
+# The label and endpoint of each thing that may happen at a §, in the usual order.
 _ACTS = (
     ("Yrkande", "minutes.motion"),
     ("Proposition", "minutes.proposition"),
@@ -122,7 +122,7 @@ _ACTS = (
 
 
 def _links(meeting: Meeting, paragraph: ParagraphFacts) -> list[tuple[str, str]]:
-    """Return (words, address) of the pages where what happens at the § is written down."""
+    """Return (label, URL) for each page that records something at the §."""
     day = meeting.day
     return [
         ("Närvaroändring", url_for("minutes.attendance", day=day)),
@@ -137,7 +137,7 @@ def _links(meeting: Meeting, paragraph: ParagraphFacts) -> list[tuple[str, str]]
 @routes.pages.get(_PAGE)
 @requires(WRITE_MINUTES)
 def room(day: date) -> ViewResponse:
-    """Show the § that is dealt with."""
+    """Show the secretary's meeting mode at the § being dealt with."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state is MeetingState.SUMMONED:
         return redirect_to("minutes.attendance", day=day)
@@ -208,7 +208,7 @@ def _target_of(facts: MinutesFacts, paragraph: ParagraphFacts, act: str) -> int 
 @routes.pages.post(f"{_PAGE}/ga")
 @requires(WRITE_MINUTES)
 def room_go(day: date) -> ViewResponse:
-    """Take up a §; a script gets it back as it stands now, with the list of §§."""
+    """Move the meeting to a §; a JSON request gets its HTML and the list of §§."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     wanted = request.form.get("paragraph", 0, type=int)
     routes.do(access.go_to, meeting, paragraph_id=wanted)
@@ -222,7 +222,7 @@ def room_go(day: date) -> ViewResponse:
 @routes.pages.get(f"{_PAGE}/paragrafer.json")
 @requires(WRITE_MINUTES)
 def room_sheets(day: date) -> ViewResponse:
-    """Give a script every §, so that one can go on writing when the network has gone."""
+    """Return every §'s HTML as JSON, so that writing can go on without a network."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     here = RoomView(meeting)
     return jsonify(sheets=_sheets(here, here.facts.paragraphs))
@@ -256,7 +256,7 @@ def lead(day: date) -> ViewResponse:
 @routes.pages.get(f"{_LEAD}.json")
 @requires(WRITE_MINUTES)
 def lead_state(day: date) -> Response:
-    """Say whether the chair's page has something new, and what."""
+    """Return the chair's page fragment as JSON if it has changed, else 304."""
     meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     return _news(meeting, "meetings/minutes/_lead.html", _before_the_chair)
 
@@ -295,7 +295,7 @@ def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
 @routes.pages.post(_LEAD)
 @requires(WRITE_MINUTES)
 def lead_on(day: date) -> ViewResponse:
-    """Write in what the chair found, or go to another §."""
+    """Record or undo the chair's finding, or move to another §."""
     meeting, facts = routes.opened(day)
     paragraph = routes.paragraph_sent(facts)
     if paragraph is None:
@@ -330,7 +330,7 @@ def lead_on(day: date) -> ViewResponse:
 
 
 _WALL_PAGE = "/<day:day>/motet/vagg"
-_FRESH = 20  # seconds that an answer may at most be given as unchanged, whatever the stamp says
+_FRESH = 20  # the longest that a response counts as unchanged, whatever the stamp
 
 
 def _meeting(day: date) -> Meeting:
@@ -342,7 +342,7 @@ def _meeting(day: date) -> Meeting:
 @routes.pages.get(_WALL_PAGE)
 @requires(READ_MEETINGS)
 def wall(day: date) -> ViewResponse:
-    """Show the § that is dealt with, for everybody in the room."""
+    """Show the big screen with the § being dealt with, for everybody in the room."""
     meeting = _meeting(day)
     return render_template(
         "meetings/minutes/wall.html", tag=_tag_of(meeting), **{"seen": _seen(), **_shown(meeting)}
@@ -352,12 +352,12 @@ def wall(day: date) -> ViewResponse:
 @routes.pages.get(f"{_WALL_PAGE}.json")
 @requires(READ_MEETINGS)
 def wall_state(day: date) -> Response:
-    """Say whether the screen has something new, and what: asked every other second by each."""
+    """Return the big screen's fragment if it has changed, else 304; polled every two seconds."""
     return _news(_meeting(day), "meetings/minutes/_wall.html", _shown)
 
 
 def _news(meeting: Meeting, template: str, shown: Callable[[Meeting], dict[str, Any]]) -> Response:
-    """Answer a page that asks for what is new: nothing, or its part anew."""
+    """Respond to a polling page: 304 if the ETag matches, else the rendered fragment."""
     tag = _tag_of(meeting)
     if request.headers.get("If-None-Match") == tag:
         answer = make_response("", 304)
@@ -369,22 +369,21 @@ def _news(meeting: Meeting, template: str, shown: Callable[[Meeting], dict[str, 
 
 
 def _seen() -> str:
-    """Return what the clock says."""
     return ui.clock_time(clock.now())
 
 
 def _tag_of(meeting: Meeting) -> str:
-    """Return what changes when the screen may have changed.
+    """Return an ETag that changes whenever the screen may have changed.
 
-    It also changes by itself now and then: two who write at once may commit in another order than
-    their rows in the log are numbered.
+    It also changes periodically: two concurrent writers may commit in another order than their
+    audit entries are numbered.
     """
     stamp = (*wall_stamp(db.session(), meeting.id), int(clock.now().timestamp()) // _FRESH)
     return f'"{hashlib.sha256(repr(stamp).encode()).hexdigest()[:20]}"'
 
 
 def _shown(meeting: Meeting) -> dict[str, Any]:
-    """Return what the template of the screen needs."""
+    """Build the big screen's template context."""
     if meeting.state in AGENDA_OPEN:
         return {"meeting": meeting, "wall": None, "message": "Sammanträdet har inte öppnats"}
     if meeting.state is not MeetingState.IN_SESSION:

@@ -34,14 +34,14 @@ _COMINGS = frozenset({ChangeKind.ARRIVED, ChangeKind.LEFT, ChangeKind.PRESENT, C
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """A § as it reads while it is closed."""
+    """A § as the editor shows it while collapsed."""
 
     paragraph: ParagraphFacts
     mark: Mark
     shortcut: shortcuts.Shortcut | None
     is_as_proposed: bool
     may_take_back: bool
-    sentences: list[str]  # what the minutes say by themselves: who came, recusals, breaks
+    sentences: list[str]  # generated sentences: arrivals, recusals, breaks
     acts: list[str]
     candidates: list[Attendee]  # for attester, in the § where one is elected
     attester_clause: int | None  # the index of the att-sats that names the attesters
@@ -96,7 +96,7 @@ def render_in_paragraph(
     /,
     **context: Any,
 ) -> ViewResponse:
-    """Render a form inside its §, or alone for whoever came from a page in the meeting room."""
+    """Render a form inside its § in the editor, or alone when opened from a room page."""
     context["back"] = routes.paragraph_address(meeting.day, paragraph.place)
     if routes.origin():
         return form.render(template, meeting=meeting, facts=facts, paragraph=paragraph, **context)
@@ -151,7 +151,7 @@ def _describe_presence(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[s
 
 
 def _list_notes(facts: MinutesFacts, person: Attendee, place: int) -> list[str]:
-    """List what a tick alone does not say about somebody at a §."""
+    """List the notes shown beside a person's tick at a §: duties, recusal, exceptions."""
     table = facts.table
     service = next((each for each in table.serving(place) if each.person.id == person.id), None)
     leads = "ordförande" if person.capacity is Capacity.CHAIR else "leder paragrafen"

@@ -1,4 +1,4 @@
-"""What other packages may do with minutes."""
+"""Services on minutes that other packages may use."""
 
 from app.meetings.minutes.services.access import (
     lock_checks,

@@ -1,4 +1,4 @@
-"""What every verb on minutes begins with, and where higher packages join in."""
+"""Guards and lookups shared by all minutes services, and hooks for higher packages."""
 
 from __future__ import annotations
 
@@ -36,10 +36,10 @@ _DELIBERATION = ("yrkanden", "propositionsordning", "omrostningar")
 
 
 def writable(session: Session, meeting: Meeting) -> Minutes:
-    """Return the minutes row, or refuse before the meeting is opened and after freezing.
+    """Return the Minutes row; refuse before the meeting is opened and after freezing.
 
-    The meeting is held against freezing until the commit, so that no text changes after the
-    bytes that everybody signs have been made; those who write do not wait for each other.
+    Takes a shared lock on the meeting until the commit, so that no text changes after the bytes to
+    be signed have been rendered. Writers do not block each other.
 
     Raises:
         DomainError: ``minutes.not_open``.
@@ -52,7 +52,7 @@ def writable(session: Session, meeting: Meeting) -> Minutes:
 
 
 def locked_meeting(session: Session, meeting_id: int) -> Meeting:
-    """Return a meeting as it stands now; nobody else freezes or signs it until the commit."""
+    """Lock and reload a meeting, so that nobody else freezes or signs it until the commit."""
     agenda_queries.lock_meeting(session, meeting_id)
     found = agenda_queries.meeting(session, meeting_id)
     session.refresh(found)
@@ -60,14 +60,14 @@ def locked_meeting(session: Session, meeting_id: int) -> Meeting:
 
 
 def whole_context(session: Session, facts: MinutesFacts) -> documents.Context:
-    """Return the data of the whole minutes, as they would be frozen now."""
+    """Build the context of the whole minutes, as they would be frozen now."""
     return _compared(session, facts)[0]
 
 
 def _compared(
     session: Session, facts: MinutesFacts
 ) -> tuple[documents.Context, dict[int, list[str]]]:
-    """Return that data, and what differs in each § that is frozen by itself (rule IMM).
+    """Build the minutes' context, and what has changed in each § frozen alone (rule IMM).
 
     In such a § people keep the names that they had when it was frozen.
     """
@@ -76,7 +76,7 @@ def _compared(
     immediate = any(one.immediate_version for one in facts.paragraphs)
     for version in queries.immediate_versions(session, facts.meeting_id) if immediate else ():
         one = facts.by_id(version.paragraph_id or 0)
-        # Releases 1 and 2 worded motions and questions otherwise; the signed words stand.
+        # Releases 1 and 2 worded motions and questions differently; keep the signed wording.
         signed = version.data["paragrafer"][0]
         kept = {name: signed[name] for name in _DELIBERATION if one.stored_draft is None}
         if signed["forslag"] == list(one.proposal):  # and they printed the whole proposal
@@ -108,15 +108,16 @@ def own_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> Para
 
 
 def go_to(session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int) -> Room:
-    """Let the room be at a § from now on; a § where it already is keeps its time.
+    """Make a § the one being dealt with; if it already is, its start time is kept.
 
-    Nothing is logged: who was at which § on the screen says nothing about what was done.
+    Nothing is logged: which § was on the screen says nothing about what was done.
 
     Raises:
         DomainError: ``minutes.not_open``. NotFound: for a § of another meeting.
     """
     del actor  # may write the minutes, as the page has made sure; see above about the log
-    agenda_queries.lock_meeting(session, meeting.id)  # two who begin at once make one row
+    # concurrent first calls must create only one row
+    agenda_queries.lock_meeting(session, meeting.id)
     writable(session, meeting)
     paragraph = own_paragraph(session, meeting, paragraph_id)
     room = session.get(Room, meeting.id, populate_existing=True)
@@ -130,7 +131,7 @@ def go_to(session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_
 
 
 def leave(session: Session, paragraph_id: int) -> None:
-    """Let no room be at a § that is about to be removed."""
+    """Delete the Room row that points at a § about to be removed."""
     session.execute(delete(Room).where(Room.paragraph_id == paragraph_id))
 
 
@@ -179,13 +180,13 @@ def open_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> Par
 
 
 def locked(one: ParagraphFacts) -> DomainError:
-    """Return the refusal of a § that is frozen by itself: what may be done depends on how far."""
+    """Build the error for editing a § that is frozen by itself, or already attested."""
     done = one.immediate_version is not None and one.immediate_version.attested_on is not None
     return DomainError("immediate.attested" if done else "immediate.frozen", label=one.label)
 
 
 def differing(session: Session, facts: MinutesFacts) -> dict[int, list[str]]:
-    """Return what is no longer as it was frozen, by the id of each § that is frozen by itself."""
+    """Return what has changed since freezing, by the id of each § that is frozen by itself."""
     immediate = any(one.immediate_version for one in facts.paragraphs)
     return _compared(session, facts)[1] if immediate else {}
 
@@ -193,7 +194,7 @@ def differing(session: Session, facts: MinutesFacts) -> dict[int, list[str]]:
 def note_roster(
     session: Session, actor: Actor | None, meeting: Meeting, action: str, sentence: str
 ) -> None:
-    """Log a change of the attendance, unless it reaches a § that is frozen by itself (rule IMM).
+    """Log a change of attendance; refuse it if it alters a § frozen by itself (rule IMM).
 
     Raises:
         DomainError: ``immediate.would_change``.

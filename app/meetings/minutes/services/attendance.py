@@ -1,4 +1,4 @@
-"""Attendance: the roster, the roll call, those from outside and from elsewhere (F16)."""
+"""Attendance services: the roster, the roll call, guests and remote attendance (F16)."""
 
 from __future__ import annotations
 
@@ -43,9 +43,10 @@ def set_distance(
     basis: str,
     marks: Iterable[ModeMark] = (),
 ) -> None:
-    """Say which decision allows distance and how people take part; others stay as they are.
+    """Save who attends remotely, and the decision that allows it.
 
-    What is missing does not stop the saving: it is asked for before the minutes are frozen (F16).
+    Incomplete input is saved too: it is checked before the minutes are frozen (F16). People without
+    a mark are unchanged.
 
     Raises:
         DomainError: ``minutes.not_open``.
@@ -61,7 +62,7 @@ def set_distance(
 
 
 def set_mode(row: Attendance, mode: Mode, reason: str = "") -> bool:
-    """Set how somebody takes part and say whether that was a change; only sound has a reason."""
+    """Set how a person attends, and return whether it changed; only audio has a reason."""
     before = (row.mode, row.mode_reason)
     row.mode, row.mode_reason = mode, reason.strip() if mode is Mode.AUDIO else ""
     return before != (row.mode, row.mode_reason)
@@ -82,7 +83,7 @@ class RosterMark:
 def set_attendance(
     session: Session, *, actor: Actor | None, meeting: Meeting, marks: Iterable[RosterMark]
 ) -> set[int]:
-    """Mark the roster in one go, and return the ids of those whose presence changed.
+    """Apply several roster marks, and return the ids of people whose presence changed.
 
     Raises:
         DomainError: ``attendance.seat_taken``, ``attendance.only_substitutes``;
@@ -103,7 +104,7 @@ def set_attendance(
 def mark_presence(
     session: Session, *, actor: Actor | None, meeting: Meeting, marks: Iterable[RosterMark]
 ) -> None:
-    """Mark the roster, and let substitutes serve for those who turn out to be missing."""
+    """Apply roster marks, and let substitutes serve for regulars who are absent."""
     seat_substitutes(
         session, meeting, set_attendance(session, actor=actor, meeting=meeting, marks=marks)
     )
@@ -117,7 +118,7 @@ def seat_substitutes(session: Session, meeting: Meeting, changed_ids: Container[
 
 
 def _all_marks(rows: dict[int, Attendance], marks: Sequence[RosterMark]) -> list[RosterMark]:
-    """Return a mark for everybody: the new one, else what stands."""
+    """Return a mark for everybody: the new one, or else the stored state."""
     marked = {mark.attendance_id for mark in marks}
     rest = [
         RosterMark(row.id, present=row.present, replaces_id=row.replaces_id)
@@ -256,7 +257,7 @@ def edit_person(
 def remove_person(
     session: Session, *, actor: Actor | None, meeting: Meeting, attendance_id: int
 ) -> None:
-    """Take somebody from outside, without a duty, off the roster.
+    """Remove a non-member without a duty from the roster.
 
     Raises:
         DomainError: ``attendance.cannot_remove``, ``attendance.raised_recusal``;
@@ -276,10 +277,10 @@ def remove_person(
 
 
 def begin_from_replies(people: Sequence[Attendance], replies: Sequence[ReplyRow]) -> None:
-    """Let people begin as they have answered: away, at a distance, serving for a regular.
+    """Prefill the roster from the replies: absent, remote, or serving for a regular.
 
-    A substitute who has answered to come is there, in the seat of the regular that the person was
-    asked to serve for and who has said no. The silent are as the roster has them by default.
+    A substitute who has accepted is present, in the seat of the regular they were asked to serve
+    for. People who have not replied keep the roster's default.
     """
     rows = {row.person_id: row for row in people}
     for reply in replies:
@@ -310,9 +311,9 @@ def answer_call(
     present: bool,
     distance: bool = False,
 ) -> None:
-    """Mark what somebody answered: here, away, or from elsewhere (by picture unless by sound).
+    """Record a person's roll call answer: present, absent or remote (video unless audio).
 
-    Whoever served for somebody who is here after all serves no longer.
+    A substitute stops serving for a regular who is present after all.
 
     Raises:
         DomainError: ``minutes.not_open``.

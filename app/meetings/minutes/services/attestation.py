@@ -1,4 +1,4 @@
-"""Attestation of the same frozen bytes by all who sign; extracts; verifying (ATT, K7)."""
+"""Signing frozen minutes, making extracts, and verifying signatures (ATT, K7)."""
 
 from __future__ import annotations
 
@@ -55,10 +55,10 @@ attested_immediately: Hook[[Session, Actor | None, AttestedMinutes], None] = Hoo
 
 @dataclass(frozen=True, slots=True)
 class Proof:
-    """How somebody confirmed the bytes: the method, the day, and what shows it.
+    """How a person signed: the method, the date and the evidence.
 
-    ``assurance`` is how the person showed who they are, ``scan_id`` the signed page and
-    ``evidence_id`` the file of a signature made elsewhere.
+    ``assurance`` is how the person authenticated, ``scan_id`` the signed page and ``evidence_id``
+    the file of a signature made elsewhere.
     """
 
     method: AttestationMethod
@@ -77,7 +77,7 @@ def sign(
     sha256: str,
     proof: Proof,
 ) -> Attestation:
-    """Put one signature on a frozen version, and finish it when it was the last (rule ATT).
+    """Add one signature to a frozen version, and complete it if it was the last (rule ATT).
 
     ``sha256`` is what the signer saw. Everything that can be signed comes through here: the whole
     minutes and a § attested at once, by every method.
@@ -87,7 +87,7 @@ def sign(
             ``attest.twice``, ``attest.other_bytes``; on ``attested_on``.
         NotFound: when there is no such version.
     """
-    # Of two last signers one comes second.
+    # The lock makes one of two concurrent last signers see the other's signature.
     locked_meeting(session, queries.version(session, version_id).meeting_id)
     version = open_version(session, version_id)
     signer = own_signer(actor, version, person_id)
@@ -131,7 +131,7 @@ def _as_logged(one: Attestation) -> dict[str, Any]:
 
 
 def note_imported(session: Session, actor: Actor | None, meeting: Meeting) -> None:
-    """Give each signature that came with a meeting's file the log row that it is verified by."""
+    """Write an audit entry for each imported signature, so that it can be verified later."""
     for version in (one for one in frozen_versions(session) if one.meeting_id == meeting.id):
         for signer, one in zip(version.signers, version.signatures, strict=True):
             if one is not None:
@@ -155,7 +155,7 @@ def open_version(session: Session, version_id: int) -> MinutesVersion:
 
 
 def own_signer(actor: Actor | None, version: MinutesVersion, person_id: int) -> Signer:
-    """Return the one who is to sign and has not done so yet (rule ATT).
+    """Return the person's Signer row, if they are to sign and have not yet (rule ATT).
 
     Raises:
         DomainError: ``attest.not_signer``, ``attest.twice``.
@@ -201,7 +201,7 @@ def _finish_when_all_have_signed(session: Session, actor: Actor | None, version_
 
 
 def attested_version(session: Session, version: MinutesVersion) -> AttestedMinutes:
-    """Return what others need to know of what everybody has signed, whole or one § alone."""
+    """Summarize a fully signed version, of the minutes or one §, for other packages."""
     held = agenda_queries.meeting(session, version.meeting_id)
     frozen = version.data
     return AttestedMinutes(
@@ -225,7 +225,7 @@ def attested_version(session: Session, version: MinutesVersion) -> AttestedMinut
 def _register(
     session: Session, actor: Actor | None, facts: MinutesFacts, version: MinutesVersion
 ) -> None:
-    """Register the minutes, and bring every decision back to its case in the words signed."""
+    """Register the attested minutes, and record each decision in its case as signed."""
     register.register_record(
         session,
         actor=actor,
@@ -237,7 +237,7 @@ def _register(
     )
     clauses = _signed_clauses(version)
     for paragraph in facts.paragraphs:
-        # What was attested at once has come back already (rule IMM).
+        # A § that was attested at once is already recorded (rule IMM).
         if clauses[paragraph.number] and paragraph.immediate_version is None:
             record_decision(session, actor, facts, paragraph, version)
     for case_id in sorted({each.case_id for each in facts.paragraphs if each.case_id}):
@@ -299,7 +299,7 @@ notice_sentence: Hook[[Session, int], str] = Hook()
 def extract_data(
     session: Session, *, actor: Actor | None, meeting: audit_log.HasIdentity, numbers: Sequence[int]
 ) -> tuple[MinutesVersion, Context]:
-    """Return the frozen version and the data of an extract of the §§ with these numbers.
+    """Return the frozen version and the template context for an extract of some §§.
 
     Before the whole minutes are attested, a § that was attested at once is extracted from its own
     version (rule IMM).
@@ -435,7 +435,7 @@ def _certifier(actor: Actor | None) -> tuple[str, str]:
 
 
 def verify_minutes(session: Session) -> list[Verification]:
-    """Look whether every frozen version and every signature is what it was (rule ATT)."""
+    """Verify that all frozen versions and signatures are unaltered (rule ATT)."""
     versions, given = frozen_versions(session), signatures(session)
     wrong = (*_wrong_versions(session, versions, given), *_without_version(versions))
     return [
@@ -472,7 +472,7 @@ def _wrong_versions(
 
 
 def _without_version(versions: Sequence[MinutesVersion]) -> Iterator[Finding]:
-    """Name the meetings whose minutes are attested although no version holds (rule UNL)."""
+    """Report meetings whose minutes are attested although every version is void (rule UNL)."""
     whole = [one for one in versions if not one.paragraph_id]
     held = {one.meeting_id for one in whole if one.voided_at is None}
     lost = {one.meeting_id: one.meeting for one in whole if one.meeting.state in ATTESTED}
@@ -491,7 +491,7 @@ def _wrong_signatures(
         for row in logged(session, "minutes.attested")
     }
     by_id = {version.id: version for version in versions}
-    # An import used to log its files alone. What came attested can have got no signature here.
+    # Imports used to log only their files. Minutes imported as attested were not signed here.
     came_signed: dict[tuple[int, str], Mapping[str, Any]] = {
         (row.subject_id, sha256): {}
         for row in logged(session, "minutes.import")

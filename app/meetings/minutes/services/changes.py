@@ -46,9 +46,9 @@ def add_change(
 ) -> AttendanceChange:
     """Add an exception from somebody's default presence; no last § means to the end.
 
-    With a ``question`` it holds in that question of the § only: "stödet till Vägen vidare". A
-    substitute who serves does so for ``replaces_id``, or in a ``vacant`` seat. Whoever is to
-    lead or to write is there, and nobody else does it at the same § (rule ATT).
+    With a ``question`` it applies only to that question of the §: "stödet till Vägen vidare". A
+    substitute serves for ``replaces_id``, or in a ``vacant`` seat. A stand-in chair or secretary
+    must be present, and be the only one at those §§ (rule ATT).
 
     Raises:
         DomainError: on ``to_paragraph``, ``question``, ``kind`` or ``replaces``;
@@ -93,7 +93,7 @@ def _check_service(
 def _check_duty(
     session: Session, meeting: Meeting, row: Attendance, made: AttendanceChange
 ) -> None:
-    """Refuse who is away or recused, and two who lead or write the same § (rule ATT)."""
+    """Refuse a duty for an absent or recused person, or one that is already taken (rule ATT)."""
     if made.kind is ChangeKind.CHAIRING and row.capacity not in terms.BOARD:
         raise DomainError("minutes.only_board_attests", field="kind")
     facts = queries.minutes_whole(session, meeting.id)
@@ -117,7 +117,7 @@ def _check_duty(
 
 
 def _common(facts: MinutesFacts, wanted: Change, others: Sequence[Change]) -> str:
-    """Return the §§ of an exception where some of the others hold as well; nothing for none."""
+    """Return the §§ where an exception overlaps any of the others; empty if none."""
     places = facts.table.covered(wanted)
     return facts.spans(
         at for at in places if any(one.covers(at, wanted.question) for one in others)
@@ -125,7 +125,7 @@ def _common(facts: MinutesFacts, wanted: Change, others: Sequence[Change]) -> st
 
 
 def placed(facts: MinutesFacts, made: AttendanceChange) -> Change:
-    """Return a new exception as a fact between two places."""
+    """Convert an unsaved AttendanceChange row to a ``Change`` between two places."""
     places = {one.id: one.place for one in facts.paragraphs}
     last = places[made.to_paragraph_id] if made.to_paragraph_id else None
     first = places[made.from_paragraph_id]
@@ -142,7 +142,7 @@ def new_change(
     question: str = "",
     **values: object,
 ) -> AttendanceChange:
-    """Return an exception between two §§ of the meeting, not yet on anybody's row.
+    """Build an exception between two §§ of the meeting, not yet attached to a person.
 
     Raises:
         DomainError: ``attendance.span_backwards`` on ``to_paragraph``, ``attendance.question_span``
@@ -168,7 +168,7 @@ def new_change(
 
 
 def _as_before(session: Session, paragraph_id: int, question: str) -> str:
-    """Return a question of a § as it was written the first time, so that it is one and the same."""
+    """Return a §'s question as it was first spelled, so that case does not create another."""
     known = session.scalars(
         select(AttendanceChange.question)
         .where(AttendanceChange.from_paragraph_id == paragraph_id, AttendanceChange.question != "")
@@ -180,7 +180,7 @@ def _as_before(session: Session, paragraph_id: int, question: str) -> str:
 def remove_change(
     session: Session, *, actor: Actor | None, meeting: Meeting, attendance_id: int, change_id: int
 ) -> None:
-    """Remove an exception; one that is already gone is no error."""
+    """Remove an attendance exception; does nothing if it is already gone."""
     access.writable(session, meeting)
     row = access.own_attendance(session, meeting, attendance_id)
     found = next((change for change in row.changes if change.id == change_id), None)
@@ -211,10 +211,11 @@ def recuse(
     substitute_id: int | None = None,
     question: str = "",
 ) -> AttendanceChange:
-    """Write down a matter of recusal, and who serves instead (rules K12, SUB; KL 6:28).
+    """Record a question of recusal, and who serves instead (rules K12, SUB; KL 6:28).
 
-    ``raised_by_id`` is None when the person did; no last § means to the end. Whom the body finds
-    not to be recused keeps the seat. With a ``question`` it is about that question of the § only.
+    ``raised_by_id`` is None when the person raised it; no last § means to the end. A person whom
+    the body finds not recused keeps the seat. With a ``question`` it concerns only that question of
+    the §.
 
     Raises:
         DomainError: on ``person``, ``to_paragraph`` or ``substitute``; ``minutes.not_open``.
@@ -261,7 +262,7 @@ def _let_serve(
     substitute_id: int,
     made: AttendanceChange,
 ) -> None:
-    """Let a substitute who is there and free serve in the seat of whoever is recused (SUB)."""
+    """Let a present and free substitute serve in the recused person's seat (SUB)."""
     substitute = access.own_attendance(session, meeting, substitute_id)
     regular = _seat_of(facts, person, change)
     table = facts.table
@@ -288,7 +289,7 @@ def _let_serve(
 
 
 def _seat_of(facts: MinutesFacts, person: Attendee, change: Change) -> int | None:
-    """Return whose seat becomes free; None for a vacant one that a substitute served in."""
+    """Return the id of the regular whose seat the recusal frees; None for a vacant seat."""
     if change.takes_out and person.seated:
         return person.id
     there = facts.table.serving(change.first, change.question)

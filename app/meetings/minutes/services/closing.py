@@ -28,7 +28,7 @@ def close_and_freeze(
     without_unsaved: bool,
     without_left_out: bool,
 ) -> None:
-    """Raises what ``close_meeting`` and ``freeze`` do; then the meeting stays open."""
+    """Close the meeting and freeze its minutes; if either is refused, it stays open."""
     meeting = access.locked_meeting(session, meeting.id)
     if queries.current_version(session, meeting.id) is not None:
         return  # a second click

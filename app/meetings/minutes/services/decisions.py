@@ -31,6 +31,7 @@ _LARGEST_ID = 2**31 - 1
 
 
 def read_paragraph(session: Session, row: Paragraph) -> tuple[MinutesFacts, ParagraphFacts]:
+    """Flush, then load the minutes and return them with this §'s facts."""
     session.flush()
     facts = queries.minutes_whole(session, row.meeting_id)
     return facts, facts.by_id(row.id)
@@ -39,7 +40,9 @@ def read_paragraph(session: Session, row: Paragraph) -> tuple[MinutesFacts, Para
 def open_decision(
     session: Session, meeting: Meeting, paragraph_id: int, locked: LockedMinutes | None = None
 ) -> tuple[Paragraph, MinutesFacts, ParagraphFacts]:
-    """Return a § that may be written, locked until the commit; it may be ``locked`` already.
+    """Lock an editable § until the commit, and return its row, minutes and facts.
+
+    Pass ``locked`` if it has been locked and read already.
 
     Raises:
         DomainError: ``minutes.not_open``, ``immediate.frozen``, ``immediate.attested``.
@@ -56,7 +59,7 @@ def open_decision(
 
 @dataclass(frozen=True, slots=True)
 class LockedMinutes:
-    """The minutes as they were read once a § was locked; they hold until the transaction ends."""
+    """The minutes as read after a § was locked; valid until the transaction ends."""
 
     facts: MinutesFacts
     row: Paragraph | None  # None when the meeting has no such §
@@ -72,14 +75,14 @@ def _lock_paragraph(*, paragraph_id: int, meeting_id: int) -> db.Statement:
 def lock_and_read(
     session: Session, meeting: Meeting, paragraph_id: int, *, alone: bool
 ) -> LockedMinutes:
-    """Lock a § of a meeting that is held, and read, for a form that is built before it saves.
+    """Lock a § and read the minutes, for a form that is built before it is saved.
 
-    ``alone`` leaves the rest of the minutes unread, unless the § depends on it.
-    Nothing is refused yet, since what was typed must be kept also when it cannot be saved.
+    The caller has locked the meeting. ``alone`` skips the rest of the minutes, unless the § depends
+    on it. Nothing is refused yet, since typed text must be kept even when it cannot be saved.
     """
     row = None
     if 0 < paragraph_id <= _LARGEST_ID:
-        # Nothing is joined: after a wait, PostgreSQL reads only the locked row anew.
+        # No joins: after waiting for a lock, PostgreSQL re-reads only the locked row.
         locking = _lock_paragraph(paragraph_id=paragraph_id, meeting_id=meeting.id)
         row = db.execute(session, locking).scalar()
     if alone and row and (facts := queries.read_alone(session, row)):
@@ -95,10 +98,10 @@ def store_decision(
     touches: bool = True,
     facts: MinutesFacts | None = None,
 ) -> Decision:
-    """Compute the decision from a draft, by default the stored one, and store both.
+    """Compute a §'s decision from a draft, by default the stored one, and store both.
 
-    Unless it ``touches`` the decision, the § still counts as copied from the proposal.
-    ``facts`` spares reading the minutes again, when only this §'s text has changed since.
+    Unless it ``touches`` the decision, the § still counts as copied from the proposal. Pass
+    ``facts`` to avoid reloading the minutes when only this §'s text has changed.
     """
     if facts is None:
         session.flush()
@@ -120,14 +123,14 @@ def store_decision(
     row.outcome, row.outcome_reason, row.tabled_until = ending.outcome, ending.reason, ending.until
     if touches and decision.texts != stored.clauses:
         row.from_proposal = False
-    flag_modified(row, "draft")  # a new version for whoever has the § open
+    flag_modified(row, "draft")  # bump the version, in case somebody has the § open
     write_clauses(row, decision.texts)
     session.flush()
     return decision
 
 
 def write_clauses(row: Paragraph, texts: Sequence[str]) -> None:
-    """Rows are reused, so that positions stay unique."""
+    """Replace a §'s att-satser, reusing their rows so that positions stay unique."""
     clauses = row.clauses
     for clause, text in zip(clauses, texts, strict=False):
         clause.text = text
@@ -137,7 +140,7 @@ def write_clauses(row: Paragraph, texts: Sequence[str]) -> None:
 
 
 def rewrite_typed(session: Session, row: Paragraph, texts: Sequence[str]) -> None:
-    """Replace the typed att-satser of a standing item by those that the program words for it."""
+    """Replace the typed att-satser of a standing § with generated ones."""
     facts, paragraph = read_paragraph(session, row)
     decision = decide(facts, paragraph)
     draft = paragraph.draft.with_typed(
@@ -195,7 +198,7 @@ def remove_clause(
 def make_ending(
     session: Session, meeting: Meeting, outcome: Outcome, reason: str, until: date | None
 ) -> Ending:
-    """Return what was chosen, without what that outcome has no use for."""
+    """Build an ``Ending`` from form input, dropping what the outcome has no use for."""
     if outcome is Outcome.REFERRED_BACK:
         return Ending(outcome, reason=reason.strip())
     if outcome is not Outcome.TABLED or until is None:

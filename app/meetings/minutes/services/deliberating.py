@@ -1,4 +1,4 @@
-"""What happened at a §: motions, questions, ballots, dissents and statements are written in.
+"""Saving a §'s motions, propositions, ballots, dissents and statements.
 
 Everything is checked against who serves at that § when it is saved. The decision follows each
 motion, question and ballot that is saved, moved or removed.
@@ -61,7 +61,7 @@ _NAMES = {
     ActKind.STATEMENT: "ett yttrande",
 }
 
-_TEXTS = {  # that two people compare, by their fields
+_TEXTS = {  # the text fields shown in an edit conflict
     ActKind.MOTION: {"text": "Typ av yrkande"},
     ActKind.PROPOSITION: {"asked": "Frågan", "found": "Vad ordföranden fann"},
     ActKind.BALLOT: {"yes_means": "Ja-röst innebär", "no_means": "Nej-röst innebär"},
@@ -72,7 +72,7 @@ _TEXTS = {  # that two people compare, by their fields
 
 @dataclass(frozen=True, slots=True)
 class LockedParagraph:
-    """A § that nobody else changes these things at until the commit, as it stands now."""
+    """A § and its current facts, locked so that nobody else edits its acts until the commit."""
 
     facts: MinutesFacts
     place: int
@@ -80,7 +80,7 @@ class LockedParagraph:
 
     @property
     def happened(self) -> Deliberation:
-        """Return what is written in at the §."""
+        """The §'s motions, ballots and other acts."""
         return self.facts.at(self.place).deliberation
 
     def save(
@@ -91,9 +91,10 @@ class LockedParagraph:
         version: int,
         write: Callable[[Row], None],
     ) -> Row:
-        """Return the row of something, after ``write`` unless nothing is changed (rule O4).
+        """Create or update an act's row through ``write``, unless it is unchanged (rule O4).
 
-        What is new comes last. So does what somebody has removed meanwhile: nothing typed is lost.
+        A new act goes last. So does one that somebody has removed meanwhile, so that nothing typed
+        is lost.
 
         Raises:
             EditConflict: when somebody else changed it since ``version``, with both texts.
@@ -120,7 +121,7 @@ class LockedParagraph:
         return row
 
     def _both(self, mine: Thing, theirs: Thing) -> list[tuple[str, str, str, str]]:
-        """Return the texts that differ, and the whole of each where those do not say it all."""
+        """List the differing texts for an edit conflict, and the full wording if needed."""
         differing = [
             (name, label, getattr(mine, name), getattr(theirs, name))
             for name, label in _TEXTS[mine.part].items()
@@ -131,7 +132,7 @@ class LockedParagraph:
         return differing
 
     def removed(self, session: Session, actor: Actor | None, part: ActKind, row_id: int) -> None:
-        """Take the row away and tell what it said in the log (rule O4)."""
+        """Delete an act's row, and keep its wording in the audit log (rule O4)."""
         said = self._worded(self.happened.find(part, row_id))
         if part is ActKind.PROPOSITION:
             self.close_gap(session, row_id)
@@ -150,9 +151,9 @@ class LockedParagraph:
     def moved(
         self, session: Session, actor: Actor | None, part: ActKind, row_id: int, step: int
     ) -> None:
-        """Change the order of things; what is gone or cannot go further stays.
+        """Move an act ``step`` places; does nothing if it is gone or cannot go further.
 
-        Propositions and ballots have one order together, the others one for each kind.
+        Propositions and ballots share one order; each other kind has its own.
         """
         order: list[tuple[ActKind, int]] = [(part, one.id) for one in getattr(self.happened, part)]
         if part is ActKind.DISSENT or (part, row_id) not in order:
@@ -174,14 +175,14 @@ class LockedParagraph:
         self._update_decision(session, part)
 
     def close_gap(self, session: Session, proposition_id: int) -> None:
-        """Keep the ballots in their turn when a proposition is removed."""
+        """Keep the ballots in order when a proposition is removed."""
         index = [each.id for each in self.happened.propositions].index(proposition_id)
         for ballot in self.happened.ballots:
             if ballot.put_before is not None and ballot.put_before > index:
                 session.get_one(models.Ballot, ballot.id).put_before = ballot.put_before - 1
 
     def make_room(self, session: Session, question: options.Question) -> None:
-        """Keep the ballots before a new proposition, but for one that was called on it."""
+        """Keep ballots ahead of a new proposition, except one on that same question."""
         paragraph, count = self.facts.at(self.place), len(self.happened.propositions)
         is_put = any(
             question_of(paragraph, each) == question for each in self.happened.propositions
@@ -217,13 +218,13 @@ class LockedParagraph:
     def note(
         self, session: Session, actor: Actor | None, action: str, sentence: str, **details: Any
     ) -> None:
-        """Write a row about the § in the log."""
+        """Write an audit entry about the §."""
         where = f"{sentence} i ”{self.paragraph.heading}”"
         note(session, actor, self.paragraph, action, where, **details)
 
 
 def lock_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> LockedParagraph:
-    """Return a § of a meeting whose minutes are written, held until the commit.
+    """Lock an editable § until the commit, and return it with freshly loaded facts.
 
     Raises:
         DomainError: ``minutes.not_open``; NotFound for another meeting's §.
@@ -238,7 +239,7 @@ def lock_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> Loc
 
 
 def _forget(session: Session) -> None:
-    """Let what was read before the § was held be read again."""
+    """Expire the act rows loaded before the lock, so that they are read again."""
     session.flush()
     for row in list(session.identity_map.values()):
         if isinstance(row, tuple(_ROWS.values())):
@@ -249,7 +250,7 @@ _STRANGER = "Någon utanför närvaron"
 
 
 def checked_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> BallotFacts:
-    """Return the ballot as it is kept (rules K1, K10, K12, F14, F15).
+    """Validate a ballot and return it normalized for storing (rules K1, K10, K12, F14, F15).
 
     Raises:
         DomainError: as :func:`app.meetings.minutes.services.save_ballot` says.
@@ -329,7 +330,7 @@ _LEADING_ATT = re.compile(r"^att\s+", re.IGNORECASE)
 
 
 def _phrase(text: str) -> str:
-    """Return what goes into the middle of a sentence: no "att" before it, no point after it."""
+    """Strip a leading "att" and a final full stop, for use in the middle of a sentence."""
     return _LEADING_ATT.sub("", text.strip()).rstrip(".").strip()
 
 
@@ -342,7 +343,7 @@ def save_motion(
     motion: MotionFacts,
     version: int = 0,
 ) -> models.Motion:
-    """Write in a motion, or change it; ``motion.id`` is 0 for a new one (rule K3).
+    """Create or update a motion; ``motion.id`` is 0 for a new one (rule K3).
 
     ``motion.text`` follows "yrkar att". A withdrawn one is kept and never printed.
 
@@ -422,7 +423,7 @@ def _check_motion(facts: MinutesFacts, place: int, motion: MotionFacts) -> None:
 def _refuse_outsiders(
     code: str, field: str, facts: MinutesFacts, wanted: Iterable[int], may: Iterable[Attendee]
 ) -> None:
-    """Refuse people who may not do something, by name."""
+    """Raise a DomainError naming any of the attendees who are not eligible."""
     allowed = {person.id for person in may}
     wrong = [key for key in wanted if key not in allowed]
     if wrong:
@@ -438,10 +439,10 @@ def save_proposition(
     proposition: PropositionFacts,
     version: int = 0,
 ) -> models.Proposition:
-    """Write in a question as the chair put it, and what the chair found (rule K3).
+    """Create or update a proposition: the chair's question and finding (rule K3).
 
-    Own words are optional but in a point of order: ``asked`` follows "ställer proposition på",
-    ``found`` follows "finner att".
+    Custom wording is optional except in a point of order: ``asked`` follows "ställer proposition
+    på", ``found`` follows "finner att".
 
     Raises:
         EditConflict: when somebody else changed it since ``version``.
@@ -478,7 +479,7 @@ def save_ballot(
     ballot: BallotFacts,
     version: int = 0,
 ) -> models.Ballot:
-    """Write in a whole ballot, or change it; saving the same twice changes nothing (F14, F15).
+    """Create or update a ballot; saving the same twice changes nothing (F14, F15).
 
     Only those who serve at the § and take part in the decision have a vote, one each. A casting
     vote and a lot are kept only where the votes are equal; a ballot may wait for them.
@@ -509,7 +510,7 @@ def save_ballot(
 
 
 def _write_votes(row: models.Ballot, ballot: BallotFacts) -> None:
-    """Let the votes be exactly these; rows are reused, so everybody has one."""
+    """Replace a ballot's votes, reusing rows so that each voter has exactly one."""
     wanted = dict(ballot.votes)
     for vote in list(row.votes):
         if vote.attendance_id in wanted:
@@ -539,7 +540,7 @@ def set_not_taking_part(
     paragraph_id: int,
     attendance_ids: Iterable[int],
 ) -> None:
-    """Mark exactly these as not taking part in the decision of a §: no abstention (rule K1).
+    """Set who takes no part in a §'s decision, which is not the same as abstaining (rule K1).
 
     Raises:
         DomainError: ``deliberating.not_serving``, ``deliberating.has_voted`` or
@@ -582,7 +583,7 @@ def save_dissent(
     dissent: DissentFacts,
     version: int = 0,
 ) -> models.Dissent:
-    """Write in a dissent, or change it (rule K2, KL 4:27).
+    """Create or update a dissent (rule K2, KL 4:27).
 
     Only by one who took part in the decision, notified while the meeting went on; the motivation
     may come later, as long as the minutes are written.
@@ -628,7 +629,7 @@ def save_statement(
     statement: StatementFacts,
     version: int = 0,
 ) -> models.Statement:
-    """Write in a särskilt yttrande or a note for the minutes, by somebody or by the body.
+    """Create or update a särskilt yttrande or a note for the minutes.
 
     Raises:
         EditConflict: when somebody else changed it since ``version``.
@@ -656,9 +657,10 @@ def remove_from_paragraph(
     part: ActKind,
     row_id: int,
 ) -> None:
-    """Remove a motion, a question, a ballot, a dissent or a statement; gone already is no error.
+    """Remove a motion, proposition, ballot, dissent or statement, if it still exists.
 
-    What it said stays in the log (rule O4). A dissent in favour of a removed motion stands alone.
+    Its wording is kept in the audit log (rule O4). A dissent in favour of a removed motion remains,
+    without the link.
 
     Raises:
         DomainError: ``motion.in_question``.

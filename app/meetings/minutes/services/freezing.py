@@ -51,7 +51,7 @@ if TYPE_CHECKING:
 def missing(
     session: Session, facts: MinutesFacts, only: Sequence[ParagraphFacts] | None = None
 ) -> list[Problem]:
-    """Return everything that is missing before the minutes can be frozen (rule K6).
+    """Return all problems to fix or consider before the minutes are frozen (rule K6).
 
     The checks that ask other packages can be limited to ``only`` some §§.
     """
@@ -71,7 +71,7 @@ def missing_immediately(
 def _effect_problems(
     session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]
 ) -> list[Problem]:
-    """List where what would take effect is not known to be what the §§ say (rule DEC)."""
+    """List problems where a §'s effect on its matter may differ from its text (rule DEC)."""
     places = {each.place for each in paragraphs if each.immediate_version is None}
     others = (problem for answer in access.lock_checks(session, facts) for problem in answer)
     return [
@@ -85,7 +85,7 @@ def _effect_problems(
 
 
 def to_freeze_first(session: Session, facts: MinutesFacts) -> list[Problem]:
-    """Return the earlier meetings to see to first, unless these minutes have their numbers."""
+    """Return warnings about unfinished earlier meetings, unless all §§ here are numbered."""
     if all(one.numbered for one in facts.paragraphs):
         return []
     earlier = writing.unfinished_before(session, facts.body_id, facts.held_on, facts.starts_at)
@@ -93,7 +93,7 @@ def to_freeze_first(session: Session, facts: MinutesFacts) -> list[Problem]:
 
 
 def without_seat(session: Session, facts: MinutesFacts) -> list[Problem]:
-    """Return those present whose seat has been ended since the meeting was opened (rule F11)."""
+    """Return warnings for attendees whose seat has been ended since the opening (rule F11)."""
     seats = organisation.seats_at(session, body_id=facts.body_id, day=facts.held_on)
     return list(attending.unseated(facts, {seat.person_id for seat in seats}))
 
@@ -104,12 +104,12 @@ def fingerprint(session: Session, facts: MinutesFacts) -> str:
 
 
 def fingerprint_of(context: Mapping[str, Any]) -> str:
-    """Return a mark of what would be frozen, so that nobody freezes an unread text."""
+    """Hash a document's context, so that nobody freezes a text that they have not read."""
     return hashlib.sha256(json.dumps(context, sort_keys=True).encode()).hexdigest()
 
 
 def not_in_word(session: Session, facts: MinutesFacts) -> list[str]:
-    """Return what stands in the §§ on the page, and not in the Word document that is signed."""
+    """Return the texts of the §§ that the Word template leaves out of the signed document."""
     context = access.whole_context(session, facts)
     return files.list_omitted_texts(session, PROTOKOLL, context, among=context["paragrafer"])
 
@@ -123,12 +123,12 @@ def freeze(
     without_unsaved: bool = False,
     without_left_out: bool = False,
 ) -> MinutesVersion:
-    """Give the §§ their numbers and freeze the minutes as a document for the signers.
+    """Number the §§ and freeze the minutes as a document for the signers.
 
-    ``version`` is the fingerprint of what was read; None trusts the present text. Safe to run
-    again: minutes that are frozen already are returned as they are. ``without_unsaved`` says that
-    what somebody has written and not saved is to be left out, ``without_left_out`` the same of what
-    the office's own template leaves out.
+    ``version`` is the fingerprint of the text that was read; None trusts the present text. Safe to
+    run again: minutes that are frozen already are returned as they are. ``without_unsaved`` accepts
+    leaving out text that somebody has not saved, and ``without_left_out`` text that the office's
+    own template omits.
 
     Raises:
         DomainError: ``freeze.incomplete`` with every reason (rule K6), ``freeze.changed``,
@@ -168,7 +168,7 @@ def freeze(
 def _refuse(
     what: str, problems: list[Problem], read: str | None, context: Mapping[str, Any], **details: Any
 ) -> None:
-    """Refuse to freeze what is incomplete, or is not the text that was ``read``."""
+    """Refuse to freeze if there are blocking problems, or the text changed since it was read."""
     if reasons := [problem.sentence for problem in freezing.stops(problems)]:
         raise DomainError(f"{what}.incomplete", reasons=reasons, **details)
     if read is not None and read != fingerprint_of(context):
@@ -191,7 +191,7 @@ def _add_whole(session: Session, actor: Actor | None, facts: MinutesFacts) -> Mi
 
 
 def _give_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | None = None) -> None:
-    """Take numbers for the §§ that have none; those that have keep theirs (rule NUM).
+    """Allocate numbers to the §§ that have none; existing numbers are kept (rule NUM).
 
     ``upto`` is the last § that gets one; None numbers them all. The meeting is locked by the
     caller.
@@ -204,7 +204,7 @@ def _give_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | None 
     series = series_of(meeting.body_id, meeting.held_on.year)
     first = counters.allocate(session, counter_name(series), count=len(rows))
     for number, row in enumerate(rows, start=first):
-        # Beside the version count: a number is no conflict for one who writes.
+        # Without bumping the version: getting a number is no edit conflict.
         session.execute(
             update(Paragraph).where(Paragraph.id == row.id).values(series=series, number=number)
         )
@@ -267,7 +267,7 @@ def _void(version: MinutesVersion, reason: str) -> None:
 def unlock(
     session: Session, *, actor: Actor | None, meeting: HasIdentity, reason: str
 ) -> MinutesVersion:
-    """Void the frozen version with the signatures given, so that it can be written again (UNL).
+    """Void the frozen version and its signatures, so that the minutes can be edited (UNL).
 
     Raises:
         DomainError: ``unlock.no_reason`` on ``reason``, ``unlock.not_frozen``,
@@ -373,7 +373,7 @@ def freeze_immediate(
 def unlock_immediate(
     session: Session, *, actor: Actor | None, meeting: HasIdentity, paragraph_id: int, reason: str
 ) -> MinutesVersion:
-    """Void the frozen version of a § with the signatures given, so that it can be written (UNL).
+    """Void a §'s frozen version and its signatures, so that it can be edited again (UNL).
 
     Raises:
         DomainError: ``unlock.no_reason`` on ``reason``, ``immediate.not_frozen``,
@@ -394,9 +394,9 @@ def unlock_immediate(
 
 
 def bring_back_immediate(session: Session, actor: Actor | None, told: AttestedMinutes) -> None:
-    """Bring the decision of a § that everybody has signed back to its case at once (rule IMM).
+    """Register a fully signed § and record its decision in its case at once (rule IMM).
 
-    The whole minutes leave it out when they are attested, so that it comes once.
+    It is skipped when the whole minutes are attested, so it is recorded only once.
     """
     version = queries.version(session, told.version_id)
     facts = queries.minutes_whole(session, told.meeting_id)
@@ -413,17 +413,17 @@ def bring_back_immediate(session: Session, actor: Actor | None, told: AttestedMi
 def declare_immediate(
     session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int
 ) -> Paragraph:
-    """Declare a § attested at once: it says so, and gets its number now (rules IMM, NUM).
+    """Declare a § attested at once, add the att-sats, and number it now (rules IMM, NUM).
 
-    The §§ before it that lack numbers get theirs too, in the order they stand, so that the numbers
-    of the meeting stay in order; those after it go on from there. None of them is moved or removed
-    after that.
+    Earlier §§ without numbers get theirs too, so that the meeting's numbers stay in order; later
+    ones continue from there. None of the numbered §§ can be moved or removed after that.
 
     Raises:
         DomainError: ``immediate.no_decision``, ``immediate.no_quorum`` (rule F13);
             ``minutes.not_open``.
     """
-    agenda_queries.lock_meeting(session, meeting.id)  # of two who number at the same time one waits
+    # so that two writers cannot allocate numbers at once
+    agenda_queries.lock_meeting(session, meeting.id)
     access.writable(session, meeting)
     paragraph = access.open_paragraph(session, meeting, paragraph_id)
     session.refresh(paragraph)

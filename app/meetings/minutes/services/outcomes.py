@@ -1,4 +1,4 @@
-"""What becomes of a matter, as the secretary writes or the chair finds it."""
+"""A §'s outcome, as the secretary enters it or the chair finds it."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def set_outcome(
     until: date | None = None,
     part: Sequence[int] = (),
 ) -> Paragraph:
-    """Say what became of the matter; its standard att-sats follows.
+    """Set the outcome of a §'s matter, and add its standard att-sats.
 
     ``reason`` is to whom or what for a matter is referred back, ``until`` the day that it is
     tabled until; without a day it is tabled until the next meeting. ``part`` holds the keys of the
@@ -110,7 +110,7 @@ def _check(facts: MinutesFacts, here: ParagraphFacts, ending: Ending) -> None:
 def set_closed_doors(
     session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int, closed: bool
 ) -> Paragraph:
-    """Say whether the matter was dealt with behind closed doors.
+    """Set whether the matter was dealt with behind closed doors.
 
     Raises:
         DomainError: ``minutes.not_open``.
@@ -133,7 +133,7 @@ def approve(
     paragraph_id: int,
     as_proposed: bool = False,
 ) -> None:
-    """Say that the decision is taken as it reads. Parts that are postponed stay so.
+    """Mark a §'s decision as taken as it reads; postponed parts stay postponed.
 
     Raises:
         DomainError: ``decision.not_as_proposed``; ``outcome.no_quorum``; ``minutes.not_open``.
@@ -149,7 +149,7 @@ def approve(
 def save_finding(
     session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, side: str, asked: str
 ) -> Decision | None:
-    """Save the chair's answer to the question with the token ``asked``.
+    """Save the chair's finding on the question with this token.
 
     Returns None, and saves nothing, if that is no longer the next question.
     """
@@ -171,7 +171,7 @@ def save_finding(
 
 
 def undo_finding(session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int) -> None:
-    """Take back the last thing that was found; the decision reads as it did before."""
+    """Undo the chair's last finding; the decision reads as it did before."""
     row, _, paragraph = open_decision(session, meeting, paragraph_id)
     if not leading.may_undo(paragraph):
         return

@@ -46,6 +46,7 @@ def name_source(paragraph: ParagraphFacts, number: int) -> str:
 
 
 def only_notifies(session: Session, paragraph: ParagraphFacts) -> bool:
+    """Return whether the § only lists delegated decisions that are to be notified."""
     points = [line for line in paragraph.background.splitlines() if line.strip()]
     notified = [
         matter.heading

@@ -1,4 +1,4 @@
-"""The ruling in a §: entering it, answering for free text beside it, checking it (rule DEC)."""
+"""The ruling in a §: entering it, confirming free text beside it, checking it (rule DEC)."""
 
 from __future__ import annotations
 
@@ -145,7 +145,7 @@ def _list_other_rulings(
 def _lacks_ruling(
     session: Session, matter: RuledMatter, paragraph: ParagraphFacts, decision: Decision
 ) -> bool:
-    """Tell whether the matter stands for a decision here, and no other check asks for one."""
+    """Return whether the matter is due for a ruling here, and no other check asks for one."""
     is_due = matter.stage is MatterStage.ON_AGENDA and paragraph.kind is ItemKind.DECISION
     is_asked = paragraph.draft.ruling and (decision.standing.rejected or decision.ruling_motion)
     if not is_due or is_asked or paragraph.outcome in _LEAVES_UNDECIDED:
@@ -160,7 +160,7 @@ def _find_fault(
     ruling: MatterRuling,
     matter: RuledMatter,
 ) -> tuple[str, str, str] | None:
-    """Return the code, sentence and field of what keeps a ruling from taking effect."""
+    """Return the code, message and field of what stops a ruling from taking effect, or None."""
     if ruling.version != matter.version:
         sentence = f"{matter.title} har ändrats sedan beslutet skrevs. Läs det och spara det igen."
         return "ruling_outdated", sentence, VERDICT_FIELD

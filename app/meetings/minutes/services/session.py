@@ -106,15 +106,15 @@ def _seated(seat: organisation_queries.SeatRow) -> Attendance:
 
 
 def seats_differ(seats: Sequence[organisation_queries.SeatRow], facts: MinutesFacts) -> bool:
-    """Say whether the roster has others in the body than the seats of its day give now."""
+    """Return whether the roster's members differ from the seats of the meeting's day."""
     given = {seat.person_id: _CAPACITIES[seat.role] for seat in reversed(seats)}
     return given != {p.person_id: p.capacity for p in facts.attendees if p.capacity not in OUTSIDE}
 
 
 def follow_seats(session: Session, *, actor: Actor | None, meeting: Meeting) -> None:
-    """Let the roster follow seats that have been changed since the opening (rule F11).
+    """Update the roster to match seats that have changed since the opening (rule F11).
 
-    Whoever has got a seat begins as absent; whoever has lost it stays as a guest.
+    A person who has gained a seat starts as absent; one who has lost it stays as a guest.
 
     Raises:
         DomainError: ``attendance.still_serves``; ``minutes.not_open``.
@@ -151,9 +151,9 @@ def _official(seat: organisation_queries.SeatRow) -> Attendance:
 
 
 def _give_duties(people: Sequence[Attendance]) -> None:
-    """Let the chair lead, the vice chair where there is none, and the director write.
+    """Make the chair, or else the vice chair, lead, and the director take the minutes.
 
-    One who has answered not to come leads only when the other one has too.
+    One who has declined leads only when the other one has declined too.
     """
     for person in sorted((p for p in people if p.capacity in _LEADS), key=_rank)[:1]:
         person.chairs = True
@@ -228,7 +228,7 @@ def close_meeting(
     closed_at: time,
     closed_on: date | None = None,
 ) -> None:
-    """Close the meeting and tell the time in the last §; writing goes on until freezing.
+    """Close the meeting and write the time in the last §; editing goes on until freezing.
 
     ``closed_on`` is the day, of a meeting that is held for several.
 
@@ -252,7 +252,7 @@ def close_meeting(
 def check_closing(
     meeting: Meeting, opened_at: time | None, closed_at: time, closed_on: date | None
 ) -> date | None:
-    """Return the day of the closing when it is another than the meeting's; past midnight is.
+    """Validate the closing time, and return its date if that is not the meeting's day.
 
     Raises:
         DomainError: when it does not come after the opening.
@@ -268,7 +268,7 @@ def check_closing(
 
 
 def refuse_ahead(session: Session, *, meeting: Meeting) -> None:
-    """Refuse a closing that somebody has just told of at a time that has not come yet.
+    """Refuse a closing time that is in the future.
 
     Raises:
         DomainError: ``minutes.closed_ahead`` on ``closed_at``.
@@ -281,7 +281,7 @@ def refuse_ahead(session: Session, *, meeting: Meeting) -> None:
 
 
 def _closing(meeting: Meeting, minutes: Minutes) -> str:
-    """Return how the minutes tell that the meeting was closed; nothing while it goes on."""
+    """Return the minutes' sentence on the closing; empty while the meeting goes on."""
     if minutes.closed_at is None:
         return ""
     hours = meeting.hours.as_it_was(minutes.opened_at, minutes.closed_at, minutes.closed_on)
@@ -318,7 +318,8 @@ def set_times(
 ) -> None:
     """Change when the meeting really began and ended, and where it was held.
 
-    A closing time is kept only once the meeting has been closed; the § that tells it follows.
+    A closing time is stored only once the meeting has been closed; the sentence about it in the §
+    is updated.
 
     Raises:
         DomainError: ``minutes.closed_before_opened`` on ``closed_at``; ``minutes.not_open``.
@@ -349,7 +350,7 @@ def adjourn(
     starts_at: time,
     ends_at: time,
 ) -> Adjournment:
-    """Tell at a § that the meeting was adjourned from one time to another.
+    """Record at a § that the meeting was adjourned from one time to another.
 
     Raises:
         DomainError: ``break.backwards``, ``break.before_opening``, ``break.after_closing`` or
@@ -424,10 +425,10 @@ def set_duties(
     attestation_on: date | None = None,
     attestation_time: time | None = None,
 ) -> None:
-    """Say who leads, who takes the minutes and who attests; ids are of the roster's rows.
+    """Set the chair, the secretary and the attesters, by the ids of their roster rows.
 
-    The § where the attesters are elected names them as long as nobody has written a decision of
-    their own there.
+    The § where the attesters are elected names them, unless somebody has written another decision
+    there.
 
     Raises:
         DomainError: on ``chair``, ``secretary`` or ``attesters`` (rule ATT: nobody signs twice).
@@ -472,7 +473,7 @@ def _comes_later(row: Attendance) -> bool:
 
 
 class _Attesting(NamedTuple):
-    """What the § where the attesters are elected says: whom, and when they attest."""
+    """The wording of the § where attesters are elected: who, and when they attest."""
 
     clause: str
     background: str
@@ -490,7 +491,7 @@ class _Attesting(NamedTuple):
 
 
 def _write_attesters(session: Session, meeting: Meeting, told: _Attesting, now: _Attesting) -> None:
-    """Write ``now`` where the § reads as proposed or as ``told`` before, read through or not."""
+    """Update the attesters' § where it still has the proposed or earlier generated wording."""
     for row in queries.paragraphs_of(session, meeting.id):
         if row.standing is not StandingPart.ATTESTERS:
             continue

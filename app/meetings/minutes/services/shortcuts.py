@@ -1,4 +1,4 @@
-"""Finishing a § with one press, and taking that press back."""
+"""Finishing a § with one click, and undoing that."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 def apply_shortcut(
     session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, shortcut: Shortcut
 ) -> None:
-    """Do what the button said, if the § is still as it was when the button was shown.
+    """Apply a one-click outcome, if the § is unchanged since the button was shown.
 
     Raises:
         DomainError: ``minutes.shortcut_outdated``; ``minutes.not_open``.
@@ -49,7 +49,7 @@ def apply_shortcut(
 def apply_shortcuts(
     session: Session, *, actor: Actor, meeting: Meeting, paragraph_ids: Container[int]
 ) -> list[int]:
-    """Finish those of the §§ that one press still can, and return their ids."""
+    """Apply one-click outcomes to the given §§ that still have one; return their ids."""
     writable(session, meeting)
     facts = queries.minutes_whole(session, meeting.id)
     finished = []
@@ -66,7 +66,7 @@ def apply_shortcuts(
 def take_back(
     session: Session, *, actor: Actor, meeting: Meeting, paragraph_ids: Iterable[int]
 ) -> None:
-    """Let the §§ wait for a decision again. One that has been written in since is left alone."""
+    """Undo the one-click outcomes of some §§; one that has been edited since is left alone."""
     writable(session, meeting)
     facts = queries.minutes_whole(session, meeting.id)
     for paragraph in filter(None, map(facts.paragraph, paragraph_ids)):
@@ -78,7 +78,7 @@ def take_back(
 def choose_attesters(
     session: Session, *, actor: Actor, meeting: Meeting, attester_ids: Iterable[int]
 ) -> None:
-    """Name the attesters; the § where they are elected follows.
+    """Set the attesters, and update the § where they are elected.
 
     Raises:
         DomainError: as :func:`set_duties`.

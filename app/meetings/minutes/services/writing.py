@@ -1,4 +1,4 @@
-"""Writing the minutes: one § at a time, by several people, without losing a word."""
+"""Writing the minutes: one § at a time, by several people, without losing any text."""
 
 from __future__ import annotations
 
@@ -64,8 +64,9 @@ def save_paragraph(
     ``keys`` says which stored att-sats each of them is. Generated att-satser are left alone, and so
     is the ruling unless one is given. It need not be complete: the locks check it.
 
-    ``confirmed`` says that a person has read the decision and pressed save: it no longer counts as
-    copied from the proposal, changed or not. The log gets one row per person and sitting.
+    ``confirmed`` means that a person has read the decision and pressed save: it no longer counts as
+    copied from the proposal, changed or not. The audit log gets one entry per person and editing
+    session.
 
     Raises:
         EditConflict: when somebody else saved another text since ``version``.
@@ -128,10 +129,9 @@ def _note_once(
     paragraph: Paragraph,
     replaced: Sequence[tuple[str, str]],
 ) -> None:
-    """Write one row in the log per person and sitting: autosave would drown it (rule O4).
+    """Write one audit entry per person and editing session, not per autosave (rule O4).
 
-    The row keeps what somebody else wrote before, so that no text is gone when another takes its
-    place.
+    The entry keeps the replaced text, so that nothing that somebody else wrote is lost.
     """
     own = ("minutes.saved", actor.user_id if actor else None)
     for latest in audit_log.list_entries(session, paragraph, limit=1):
@@ -202,7 +202,7 @@ def move_paragraph(
 
 
 def _write_order(session: Session, order: Sequence[int]) -> None:
-    """Give positions beside the version count: moving is no conflict for one who writes."""
+    """Write the positions without bumping versions, so a move causes no edit conflict."""
     for position, paragraph_id in enumerate(order, start=1):
         session.execute(
             update(Paragraph)
@@ -221,7 +221,7 @@ def _check_spans(session: Session, meeting: Meeting, order: Sequence[int]) -> No
 def remove_paragraph(
     session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int
 ) -> None:
-    """Remove a § that has no number yet; what it said stays in the log (rules NUM, O4).
+    """Remove a § that has no number yet; its text is kept in the audit log (rules NUM, O4).
 
     Raises:
         DomainError: ``minutes.numbered``, ``minutes.used_in_attendance``, ``minutes.has_break``,
@@ -268,7 +268,7 @@ def remove_paragraph(
 def put_back_paragraph(
     session: Session, actor: Actor, meeting: Meeting, entry: audit_log.AuditEntry
 ) -> None:
-    """Make a § anew from what the log says of the one that was removed.
+    """Recreate a removed § from its audit entry.
 
     Raises:
         DomainError: ``minutes.not_open``.
@@ -293,7 +293,7 @@ def put_back_paragraph(
 
 
 def name_additions(session: Session, *, actor: Actor | None, meeting: Meeting) -> Paragraph:
-    """Let the decision on the agenda name every § that was added at the meeting.
+    """Rewrite the decision on the agenda so that it names every § added at the meeting.
 
     Raises:
         DomainError: ``minutes.no_agenda_paragraph``, ``minutes.no_additions``.
@@ -317,7 +317,7 @@ def name_additions(session: Session, *, actor: Actor | None, meeting: Meeting) -
 
 
 def keep_unsaved(session: Session, *, actor: Actor, paragraph_id: int, text: str) -> None:
-    """Keep what somebody has written in a § and could not save; the latest takes the place."""
+    """Store text that a user could not save in a §, replacing their earlier one."""
     if not text.strip():
         return
     forget_unsaved(session, actor=actor, paragraph_id=paragraph_id)
@@ -334,13 +334,13 @@ def keep_unsaved(session: Session, *, actor: Actor, paragraph_id: int, text: str
 
 
 def forget_unsaved(session: Session, *, actor: Actor, paragraph_id: int) -> None:
-    """Forget what was kept: the § has been saved by the one who wrote it."""
+    """Delete the user's unsaved text for a §, once they have saved it."""
     own = (UnsavedText.paragraph_id == paragraph_id, UnsavedText.user_id == actor.user_id)
     session.execute(delete(UnsavedText).where(*own))
 
 
 def dismiss(session: Session, *, actor: Actor, meeting: Meeting, unsaved_id: int) -> None:
-    """Take away a text that nobody needs; one that is gone already is no error."""
+    """Discard an unsaved text and log it; does nothing if it is already gone."""
     for one in queries.unsaved(session, meeting.id):
         if one.id == unsaved_id:
             session.delete(one)
@@ -356,7 +356,7 @@ def dismiss(session: Session, *, actor: Actor, meeting: Meeting, unsaved_id: int
 
 
 def follow(session: Session, meeting_id: int, anew: Callable[[str], str]) -> None:
-    """Write the usual att-sats on the previous minutes ``anew``."""
+    """Update the default att-sats on the previous minutes with ``update_clause``."""
     for paragraph in queries.paragraphs_of(session, meeting_id):
         if paragraph.standing is not StandingPart.PREVIOUS_MINUTES:
             continue

@@ -1,4 +1,4 @@
-"""What the packet draws itself: stamps, pictures, plain text, what could not be a PDF."""
+"""The PDF pages that the packet draws itself: stamps, images, plain text and notices."""
 
 import warnings
 from io import BytesIO
@@ -14,30 +14,30 @@ from app.documents.files.domain import decode_text
 
 MARGIN = 57.0  # points, 20 mm
 BODY, BOLD, MONO = "Helvetica", "Helvetica-Bold", "Courier"
-_MOST_PIXELS = 60_000_000  # a picture of more takes the memory of the whole server
+_MOST_PIXELS = 60_000_000  # a larger image would use all of the server's memory
 _TEXT_SIZE, _TEXT_STEP, _TAB = 9, 12, 4
 
 
 def new_canvas(size: tuple[float, float] = A4) -> Canvas:
-    """Return a canvas whose file is the same every time it is made of the same things."""
+    """Return a canvas with reproducible output: the same input gives the same bytes."""
     return Canvas(None, pagesize=size, invariant=1, pageCompression=1)
 
 
 def finished(canvas: Canvas) -> bytes:
-    """Return what has been drawn as a PDF."""
+    """End the last page, and return the canvas as PDF bytes."""
     canvas.showPage()
     return bytes(canvas.getpdfdata())
 
 
 def shown(text: str) -> str:
-    """Return a text with question marks for the signs that the font lacks."""
+    """Replace the characters that the font lacks with question marks."""
     return text.encode("cp1252", "replace").decode("cp1252")
 
 
 def block(
     canvas: Canvas, text: str, font: str, size: float, y: float, *, step: float = 1.35
 ) -> float:
-    """Draw a text on as many lines as it takes, and return where the next one goes."""
+    """Draw a text, wrapped to the page width, and return the y of the next line."""
     canvas.setFont(font, size)
     for line in simpleSplit(shown(text), font, size, A4[0] - 2 * MARGIN):
         canvas.drawString(MARGIN, y, line)
@@ -46,7 +46,7 @@ def block(
 
 
 def image_sheet(content: bytes) -> bytes:
-    """Return a picture as one page, upright or on its side, never larger than it is at 150 dpi.
+    """Render an image as a one-page PDF, portrait or landscape, at most its 96 dpi size.
 
     Raises:
         ValueError: the picture is damaged, or too large to open.
@@ -64,7 +64,7 @@ def image_sheet(content: bytes) -> bytes:
 
 
 def _opened(content: bytes) -> Image.Image:
-    """Return the picture as it is to be seen; pictures from telephones may lie on their side."""
+    """Load an image and apply its EXIF rotation, which photos from phones often need."""
     try:
         with warnings.catch_warnings():
             warnings.simplefilter("error", Image.DecompressionBombWarning)
@@ -83,7 +83,7 @@ def _opened(content: bytes) -> Image.Image:
 
 
 def _plain(picture: Image.Image) -> Image.Image:
-    """Return the picture in colours that a PDF knows; what is see-through keeps being so."""
+    """Convert an image to a colour mode that PDF supports, keeping transparency."""
     if picture.mode in {"RGB", "L", "RGBA"}:
         return picture
     return picture.convert("RGBA" if "transparency" in picture.info else "RGB")
@@ -108,7 +108,7 @@ def text_sheets(content: bytes) -> bytes:
 
 
 def notice_sheet(heading: str, reason: str, *, where: str, address: str) -> bytes:
-    """Return a page in the place of a paper: what it is, why it is not here, where it is."""
+    """Render a placeholder page for a paper: what it is, why it is left out, and its URL."""
     canvas = new_canvas()
     room = A4[0] - 2 * MARGIN
     y = block(canvas, heading, BOLD, 18, A4[1] - MARGIN - 60, step=1.4) - 14
@@ -133,9 +133,10 @@ _PAPER = 595.0  # the width of A4 in points; a larger page gets a larger stamp
 
 
 def stamp_over(page: PageObject, stamp: str, number: str) -> bytes:
-    """Return what is drawn after the page's own contents, which stand between q and Q.
+    """Return the PDF operators that draw the stamp and page number on top of a page.
 
-    It is read upright whichever way the page is turned, and follows the part that is shown.
+    They follow the page's own contents, which are wrapped in q and Q. The stamp is upright whatever
+    the page's rotation, and is placed within the crop box.
     """
     left, bottom, right, top = (float(side) for side in page.cropbox)
     left, right = sorted((left, right))
@@ -158,7 +159,7 @@ def stamp_over(page: PageObject, stamp: str, number: str) -> bytes:
 
 
 def _box(text: str, width: float, bottom: float) -> bytes:
-    """Return a text in a white box with a thin frame, at the right edge."""
+    """Return PDF operators for a text in a white, thinly framed box at the right edge."""
     wide = stringWidth(text, "Helvetica-Bold", _SIZE)
     x = width - _SIDE - wide
     frame = (x - _INSIDE, bottom, wide + 2 * _INSIDE, _SIZE + 2 * _INSIDE)

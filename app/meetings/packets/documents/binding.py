@@ -26,7 +26,7 @@ _SIZE = 10.5  # of the contents
 
 @dataclass(slots=True)
 class Front:
-    """The pages as a PDF, and where each line of them leads."""
+    """The cover and table of contents as a PDF, with the links of its lines."""
 
     content: bytes = b""
     pages: int = 0
@@ -34,7 +34,7 @@ class Front:
 
 
 def front(contents: Contents, places: Iterable[Mark], *, made_at: datetime) -> Front:
-    """Return the first pages with every part and its page; ``made_at`` stands at the foot."""
+    """Render the cover and table of contents; ``made_at`` is printed in the footer."""
     canvas = new_canvas()
     made = Front()
     y = _head(canvas, contents, made_at)
@@ -48,7 +48,7 @@ def front(contents: Contents, places: Iterable[Mark], *, made_at: datetime) -> F
 
 
 def _head(canvas: Canvas, contents: Contents, made_at: datetime) -> float:
-    """Draw what meeting it is and return where the contents go on."""
+    """Draw the meeting's name, time and place, and return the y where the contents begin."""
     canvas.setFont(BODY, 11)
     canvas.drawString(MARGIN, _HEIGHT - MARGIN - 8, shown(contents.association))
     y = _HEIGHT - MARGIN - 62
@@ -65,7 +65,7 @@ def _head(canvas: Canvas, contents: Contents, made_at: datetime) -> float:
 
 
 def _row(canvas: Canvas, made: Front, mark: Mark, y: float, font: str, left: float) -> float:
-    """Draw one line of the contents, which leads to its page, and return where the next goes."""
+    """Draw one linked line of the table of contents, and return the y of the next."""
     room = _RIGHT - left - _PAGE_COLUMN
     parts = simpleSplit(shown(mark.title), font, _SIZE, room) or [""]
     if y - 15 * len(parts) < MARGIN + 20:
@@ -97,7 +97,7 @@ _ENOUGH = 40  # characters of a heading; a longer one may be broken in other way
 
 
 def pages_of_items(summons: Source, chapters: Sequence[PacketChapter]) -> list[int]:
-    """Return the page in the summons, from 0, of each item; that of the one before if not found."""
+    """Return each item's page in the summons, from 0; the previous item's if not found."""
     texts = [_run_together(page.extract_text()) for page in summons.pages]
     found: list[int] = []
     for chapter in chapters:
@@ -114,7 +114,7 @@ def _run_together(text: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class PaperPdf:
-    """One paper as a PDF on the disk, what is stamped on it, and whether it only says why not."""
+    """One paper as a PDF on disk, its stamp, and whether it is only a placeholder page."""
 
     stamp: str
     path: Path
@@ -156,7 +156,7 @@ def bind(
 def _marks(
     contents: Contents, in_letter: Sequence[int], lengths: Sequence[int], front_length: int
 ) -> tuple[Mark, ...]:
-    """Return where everything begins when the first pages are so many."""
+    """Return the bookmarks with page numbers, given the length of the front pages."""
     summons_page, *paper_pages = first_pages(front_length + 1, lengths)
     item_pages = [summons_page + page for page in in_letter]
     return marks(

@@ -1,6 +1,6 @@
-"""PDFs one after the other in one file, written as they come: only one is in memory at a time.
+"""Concatenates PDFs into one file as a stream, with only one in memory at a time.
 
-Each page gets its stamp and its number on top of what it shows; nothing is decoded or drawn anew.
+Each page gets its stamp and its number on top of its contents; nothing is decoded or redrawn.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -42,7 +42,7 @@ class Unreadable(Exception):  # noqa: N818 -- an answer: the file gets a page th
 
 @dataclass(frozen=True, slots=True)
 class Source:
-    """One PDF taken apart: its pages, and every object that they need."""
+    """A parsed PDF: its pages, and every object that they need."""
 
     pages: tuple[PageObject, ...]
     objects: Mapping[Key, PdfObject]
@@ -58,7 +58,7 @@ class Link:
 
 @dataclass(frozen=True, slots=True)
 class About:
-    """What the file says about itself; ``made`` is a PDF date, ``key`` 32 hexadecimal digits."""
+    """The file's metadata; ``made`` is a PDF date, ``key`` 32 hexadecimal digits."""
 
     title: str
     author: str
@@ -67,7 +67,7 @@ class About:
 
 
 def opened(content: bytes) -> Source:
-    """Return a PDF taken apart, all of it read.
+    """Parse a PDF completely into its pages and their objects.
 
     Raises:
         Unreadable: it needs a password, or is no whole PDF.
@@ -87,13 +87,13 @@ def opened(content: bytes) -> Source:
 def _taken_apart(reader: PdfReader) -> Source:
     pages = tuple(reader.pages)
     for page in pages:
-        stamp_over(page, "", "")  # its measures can be read
+        stamp_over(page, "", "")  # fails now if the page's dimensions cannot be read
         _resources(page.get("/Resources"))
     return Source(pages, _reached(reader, pages))
 
 
 def _reached(reader: PdfReader, pages: Sequence[PageObject]) -> dict[Key, PdfObject]:
-    """Return every object that the pages lead to; the tree above the pages is not theirs."""
+    """Return every object reachable from the pages, without the page tree above them."""
     own = {_key(page.indirect_reference) for page in pages if page.indirect_reference}
     found: dict[Key, PdfObject] = {}
     waiting: list[Any] = [_kept(page) for page in pages]
@@ -109,7 +109,7 @@ def _reached(reader: PdfReader, pages: Sequence[PageObject]) -> dict[Key, PdfObj
 
 
 def _of_tree(value: PdfObject) -> bool:
-    """Say whether the object belongs to the file's tree of pages, not to what a page shows."""
+    """Return whether the object belongs to the file's page tree, not to a page's contents."""
     return isinstance(value, DictionaryObject) and value.get("/Type") in {"/Pages", "/Page"}
 
 
@@ -118,7 +118,7 @@ def _key(reference: IndirectObject) -> Key:
 
 
 def _kept(value: DictionaryObject) -> dict[str, Any]:
-    """Return the entries of a dictionary that go along, their references as they are."""
+    """Return the entries of a PDF dictionary to copy, without unsafe or file-specific ones."""
     kept = dict(value.items())
     if isinstance(value, PageObject):
         return {name: inner for name, inner in kept.items() if name not in _LEFT_OF_PAGE}
@@ -130,7 +130,7 @@ def _kept(value: DictionaryObject) -> dict[str, Any]:
 
 
 def _runs(action: Any) -> bool:
-    """Say whether following a link would do something else than go somewhere."""
+    """Return whether a link action runs something or moves data, rather than navigating."""
     target = action.get_object() if isinstance(action, IndirectObject) else action
     return isinstance(target, DictionaryObject) and target.get("/S") in _RUNS
 
@@ -211,7 +211,7 @@ class Joiner:
         return _plain(NameObject(name)) + b" " + self._written(value, numbers)
 
     def _written(self, value: Any, numbers: Mapping[Key, int]) -> bytes:
-        """Return a value as it stands in a file, its references by their new numbers."""
+        """Serialize a PDF value, with its references renumbered."""
         if isinstance(value, IndirectObject):
             number = numbers.get(_key(value))
             return b"null" if number is None else b"%d 0 R" % number
@@ -232,7 +232,7 @@ class Joiner:
         return b"<< " + b"\n".join(inner) + b" >>"
 
     def close(self, marks: Sequence[Mark]) -> None:
-        """Write the bookmarks, what the file is about, and where everything lies."""
+        """Finish the file: write the page tree, metadata, bookmarks and xref table."""
         if self._page != self._total:
             raise ValueError(f"{self._page} pages were added, {self._total} were promised")
         kids = b" ".join(b"%d 0 R" % (_FIRST_PAGE + n) for n in range(self._total))
@@ -294,7 +294,7 @@ class Joiner:
 
 
 def _contents(value: Any) -> list[Any]:
-    """Return the references to what a page draws, those that lead nowhere left out."""
+    """Return the references to a page's content streams, leaving out broken ones."""
     target = value.get_object() if isinstance(value, IndirectObject) else value
     parts = list.__iter__(target) if isinstance(target, ArrayObject) else [value]
     return [part for part in parts if part and isinstance(part.get_object(), StreamObject)]

@@ -1,4 +1,4 @@
-"""Asking for a packet, and what it is made of now: the summons as it was sent, or the draft."""
+"""Requesting a packet, and listing its contents: the sent summons, or else the draft."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ def _chapters(papers: agenda_queries.Papers) -> Iterable[PacketChapter]:
 
 
 def ask(session: Session, *, actor: Actor | None, meeting: Meeting) -> Packet:
-    """Ask for all papers of the meeting as one PDF; one that is under way is not asked for twice.
+    """Queue a packet of all the meeting's papers, unless one is already under way.
 
     Raises:
         DomainError: ``packets.nothing_to_make`` when the agenda is empty.
@@ -99,5 +99,5 @@ def ask(session: Session, *, actor: Actor | None, meeting: Meeting) -> Packet:
 
 
 def for_letters(session: Session, actor: Actor | None, meeting: Meeting) -> None:
-    """Ask for the packet that the letters of a summons wait for."""
+    """Request the packet that the e-mails of a summons wait for."""
     ask(session, actor=actor, meeting=meeting)

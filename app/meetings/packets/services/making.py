@@ -1,4 +1,4 @@
-"""Making a packet in the background: one paper at a time as PDF, told how far it has come."""
+"""Building a packet in the background, one paper at a time, saving its progress."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ WHERE = "Öppna den från sammanträdets sida i Klubba:"
 
 
 def part_of(paper: Paper, held_on: date, folder: Path) -> binding.PaperPdf:
-    """Return one annex as PDF in the folder; what cannot become one gets a page that says so.
+    """Convert an annex to a PDF in the folder; one that cannot be gets a placeholder page.
 
     Raises:
         ConverterUnavailableError: only when LibreOffice is missing or does not work, since then no
@@ -112,7 +112,7 @@ def _pdf(paper: Paper) -> bytes:
 
 
 def office_pdf(content: bytes, suffix: str) -> bytes:
-    """Return an office file as PDF; one that has become PDF before is not made again."""
+    """Convert an office file to PDF, using the cached copy if there is one."""
     sha256 = hashlib.sha256(content).hexdigest()
     with db.new_session(read_only=True) as session:
         kept = queries.copy_of(session, sha256)
@@ -148,7 +148,7 @@ def _make(turn: Lease) -> None:
         packet.of_draft = contents.summons_version is None
         packet.done_papers = 0
         packet.total_papers = 1 + len(contents.papers)
-    while awaited and scan_next_file():  # no annex goes by mail before it has been looked through
+    while awaited and scan_next_file():  # no annex is e-mailed before it has been scanned
         _save_progress(turn, 0)
     with folder_for("packet") as folder, TemporaryFile() as file:
         summons = _part(office_pdf(word, ".docx"), "", folder / "kallelse.pdf")
@@ -190,7 +190,7 @@ def _finish(turn: Lease, contents: Contents, file: BinaryIO, *, pages: int, left
 
 
 def _give_to_letters(session: Session, packet: Packet, file: FileVersion) -> None:
-    """Let a summons that waits have it; one that was begun before the summons is made anew."""
+    """Attach the packet to waiting summons e-mails; request a new one if it is outdated."""
     meeting = packet.meeting
     if not waiting_for_packet(session, meeting.id):
         return
@@ -204,7 +204,7 @@ _AGAIN = 600.0  # seconds, when the machine is at fault and not the file
 
 
 def copy_next() -> None:
-    """Make one office file that readers wait for into PDF."""
+    """Convert to PDF the next office annex that readers are waiting for."""
     now = time.monotonic()
     # By SHA-256. The file itself can be downloaded all the while.
     paused_until = get_state("paused_annex_copies", dict[str, float])

@@ -1,4 +1,4 @@
-"""Pages of the round before the signatures, and what it shows on the pages of others."""
+"""Routes for the review before signing, and its panels and tasks on other pages."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ if TYPE_CHECKING:
 
 pages = Blueprint("review", __name__, url_prefix="/sammantraden/<day:day>/granskning")
 
-# Read the round: the text, the comments, who is ready. Working material until attested (rule O5).
+# Read the review: the text, the comments, who is ready. Working material until attested (rule O5).
 READ_REVIEW = permission("review.read", is_office, (is_signed_in, signs))
 # Write a comment at a §.
 COMMENT_MINUTES = permission("review.comment", is_office, (is_signed_in, signs))
@@ -105,14 +105,14 @@ def _paragraph_id(version: MinutesVersion, place: int) -> int | None:
 @pages.post("/<int:version_id>/klar")
 @requires(JUDGE_MINUTES)
 def ready(day: date, version_id: int) -> ViewResponse:
-    """Mark that one has nothing more to say."""
+    """Mark the minutes as read and ready to sign."""
     return _judge(day, version_id, services.mark_ready, "Du har klarmarkerat protokollet.")
 
 
 @pages.post("/<int:version_id>/inte-klar")
 @requires(JUDGE_MINUTES)
 def not_ready(day: date, version_id: int) -> ViewResponse:
-    """Take the mark back."""
+    """Remove the user's ready mark."""
     return _judge(day, version_id, services.take_back_ready, "Klarmarkeringen är borttagen.")
 
 
@@ -150,14 +150,14 @@ def refuse(day: date, version_id: int) -> ViewResponse:
 @pages.post("/kommentar/<int:comment_id>/atgardad")
 @requires(WRITE_MINUTES)
 def resolve(day: date, comment_id: int) -> ViewResponse:
-    """Note that a comment has been seen to."""
+    """Mark a review comment as resolved."""
     return _see_to(day, comment_id, services.resolve, "Kommentaren är avslutad.")
 
 
 @pages.post("/kommentar/<int:comment_id>/oppna")
 @requires(WRITE_MINUTES)
 def reopen(day: date, comment_id: int) -> ViewResponse:
-    """Take that back."""
+    """Reopen a resolved review comment."""
     return _see_to(day, comment_id, services.reopen, "Kommentaren är öppen igen.")
 
 
@@ -171,7 +171,7 @@ def _see_to(day: date, comment_id: int, act: Callable[..., Any], done: str) -> V
         raise NotFound
     with db.transaction() as writing:
         found = act(writing, actor=require_actor(), comment_id=comment_id)
-    # Back to the § where it is written, or to the round while nothing is written.
+    # Back to the § in the editor, or to the review while the minutes are frozen.
     facts = minutes.minutes_whole(db.session(), meeting.id)
     one = facts.paragraph(found.paragraph_id or 0)
     if facts.writable and one is not None:
@@ -186,7 +186,7 @@ def _see_to(day: date, comment_id: int, act: Callable[..., Any], done: str) -> V
 
 
 def _version(day: date, version_id: int, needed: Permission) -> MinutesVersion:
-    """Return the version of that very meeting; it does not exist for anybody else (rule O5)."""
+    """Return a version of the day's meeting; 404 without the permission (rule O5)."""
     session = db.session()
     version = minutes.version(session, version_id)
     if version.meeting.day != day or not require_actor().may(needed, version):
@@ -195,12 +195,12 @@ def _version(day: date, version_id: int, needed: Permission) -> MinutesVersion:
 
 
 def _again(version: MinutesVersion) -> MinutesVersion:
-    """Return the version as it stands after somebody was refused."""
+    """Reload the version after a refused action."""
     return minutes.version(db.session(), version.id)
 
 
 def _back(version: MinutesVersion, done: str, place: int | None = None) -> ViewResponse:
-    """Return to the version, at one § or at the top."""
+    """Flash a message and redirect to the version's review, at one § or at the top."""
     anchor = None if place is None else f"granska-{place}"
     day = version.meeting.day
     return flash_and_redirect(done, "review.review", day=day, version_id=version.id, _anchor=anchor)
@@ -208,7 +208,7 @@ def _back(version: MinutesVersion, done: str, place: int | None = None) -> ViewR
 
 @dataclass(frozen=True, slots=True)
 class Beside:
-    """What stands beside one § of the text."""
+    """The comments, changes and comment form shown beside one §."""
 
     place: int
     label: str
@@ -265,7 +265,7 @@ def _page(
 
 
 def _newer(version: MinutesVersion) -> int | None:
-    """Return the version that has taken the place of one that was unlocked, None before that."""
+    """Return the id of the version that replaced a voided one, or None."""
     if version.voided_at is None or version.paragraph_id is not None:
         return None
     newest = db.or_404(queries.round_of(db.session(), version.meeting_id)).version_id
@@ -311,7 +311,7 @@ def _beside(
 def _comment_form(
     place: int, label: str, commented: CommentForm | None, *, open_: bool
 ) -> CommentForm | None:
-    """Return the form at a §; what was typed stays on the page although it came too late."""
+    """Return a §'s comment form; a submitted one keeps its text even if it came too late."""
     if commented is not None and commented.place_number == place:
         return commented
     return CommentForm(formdata=None).stand_at(place, label) if open_ else None
@@ -348,13 +348,13 @@ _SHOWN = frozenset({MeetingState.FROZEN, MeetingState.MINUTES_DRAFTING})
 
 
 def record_signer_reading(session: Session, version: MinutesVersion, actor: Actor) -> None:
-    """Note that a signer reads a version where it is signed."""
-    if request.method == "GET":  # a refused form holds the database that the note would wait for
+    """Record that a signer has read a version on the signing page."""
+    if request.method == "GET":  # a refused POST holds a lock that the write would wait for
         services.remember_reading(session, version=version, person_id=actor.person_id)
 
 
 def link_to_changes(session: Session, version: MinutesVersion, actor: Actor) -> PanelLink | None:
-    """Return what has changed since the version that a signer last read, if there was one."""
+    """Return a link saying what changed since the version that a signer last read, or None."""
     readings = queries.readings(session, version) if version.number > 1 else []
     earlier = _earlier(readings, version, actor.person_id)
     if earlier is None:
@@ -365,7 +365,7 @@ def link_to_changes(session: Session, version: MinutesVersion, actor: Actor) -> 
 
 
 def list_own_comments(session: Session, version: MinutesVersion, actor: Actor) -> list[PanelLink]:
-    """Return what somebody has said about a version before signing it, with what was answered."""
+    """Return links to the user's review comments on a version, with the replies to them."""
     rows = queries.comments(session, version)
     own = [row for row in rows if row.person_id == actor.person_id]
     if not own:
@@ -395,7 +395,7 @@ def list_own_comments(session: Session, version: MinutesVersion, actor: Actor) -
 
 
 def review_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
-    """Return the way to the round, and for the office how many comments wait."""
+    """Build the meeting page's link to the review, with open comments for the office."""
     if meeting.state not in _SHOWN:
         return Panel()
     last = queries.round_of(session, meeting.id, actor.person_id)
@@ -416,7 +416,10 @@ def review_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
 
 
 def review_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return what the office sees to (rules K7, UNL); those who sign have a task of the minutes."""
+    """List the office's tasks for returned, commented and late minutes (rules K7, UNL).
+
+    Signers get their task from the minutes package.
+    """
     if not actor.may(FREEZE_MINUTES):
         return []
     waiting = queries.waiting(session)

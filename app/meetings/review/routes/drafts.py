@@ -39,12 +39,12 @@ def was_sent_the_draft(actor: Actor | None, obj: object | None) -> bool:
     return queries.find_draft_request(db.session(), meeting_id, actor.person_id) is not None
 
 
-# Read and comment on the draft: those who may write it, and whoever led the meeting and is asked.
+# Read and comment on the draft: its writers, and a chair who has been sent it.
 REVIEW_DRAFT = permission("review.draft", *WRITE_MINUTES.grants, was_sent_the_draft)
 
 
 def _get_meeting(day: date) -> Meeting:
-    """A draft does not exist for those who may not read it (rule O5)."""
+    """Return the day's meeting; 404 if the user may not review its draft (rule O5)."""
     meeting = agenda_queries.meeting_on(db.session(), day)
     if not require_actor().may(REVIEW_DRAFT, meeting):
         raise NotFound
@@ -87,7 +87,7 @@ def send_draft(day: date) -> ViewResponse:
 @pages.post("/utkast/kommentera")
 @requires(REVIEW_DRAFT)
 def comment_on_draft(day: date) -> ViewResponse:
-    """The form names its § by id, since a draft's numbers move."""
+    """Comment on the draft; the form names its § by id, since a draft's numbers change."""
     meeting, form = _get_meeting(day), CommentForm()
     if (paragraph_id := form.place_number) is None:
         raise NotFound

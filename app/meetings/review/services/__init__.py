@@ -1,4 +1,4 @@
-"""Every thing that can be done before the signatures: read, comment, be ready, send back."""
+"""Services of the review before signing: read, comment, mark ready, send back, remind."""
 
 from __future__ import annotations
 
@@ -32,14 +32,14 @@ _note = audit_log.Recorder("review")
 
 
 def is_open(version: MinutesVersion) -> bool:
-    """Say whether a version waits for signatures still: only then is it commented."""
+    """Return whether a version still awaits signatures; only then can it be commented on."""
     return version.voided_at is None and bool(version.waiting)
 
 
 def queue_to_those_who_signed(
     session: Session, actor: Actor | None, version: MinutesVersion
 ) -> None:
-    """Write to those whose signatures no longer hold since the version was unlocked (UNL)."""
+    """E-mail the signers whose signatures were voided when the version was unlocked (UNL)."""
     given = {one.person_id for one in version.attestations} - {actor.person_id if actor else 0}
     if not given:
         return
@@ -67,9 +67,9 @@ def _locked(session: Session, version_id: int, signer: Actor | None = None) -> M
 def comment(
     session: Session, *, actor: Actor, version_id: int, paragraph_id: int | None, text: str
 ) -> models.ReviewComment:
-    """Write a comment at a §, or at the front page when ``paragraph_id`` is None.
+    """Add a comment on a §, or on the front page when ``paragraph_id`` is None.
 
-    Whoever signs the version writes as a signer, everybody else as the office.
+    A signer of the version comments as a signer, everybody else as the office.
 
     Raises:
         DomainError: ``review.not_open``, ``review.no_text`` on ``text``,
@@ -97,7 +97,7 @@ def comment(
 
 
 def _label(session: Session, version: MinutesVersion, paragraph_id: int | None) -> str:
-    """Return what the § is called; a § of another meeting or version is refused."""
+    """Return a §'s label; raises DomainError for a § of another meeting or version."""
     if paragraph_id is None:
         return "första sidan"
     labels = labels_of(version.data)
@@ -109,7 +109,7 @@ def _label(session: Session, version: MinutesVersion, paragraph_id: int | None) 
 
 
 def resolve(session: Session, *, actor: Actor, comment_id: int) -> models.ReviewComment:
-    """Note that a comment has been seen to; a second time changes nothing."""
+    """Mark a comment as resolved; does nothing if it already is."""
     found = queries.comment(session, comment_id)
     if found.resolved_at is None:
         found.resolved_at, found.resolved_by = clock.now(), actor.name
@@ -118,7 +118,7 @@ def resolve(session: Session, *, actor: Actor, comment_id: int) -> models.Review
 
 
 def reopen(session: Session, *, actor: Actor, comment_id: int) -> models.ReviewComment:
-    """Take back that a comment has been seen to."""
+    """Reopen a resolved comment; does nothing if it is open."""
     found = queries.comment(session, comment_id)
     if found.resolved_at is not None:
         found.resolved_at, found.resolved_by = None, ""
@@ -127,7 +127,7 @@ def reopen(session: Session, *, actor: Actor, comment_id: int) -> models.ReviewC
 
 
 def mark_ready(session: Session, *, actor: Actor, version_id: int) -> None:
-    """Note that a signer has read the version and has nothing more to say; safe to run again.
+    """Record that a signer has read the version and has no more comments; safe to repeat.
 
     Raises:
         DomainError: ``review.not_open``, ``review.not_signer``.
@@ -143,7 +143,7 @@ def mark_ready(session: Session, *, actor: Actor, version_id: int) -> None:
 
 
 def take_back_ready(session: Session, *, actor: Actor, version_id: int) -> None:
-    """Take the mark back; safe to run again.
+    """Remove a signer's ready mark; safe to repeat.
 
     Raises:
         DomainError: ``review.not_open``, ``review.not_signer``.
@@ -156,9 +156,9 @@ def take_back_ready(session: Session, *, actor: Actor, version_id: int) -> None:
 
 
 def refuse(session: Session, *, actor: Actor, version_id: int, reason: str) -> models.ReviewRefusal:
-    """Send the version back to the secretary: it is void, with the signatures given (rule UNL).
+    """Send the version back to the secretary, voiding it and its signatures (rule UNL).
 
-    The office gets a letter.
+    The office gets an e-mail.
 
     Raises:
         DomainError: ``review.not_open``, ``review.not_signer``, ``review.no_reason`` on ``reason``.
@@ -200,7 +200,7 @@ def _queue_to_office(
 
 
 def note_reading(session: Session, *, version: MinutesVersion, person_id: int) -> None:
-    """Note that a signer has opened a version, with a mark of each § as it reads; once each."""
+    """Record a signer's first opening of a version, with a fingerprint of each §."""
     if queries.has_read(session, version_id=version.id, person_id=person_id):
         return
     session.add(
@@ -215,7 +215,7 @@ def note_reading(session: Session, *, version: MinutesVersion, person_id: int) -
 
 
 def remember_reading(session: Session, *, version: MinutesVersion, person_id: int) -> None:
-    """Do the same in a short transaction of its own, beside a page that only reads ``session``."""
+    """Record a signer's reading in its own transaction, beside a read-only page."""
     if queries.has_read(session, version_id=version.id, person_id=person_id):
         return
     try:
@@ -227,9 +227,9 @@ def remember_reading(session: Session, *, version: MinutesVersion, person_id: in
 
 
 def remind(session: Session) -> None:
-    """Remind those who have not signed, when their day has come; what the worker does (rule K7).
+    """E-mail the reminders that are due to people who have not signed; for the worker (K7).
 
-    Safe to run again: nobody gets two letters about the same version on one day.
+    Safe to run again: nobody gets two e-mails about the same version on one day.
     """
     if clock.local_now().hour < MORNING:
         return
@@ -252,7 +252,7 @@ def _remind(session: Session, signer: WaitingSigner, today: date) -> None:
 def remind_signer(
     session: Session, *, actor: Actor, version: MinutesVersion, person_id: int
 ) -> str:
-    """Remind one signer now, at the address that the person has today, and return it.
+    """Remind one signer now, at their current e-mail address, and return that address.
 
     Raises:
         DomainError: the version does not wait for this person, or there is no address.

@@ -27,7 +27,7 @@ _note = audit_log.Recorder("review")
 
 
 def list_chairs(facts: MinutesFacts) -> list[SignerFacts]:
-    """Return those who led the meeting, and so will sign as chair."""
+    """Return the people who chaired the meeting, and so will sign as chair."""
     return [signer for signer in signers(facts) if signer.role is SignerRole.CHAIR]
 
 
@@ -41,7 +41,7 @@ def _lock_draft(session: Session, meeting: Meeting) -> MinutesFacts:
 
 
 def send_draft(session: Session, *, actor: Actor, meeting: Meeting) -> list[str]:
-    """Ask those who led the meeting to read the draft, and return their names.
+    """Ask the meeting's chairs to read the draft, and return their names.
 
     Raises:
         DomainError: ``review.not_draft``, ``review.no_chair``, ``review.chair_without_email``.
@@ -109,7 +109,7 @@ def comment_on_draft(
 
 
 def finish_reading(session: Session, *, actor: Actor, meeting: Meeting) -> None:
-    """Tell the sender that the chair has read the draft; a second press changes nothing.
+    """Notify the sender that the chair has read the draft; a second click changes nothing.
 
     Raises:
         DomainError: ``review.not_draft``.
@@ -130,7 +130,7 @@ def finish_reading(session: Session, *, actor: Actor, meeting: Meeting) -> None:
 
 
 def on_paragraph_removed(session: Session, paragraph_id: int) -> None:
-    """Move its comments to the front page, where they keep the heading that it had."""
+    """Move a removed §'s comments to the front page, where they keep its heading."""
     session.execute(
         update(ReviewComment).filter_by(paragraph_id=paragraph_id).values(paragraph_id=None)
     )

@@ -1,4 +1,4 @@
-"""The page of signing: who has signed and how; signing in the tool and on paper, unlocking."""
+"""The signing page: who has signed and how; signing in Klubba or on paper; unlocking."""
 
 from __future__ import annotations
 
@@ -71,16 +71,16 @@ HANDLE_SIGNING = permission("signing.handle", is_office)
 
 
 def both(below: str = "", *, methods: Sequence[str] = ("GET",)) -> Callable[[View], View]:
-    """Give a view its address for the whole minutes and for a § attested at once (rule IMM)."""
+    """Return a decorator that routes a view for both the minutes and a single § (rule IMM)."""
     whole, immediate = (pages.route(rule + below, methods=methods) for rule in (WHOLE, IMMEDIATE))
     return lambda view: immediate(whole(view))
 
 
 def frozen_version(day: date, number: int | None) -> MinutesVersion:
-    """Return the frozen version of a day, whole or of one §; 404 while it is a draft.
+    """Return the day's frozen version, of the minutes or of one §; 404 while it is a draft.
 
-    403 for somebody outside the body, 404 for whoever may not read what is frozen (rule O5). Those
-    who are to sign it come in although their seat has ended since.
+    403 for a user outside the body, 404 for one who may not read it (rule O5). Its signers get in
+    even if their seat has ended since.
     """
     session, actor = db.session(), current_actor()
     meeting = agenda_queries.meeting_on(session, day)
@@ -88,7 +88,7 @@ def frozen_version(day: date, number: int | None) -> MinutesVersion:
         found = minutes.current_version(session, meeting.id)
         if found is None:
             _lead_to_the_review(meeting)
-        # Asked of the version's own meeting, which is this one: it need not be loaded again.
+        # Check against the version's meeting, which is this one, to avoid loading it again.
         allowed = found is not None and READ_MINUTES.allows(actor, found.meeting)
         if found is not None and found.is_signer(require_actor().person_id):
             authorize(READ_SIGNING, found)
@@ -105,14 +105,14 @@ def frozen_version(day: date, number: int | None) -> MinutesVersion:
 
 
 def handled_version(day: date, number: int | None) -> MinutesVersion:
-    """Return the same to the office, which registers signatures."""
+    """Return the day's frozen version if the user may register signatures on it."""
     version = frozen_version(day, number)
     authorize(HANDLE_SIGNING, version)
     return version
 
 
 def _lead_to_the_review(meeting: Meeting) -> None:
-    """Send those who were to sign what is unlocked to the page that says why (rule UNL)."""
+    """Redirect the signers of unlocked minutes to the review page that says why (rule UNL)."""
     before = minutes.voided_versions(db.session(), meeting.id)
     actor = current_actor()
     if before and (
@@ -125,18 +125,18 @@ def _lead_to_the_review(meeting: Meeting) -> None:
 
 
 def where(day: date, number: int | None) -> dict[str, Any]:
-    """Return what an address of these pages is made of."""
+    """Return the ``url_for`` arguments of the signing pages, for the minutes or one §."""
     return {"day": day} if number is None else {"day": day, "number": number}
 
 
 def back(sentence: str, day: date, number: int | None, kind: str = "success") -> ViewResponse:
-    """Go back to the page of signing, where the sentence stands above."""
+    """Flash a message, and redirect to the signing page."""
     flash(sentence, kind)
     return redirect_to("signing.attestation", **where(day, number))
 
 
 def page(version: MinutesVersion, refused: Form | None = None) -> ViewResponse:
-    """Return the page, with 422 when a form was refused."""
+    """Render the signing page, with status 422 when a form was refused."""
     session, actor = db.session(), require_actor()
     meeting, waiting, number = version.meeting, version.waiting, version.paragraph_number
     office, whole = actor.may(HANDLE_SIGNING, version), number is None
@@ -181,7 +181,7 @@ def page(version: MinutesVersion, refused: Form | None = None) -> ViewResponse:
 
 
 def _outside(version: MinutesVersion, *, office: bool) -> dict[str, Any]:
-    """Return which ways are offered, and what services have been asked."""
+    """Build the page context on the signing methods and the requests to external services."""
     offered = ways.configured().offered
     found = queries.requests_of(db.session(), version.id) if offered.asks_outside else ()
     open_ = [one for one in found if one.finished_at is None]
@@ -202,7 +202,7 @@ def _outside(version: MinutesVersion, *, office: bool) -> dict[str, Any]:
 
 
 def _own(version: MinutesVersion, refused: Form | None) -> dict[str, Any]:
-    """Return what only somebody whose signature is waited for sees."""
+    """Build the page context that only a user whose signature is awaited sees."""
     session, actor = db.session(), require_actor()
     if not version.waits_for(actor.person_id):
         return {"sign": None}
@@ -257,14 +257,14 @@ def _rows(version: MinutesVersion) -> list[dict[str, Any]]:
 @both()
 @requires(READ_SIGNING)
 def attestation(day: date, number: int | None = None) -> ViewResponse:
-    """Show who has signed, and the form to the one who is to sign."""
+    """Show who has signed, and the signing form to a user whose signature is awaited."""
     return page(frozen_version(day, number))
 
 
 @both(methods=["POST"])
 @requires(ATTEST_MINUTES)
 def approve(day: date, number: int | None = None) -> ViewResponse:
-    """Sign in the tool."""
+    """Sign the frozen minutes or § in Klubba, after re-authentication."""
     version = frozen_version(day, number)
     authorize(ATTEST_MINUTES, version)
     form = ApproveForm()
@@ -304,7 +304,7 @@ def approve_first(day: date, number: int | None = None) -> ViewResponse:
 
 
 def _signed_text(version: MinutesVersion) -> str:
-    """Return the page of what has been signed, or of the signing to whoever only came to sign."""
+    """Return the endpoint of the signed text, or the signing page if the user cannot read it."""
     if not require_actor().may(READ_MINUTES, version.meeting):
         return "signing.attestation"
     return "minutes.read" if version.paragraph_id is None else "minutes.immediate"
@@ -339,7 +339,7 @@ def register_paper(day: date, number: int | None = None) -> ViewResponse:
 
 
 def _ask_before_the_last(form: PaperForm, version: MinutesVersion, number: int | None) -> None:
-    """Refuse, once, what would make the minutes final without a look at the pages."""
+    """Refuse to register the last paper signatures until the user confirms checking them."""
     left = {one.person_id for one in version.waiting} - set(form.person_ids.data or ())
     if not left and not form.checked.data:
         what = "protokollet" if number is None else "beslutet"
@@ -349,7 +349,7 @@ def _ask_before_the_last(form: PaperForm, version: MinutesVersion, number: int |
 @both("/pdf", methods=["POST"])
 @requires(HANDLE_SIGNING)
 def ask_for_pdf(day: date, number: int | None = None) -> ViewResponse:
-    """Have a PDF made of the frozen document, to print and sign."""
+    """Request a PDF of the frozen document, to print and sign."""
     version = handled_version(day, number)
     with db.transaction() as session:
         services.ask_for_print(session, version_id=version.id)
@@ -360,7 +360,7 @@ def ask_for_pdf(day: date, number: int | None = None) -> ViewResponse:
 @pages.post(f"{WHOLE}/las-upp")
 @requires(FREEZE_MINUTES)
 def unlock(day: date) -> ViewResponse:
-    """Open the minutes again; the signatures given no longer hold (rule UNL)."""
+    """Unlock the frozen minutes, which voids the signatures given (rule UNL)."""
     version = frozen_version(day, None)
     authorize(FREEZE_MINUTES, version.meeting)
     form = UnlockForm(prefix="las-upp-")
@@ -374,7 +374,7 @@ def unlock(day: date) -> ViewResponse:
 @both("/underskrift/<int:person_id>")
 @requires(READ_SIGNING)
 def scan(day: date, person_id: int, number: int | None = None) -> ViewResponse:
-    """Give the file that shows a signature: the scanned page, or what a service returned."""
+    """Download a signature's evidence: the scanned page, or the file that a service returned."""
     version = frozen_version(day, number)
     given = version.signature_of(person_id)
     if given is not None and given.scan_id:
@@ -391,7 +391,7 @@ def scan(day: date, person_id: int, number: int | None = None) -> ViewResponse:
 @both("/underskrift/<int:person_id>/byt", methods=GET_POST)
 @requires(HANDLE_SIGNING)
 def replace_scan(day: date, person_id: int, number: int | None = None) -> ViewResponse:
-    """Ask for another scan of what was signed on paper, and keep it beside the first."""
+    """Upload a replacement for a scanned signature page; the earlier scan is kept."""
     version = handled_version(day, number)
     kept, form = services.scans(db.session(), version, person_id), ReplaceForm()
     if form.run_on_submit(services.replace_scan, version_id=version.id, person_id=person_id):
@@ -408,19 +408,19 @@ def replace_scan(day: date, person_id: int, number: int | None = None) -> ViewRe
 @both("/last.docx")
 @requires(READ_SIGNING)
 def frozen_word(day: date, number: int | None = None) -> ViewResponse:
-    """Give the very file that everybody signs."""
+    """Download the exact Word file that everybody signs."""
     return download_stored(frozen_version(day, number).file_version)
 
 
 @both("/justerat.docx")
 @requires(READ_SIGNING)
 def word(day: date, number: int | None = None) -> ViewResponse:
-    """Give the Word document with the signatures filled in."""
+    """Download the Word document with the signatures filled in."""
     version = frozen_version(day, number)
     return download_stored(db.or_404(queries.attested_document(db.session(), version.id)))
 
 
 def may_read_pdf(session: Session, actor: Actor | None, export: PdfExport) -> bool:
-    """Say whether somebody may read a PDF: when they may see the signing of what it is made of."""
+    """Return whether a user may read a PDF export: if they may see its version's signing."""
     version = queries.version_behind(session, export.source_id)
     return version is not None and READ_SIGNING.allows(actor, version)

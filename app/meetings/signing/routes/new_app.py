@@ -18,8 +18,8 @@ def offer_key() -> factors.AppKey:
 def offer_secret() -> str:
     """Return this login's offered secret, and create it the first time.
 
-    It is kept encrypted in the cookie, so that a page that is loaded again after the telephone has
-    been in the app shows the same one.
+    It is kept encrypted in the cookie, so that the page shows the same secret when it is reloaded
+    after the user has switched to the app.
     """
     if _KEY not in flask.session:
         flask.session[_KEY] = strong.hidden(strong.new_secret())
@@ -31,7 +31,7 @@ def forget_secret() -> None:
 
 
 def has_fresh_login() -> bool:
-    """Say whether the password was given so recently that it is not asked for again."""
+    """Return whether the password was given so recently that it is not asked for again."""
     login = _get_login()
     return login.opened_with is None and login.is_fresh(clock.now())
 

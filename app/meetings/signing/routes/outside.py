@@ -1,4 +1,4 @@
-"""Signings that are made at outside services: there and back by form, or a signed PDF taken in."""
+"""Routes for external signing services: redirect and response, or an uploaded signed PDF."""
 
 from __future__ import annotations
 
@@ -33,14 +33,14 @@ _CSP = (
 @routes.both("/signeringstjanst", methods=["POST"])
 @requires(routes.READ_SIGNING)
 def no_longer_begun(day: date, number: int | None = None) -> ViewResponse:
-    """Lead a page from before an upgrade to the ways that there are now."""
+    """Redirect a form from before an upgrade: this signing method is no longer offered."""
     return routes.back(format_error(DomainError("signing.not_offered")), day, number, "warning")
 
 
 @routes.both("/underskriftstjanst/<int:request_id>")
 @requires(ATTEST_MINUTES)
 def go_to_remote(day: date, request_id: int, number: int | None = None) -> ViewResponse:
-    """Say what is sent to the service, and the button that goes there."""
+    """Show what is sent to the remote signing service, and the button that goes there."""
     version = routes.frozen_version(day, number)
     authorize(ATTEST_MINUTES, version)
     session = db.session()
@@ -71,7 +71,7 @@ def go_to_remote(day: date, request_id: int, number: int | None = None) -> ViewR
 @requires(PUBLIC)
 @csrf_exempt
 def remote_answered(reference: str) -> ViewResponse:
-    """Take the service's answer; it proves itself, since no cookie follows from another site."""
+    """Receive the signing service's response; it is signed, since no cookie comes with it."""
     with db.transaction() as session:
         asked = outside.answer_remote(session, reference=reference, answer=request.form)
         day, number = asked.minutes_version.meeting.day, asked.minutes_version.paragraph_number
@@ -85,7 +85,7 @@ def remote_answered(reference: str) -> ViewResponse:
 @routes.both("/begaran/<int:request_id>/ta-tillbaka", methods=["POST"])
 @requires(routes.HANDLE_SIGNING)
 def take_back(day: date, request_id: int, number: int | None = None) -> ViewResponse:
-    """Take back what a service was asked."""
+    """Cancel a request to an external signing service."""
     version = routes.handled_version(day, number)
     try:
         with db.transaction() as session:
@@ -103,7 +103,7 @@ _FILES = "/undertecknad"
 @routes.both(_FILES, methods=["POST"])
 @requires(routes.HANDLE_SIGNING)
 def receive_signed(day: date, number: int | None = None) -> ViewResponse:
-    """Take in the signed PDF, and lead to what it shows."""
+    """Upload a signed PDF, and redirect to the report on it."""
     version = routes.handled_version(day, number)
     form = SignedForm(prefix="undertecknad-")
     if form.validate_on_submit() and (
@@ -128,7 +128,7 @@ def signed_file(day: date, file_id: int, number: int | None = None) -> ViewRespo
 @routes.both(f"{_FILES}/<int:file_id>/fil.pdf")
 @requires(routes.READ_SIGNING)
 def signed_pdf(day: date, file_id: int, number: int | None = None) -> ViewResponse:
-    """Give the signed PDF as it came."""
+    """Download a signed PDF as it was uploaded."""
     file, _ = returned.received(db.session(), routes.frozen_version(day, number).id, file_id)
     return download_stored(file)
 

@@ -1,4 +1,4 @@
-"""From what a way of signing has proven to signatures in rows, and their document (ATT)."""
+"""Recording verified signatures from any method, and making the signed document (ATT)."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ note = audit_log.Recorder("signing")
 def cancel(
     session: Session, *, actor: Actor | None, version_id: int, request_id: int
 ) -> SigningRequest:
-    """Take back what a service has been asked; a signature that comes later is not accepted.
+    """Cancel a request to a signing service; a signature that comes later is not accepted.
 
     Raises:
         DomainError: ``signing.not_open``.
@@ -58,13 +58,13 @@ def cancel(
 
 
 def cancel_all(session: Session, _actor: Actor | None, version: MinutesVersion) -> None:
-    """Close everything that services were asked about a version that is unlocked (rule UNL)."""
+    """Cancel all open signing requests for a version that is unlocked (rule UNL)."""
     for one in queries.open_requests(session, version.id):
         end(session, one, SigningState.CANCELLED)
 
 
 def end(session: Session, request: SigningRequest, state: SigningState, because: str = "") -> None:
-    """Finish a request; ``because`` says in Swedish why it failed."""
+    """Finish a signing request; ``failure_reason`` says in Swedish why it failed."""
     request.state = state
     request.failed_because = because
     request.trouble = ""
@@ -80,7 +80,7 @@ TITLES = {
 
 
 def refuse_while_sent(session: Session, version_id: int) -> None:
-    """Refuse other ways while the document lies with a signing service for all to sign.
+    """Refuse other methods while the document is at a signing service for all to sign.
 
     Raises:
         DomainError: ``signing.sent_to_service``.
@@ -100,10 +100,10 @@ def record(
     request: SigningRequest | None = None,
     kept: FileVersion | None = None,
 ) -> list[Attestation]:
-    """Keep the evidence and put every proven signature on the version (rule ATT).
+    """Store the evidence and add each verified signature to the version (rule ATT).
 
-    ``request`` is what a service was asked; it is done with this. ``kept`` is evidence that is
-    stored already.
+    ``request`` is the signing request that this completes. ``stored_evidence`` is an evidence file
+    that is stored already.
 
     Raises:
         DomainError: what :func:`minutes_services.sign` raises; then nothing is kept.
@@ -133,7 +133,7 @@ def record(
             )
         )
         for asked in queries.open_requests(session, version_id):
-            if asked.person_id == person_id:  # who has signed in another way
+            if asked.person_id == person_id:  # they have now signed by another method
                 end(session, asked, SigningState.CANCELLED)
     return made
 
@@ -141,7 +141,7 @@ def record(
 def _keep_evidence(
     session: Session, actor: Actor | None, method: AttestationMethod, proven: Proven
 ) -> FileVersion | None:
-    """Store the file that shows a signature; None when the way leaves no file."""
+    """Store the file that shows a signature; None when the method leaves no file."""
     if proven.evidence is None:
         return None
     return file_services.store(
@@ -158,7 +158,7 @@ def _keep_evidence(
 def sign_in_tool(
     session: Session, /, *, actor: Actor, version_id: int, sha256: str, **strong: str
 ) -> Attestation:
-    """Sign a frozen version in the tool after strong login again (rule ATT).
+    """Sign a frozen version in Klubba, after strong re-authentication (rule ATT).
 
     ``sha256`` is what the page showed, ``strong`` what :func:`confirm_strongly` asks for.
 
@@ -208,7 +208,7 @@ def sign_with_new_app(
 def _open_for_signer(session: Session, actor: Actor, version_id: int) -> MinutesVersion:
     version = minutes_services.open_version(session, version_id)
     refuse_while_sent(session, version.id)
-    # Before the code is looked at: a second tab is told of the signature, not of a used code.
+    # Checked before the code, so that a second tab reports the signature and not a used code.
     minutes_services.own_signer(actor, version, actor.person_id)
     return version
 
@@ -260,7 +260,7 @@ def register_paper(
 
 
 def scans(session: Session, version: MinutesVersion, person_id: int) -> list[FileVersion]:
-    """Return the scans of somebody's signature on paper, the one that counts last.
+    """Return the scans of a person's signature on paper, the current one last.
 
     Raises:
         NotFound: the person has not signed on paper.
@@ -283,7 +283,7 @@ def replace_scan(
     content: bytes,
     reason: str,
 ) -> FileVersion:
-    """Keep another scan of a signature, for all whose signatures the first one showed.
+    """Store a replacement scan, for all the signatures that the first one showed.
 
     What was registered stays as it was, and the earlier scan is kept (rule ATT). It can be done
     when all have signed too: the paper is the original.
@@ -318,7 +318,7 @@ def replace_scan(
 def make_attested_document(
     session: Session, actor: Actor | None, attested: AttestedMinutes
 ) -> None:
-    """Make the document with the signatures in, and ask for its sealed PDF (rules ATT, IMM).
+    """Render the document with the signatures, and request its sealed PDF (rules ATT, IMM).
 
     Safe to run again: what has been made stays, and its PDF is asked for once.
     """
@@ -346,6 +346,6 @@ def _make(session: Session, actor: Actor | None, version_id: int) -> FileVersion
 
 
 def ask_for_print(session: Session, *, version_id: int) -> None:
-    """Have a PDF made of the frozen file, to print and sign on paper; safe to ask again."""
+    """Request a PDF of the frozen file, to print and sign on paper; safe to repeat."""
     version = minutes.version(session, version_id)
     sealing.request_pdf(session, source=version.file_version, sealed=False)

@@ -1,6 +1,6 @@
 """Signatures made elsewhere: over a digest (detached CMS) and inside a PDF (PAdES), verified.
 
-Nothing is fetched from the network: an issuer is trusted when its certificate lies in a file.
+Nothing is fetched from the network: an issuer is trusted when its certificate is in a file.
 """
 
 import asyncio
@@ -68,7 +68,7 @@ def check_detached(content: bytes, signature: bytes, *, trust: Path, moment: dat
 
 
 def signed_digest(signature: bytes) -> str:
-    """Return the SHA-256 in hex that a detached signature (CMS, DER) is over; or nothing."""
+    """Return the SHA-256 in hex that a detached signature (CMS, DER) covers; else empty."""
     try:
         signed = cms.ContentInfo.load(signature, strict=True)["content"]
         [signer] = signed["signer_infos"]
@@ -98,7 +98,7 @@ def check_pdf(content: bytes, *, trust: Path | None, moment: datetime) -> list[C
 
 
 def _run(work: Coroutine[Any, Any, Any]) -> Any:
-    """Return what a coroutine gives, run in a thread of its own: the caller may have a loop."""
+    """Run a coroutine in its own thread, since the caller may already have an event loop."""
     with ThreadPoolExecutor(1) as pool:
         return pool.submit(asyncio.run, work).result()
 

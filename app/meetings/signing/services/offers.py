@@ -18,7 +18,10 @@ if TYPE_CHECKING:
 def offer_previous_minutes(
     session: Session, meeting: Meeting, items: Sequence[ItemRow]
 ) -> list[AnnexOffer]:
-    """The minutes are not masked, so the annex inherits the marks of secrecy on their items."""
+    """Offer the last attested minutes as an annex to the item on the previous minutes.
+
+    The minutes are not masked, so the annex inherits the secrecy marks of their items.
+    """
     item = next((item for item in items if item.standing is StandingPart.PREVIOUS_MINUTES), None)
     attested = queries.last_attested_before(session, meeting) if item else None
     if item is None or attested is None:

@@ -1,10 +1,10 @@
-"""Going on with a signature that a service was asked for: there by form, and what the worker does.
+"""Completing existing requests to external signing services, by form or by the worker.
 
-Nothing new is asked for in this way: no Swedish service takes it (ADR 36).
+No new requests are made this way: no Swedish service accepts them (ADR 36).
 
-Nothing is locked while the service answers. A worker that is killed leaves its claim, and when the
-lease has run out the next one does the same again: the service knows the reference already, and
-signatures that have been put are not put twice.
+Nothing is locked while the service answers. If a worker is killed, the next one repeats the step
+when the lease has run out: the service knows the reference already, and recorded signatures are not
+added twice.
 """
 
 from __future__ import annotations
@@ -52,9 +52,9 @@ def remote_form(session: Session, request: SigningRequest, *, return_to: str) ->
 
 
 def answer_remote(session: Session, *, reference: str, answer: Mapping[str, Any]) -> SigningRequest:
-    """Take the service's answer: a verified signature, or a failure that says why (rule ATT).
+    """Handle a service's response: record the verified signature, or the failure (rule ATT).
 
-    An answer to what is finished changes nothing, so it may come twice.
+    A response to a finished request changes nothing, so it may come twice.
 
     Raises:
         NotFound: when no request has the reference.
@@ -95,7 +95,7 @@ def _order_of(
     return_to: str = "",
     sent: FileVersion | None = None,
 ) -> Order:
-    """Return what is to be signed, and by whom of those asked: they who have not signed yet.
+    """Build the order for a service: the file, and the requested signers yet to sign.
 
     ``sent`` is the PDF for a service that is sent the document; otherwise it is the frozen file.
     """
@@ -134,7 +134,7 @@ requests = LeaseQueue(
 
 
 def work_on_next() -> bool:
-    """Do the next thing about one request that is due; returns False when there was none."""
+    """Run the next step of one signing request that is due; False when there was none."""
     with db.new_transaction() as session:
         taken = requests.acquire(session)
     if taken is None:
@@ -144,7 +144,7 @@ def work_on_next() -> bool:
 
 
 def _work_and_keep_faults(turn: Lease) -> None:
-    """Do the next thing; whatever goes wrong is told on the page, or tried again."""
+    """Run a request's next step; on an error, store it for the page and retry or fail."""
     try:
         _work(turn)
     except LeaseLost:
@@ -188,7 +188,7 @@ def _service() -> Upload:
 
 
 def _order(session: Session, turn: Lease) -> tuple[SigningState, Order | None]:
-    """Return the state, and what is sent; None while its PDF is being made."""
+    """Return the request's state and its order; None for that while the PDF is being made."""
     request = queries.request(session, turn.row_id)
     sent = _pdf(session, request)
     if sent is None:
@@ -217,7 +217,7 @@ def _wait_for_pdf(turn: Lease) -> None:
 
 
 def _finish(turn: Lease, proven: Proven) -> None:
-    """Put every signature and finish the request in the same commit."""
+    """Record every signature and finish the request in the same commit."""
     with requests.locked(turn) as (session, request):
         version = open_version(session, request.minutes_version_id)
         record(

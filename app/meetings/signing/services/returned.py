@@ -1,4 +1,4 @@
-"""A PDF that was signed at a service of the office's choice; verifying what was signed (ADR 36)."""
+"""PDFs signed at a service of the office's choice, and verifying signed files (ADR 36)."""
 
 from __future__ import annotations
 
@@ -33,9 +33,9 @@ if TYPE_CHECKING:
 def receive_signed(
     session: Session, *, actor: Actor, version_id: int, filename: str, content: bytes
 ) -> FileVersion:
-    """Keep a signed PDF, held against the one that was made of the frozen file (rule ATT).
+    """Compare an uploaded signed PDF with that of the frozen file, and store it (rule ATT).
 
-    Nobody has signed by this: a person reads what was found, and says whose signatures it shows.
+    This records no signature: a person reads the report, and says whose signatures it shows.
 
     Raises:
         DomainError: on ``file`` when a page that was sent is not whole in it, or when it is no
@@ -88,7 +88,7 @@ def _seals(content: bytes) -> list[Checked]:
 
 
 def received(session: Session, version_id: int, file_id: int) -> tuple[FileVersion, Returned]:
-    """Return a signed PDF of a version and what it showed; raises NotFound."""
+    """Return a version's uploaded signed PDF and the report on it; raises NotFound."""
     file = files.get_file_version(session, file_id)
     data = dict(file.data or {})
     if data.pop("minutes_version", None) != version_id:
@@ -106,7 +106,7 @@ def accept_signed(
     attested_on: date,
     sha256: str,
 ) -> list[Attestation]:
-    """Register whose signatures a signed PDF shows, as somebody who has read it says (rule ATT).
+    """Register the signatures that a user has confirmed in an uploaded PDF (rule ATT).
 
     Raises:
         DomainError: ``signing.nobody_chosen``, ``signing.sent_to_service``, ``attest.…``.
@@ -128,7 +128,7 @@ def accept_signed(
 
 
 def verify(session: Session) -> Iterable[Verification]:
-    """Say whether every frozen file still has the bytes that were signed, and the rest (rule ATT).
+    """Verify that signed files, their documents and their evidence are unaltered (rule ATT).
 
     A signature over the digest must hold the digest of its version; a signed PDF must begin with
     the very bytes that were sent.

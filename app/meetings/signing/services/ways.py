@@ -1,4 +1,4 @@
-"""What shows a signature on paper, and the two kinds of outside service with their settings."""
+"""Scans of paper signatures, and clients and settings for external signing services."""
 
 import binascii
 import hashlib
@@ -49,12 +49,12 @@ _ATTRIBUTES = ("name", "personIdentifier")
 
 @dataclass(frozen=True, slots=True)
 class Remote:
-    """The service is asked by form and answers by form; there is nothing to poll."""
+    """A service that signs a digest; it is called and answers by form, with no polling."""
 
     settings: domain.RemoteSettings
 
     def start(self, order: Order) -> domain.Begun:
-        """Return the form that the browser takes to the service; the same order, the same request.
+        """Return the form that the browser posts to the service, signed with our key.
 
         The digest is hexadecimal, the moment ISO 8601 in UTC.
         """
@@ -85,8 +85,8 @@ class Remote:
     def callback(self, order: Order, answer: Mapping[str, Any]) -> Proven:
         """Verify what the service sent back (rule ATT).
 
-        The service itself has answered this very request, just now; the signature is over our
-        bytes, by the person who is to sign, with a certificate that we trust and that is in force.
+        The service itself has answered this exact request, just now. The signature is over our
+        bytes, by the expected signer, with a certificate that we trust and that is in force.
 
         Raises:
             DomainError: ``signing.…`` naming what is wrong.
@@ -111,7 +111,7 @@ class Remote:
         return Proven({signer.person_id: clock.today()}, "certificate", evidence)
 
     def _checked_answer(self, order: Order, answer: Mapping[str, Any]) -> dict[str, Any]:
-        """Return the service's answer, when it is the service's, about this request, and fresh."""
+        """Return the response's payload if it is the service's, for this request, and fresh."""
         from app.meetings.signing.services import cms  # noqa: PLC0415
 
         content = self._decoded(answer.get("response"))
@@ -149,12 +149,12 @@ _STATES = {"waiting": SigningState.WAITING, "signed": SigningState.DONE}
 
 
 class ServiceDown(DomainError):  # noqa: N818 -- an answer, like NotFound
-    """The service could not be reached, or is not well; trying again later is right."""
+    """The service is unreachable or failing; the call should be retried later."""
 
 
 @dataclass(frozen=True, slots=True)
 class Upload:
-    """The service is called by its interface; every call may be made again."""
+    """A service that is sent the document through its HTTP API; every call can be repeated."""
 
     settings: domain.UploadSettings
     token: str
@@ -188,7 +188,7 @@ class Upload:
         return links
 
     def status(self, order: Order) -> SigningState:
-        """Ask how far it has come.
+        """Return whether the order is still waiting or has been signed.
 
         Raises:
             ServiceDown: try again later.
@@ -224,7 +224,7 @@ class Upload:
         return Proven(days, "certificate", evidence)
 
     def _matched(self, wanted: domain.ToSign, found: list[Checked]) -> tuple[int, date]:
-        """Return the person with the day of the one signature that is theirs."""
+        """Find and validate a signer's one signature, and return their id and its date."""
         own = [one for one in found if domain.same_person(wanted.name, one.name)]
         if len(own) != 1:
             raise self._no("missing_person", wanted=wanted.name)
@@ -276,7 +276,7 @@ class Upload:
 
 
 def _day(checked: Checked) -> date:
-    """Return the day that the signature says, unless it lies ahead."""
+    """Return the date that the signature states, but never a future one."""
     told = clock.local_date(checked.at) if checked.at else clock.today()
     return min(told, clock.today())
 
@@ -290,19 +290,19 @@ _FILES = ("trust", "service", "key", "certificate", "ca")
 
 @dataclass(frozen=True, slots=True)
 class Configured:
-    """What is offered, and the secret that the upload service knows us by."""
+    """The signing methods on offer, and our secret token for the upload service."""
 
     offered: Offered
     token: str = ""
 
 
 def configured() -> Configured:
-    """Return what the running installation offers."""
+    """Return the running installation's signing configuration."""
     return read(settings())
 
 
 def read(found: Settings) -> Configured:
-    """Return what the settings offer; raises SettingsError naming what is wrong."""
+    """Load the signing configuration from the settings; raises SettingsError if it is wrong."""
     return Configured(_from_file(found.signing_file), found.signing_token)
 
 
@@ -329,7 +329,7 @@ S = TypeVar("S", domain.RemoteSettings, domain.UploadSettings)
 
 
 def _with_files(section: S, folder: Path) -> S:
-    """Return the section with every file found, from where the settings lie."""
+    """Resolve a section's file paths against the settings' folder; refuse missing files."""
     names = {name: getattr(section, name, "") for name in _FILES}
     paths = {name: folder / file for name, file in names.items() if file}
     missing = [str(path) for path in paths.values() if not path.is_file()]

@@ -1,4 +1,4 @@
-"""The life of a document of the year, who may do what with it, and the refusals. Pure."""
+"""The state machine, permissions and error messages of a year document. Pure."""
 
 import re
 from collections.abc import Collection, Iterable
@@ -34,7 +34,7 @@ def title(kind: PaperKind, year: int) -> str:
 
 
 def path(kind: PaperKind, year: int) -> str:
-    """Return the address of a document's page."""
+    """Return the URL path of a document's page."""
     return f"/aret/{year}/{KIND_PATHS[kind]}"
 
 
@@ -64,15 +64,15 @@ STATE_MARKS = dict.fromkeys(DocumentState, "done") | {
 
 
 def has_reached(state: DocumentState, wanted: DocumentState) -> bool:
-    """Say whether a document has come at least so far."""
+    """Return whether a state is at or past the target state."""
     order = list(DocumentState)
     return order.index(state) >= order.index(wanted)
 
 
 def follows_books(kind: PaperKind, state: DocumentState) -> bool:
-    """Say whether a frozen document should agree with today's figures.
+    """Return whether a frozen document should agree with today's figures.
 
-    An adopted plan or delårsrapport is meant to be overtaken by the year.
+    An adopted plan or delårsrapport is expected to become outdated during the year.
     """
     if kind is PaperKind.ANNUAL:
         return state is not DocumentState.DRAFTING
@@ -127,7 +127,7 @@ DOCUMENT_MACHINE: StateMachine[DocumentState, DocumentEvent, None] = StateMachin
 
 
 def proposal(kind: PaperKind, year: int) -> tuple[str, ...]:
-    """Return the att-satser that the board is proposed; the first is the one that adopts."""
+    """Return the att-satser proposed to the board; the first one adopts the document."""
     if kind is PaperKind.PLAN:
         return (
             f"fastställa verksamhetsplan och budget för {year}",
@@ -140,7 +140,7 @@ def proposal(kind: PaperKind, year: int) -> tuple[str, ...]:
 
 
 def background(kind: PaperKind, year: int) -> str:
-    """Return what stands above the proposal on the agenda."""
+    """Return the background text that precedes the proposal on the agenda."""
     after = {
         PaperKind.PLAN: (
             "Budgeten ska fastställas senast den 30 november, efter samråd med medlemmarna."
@@ -163,7 +163,7 @@ REGULARS = (Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR)
 
 
 class SignatureAnswer(StrEnum):
-    """How a member of the board has answered for her signature."""
+    """How a board member signed, or that she was excused."""
 
     LOGIN = "login"
     PAPER = "paper"
@@ -172,7 +172,7 @@ class SignatureAnswer(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Signatory:
-    """A regular of the board, as she stands under the årsredovisning."""
+    """A regular board member, as listed under the årsredovisning."""
 
     person_id: int
     name: str
@@ -183,10 +183,10 @@ class Signatory:
 def awaited(
     then: Collection[Signatory], now: Collection[Signatory], answered: Collection[int], signed: int
 ) -> list[Signatory]:
-    """Return who has yet to sign: the regulars of the decision's day who still are (rule F22).
+    """List the regulars at adoption who are still regulars and have not signed (rule F22).
 
-    Whose term has ended is not waited for. When that leaves no signature at all, today's board
-    signs.
+    A member whose term has ended is not waited for. If that leaves no signature at all, today's
+    board signs.
     """
     decided = {one.person_id for one in then}
     open_ones = [one for one in now if one.person_id not in answered]
@@ -195,7 +195,7 @@ def awaited(
 
 
 def is_frozen(_actor: Actor | None, obj: object | None) -> bool:
-    """Hold for a document that is no draft: a draft is the office's own."""
+    """Permission predicate: the document is not a draft, which only the office may read."""
     return getattr(obj, "state", None) is not DocumentState.DRAFTING
 
 
@@ -203,7 +203,7 @@ READ_DOCUMENT = permission(
     "year_document.read", is_office, (is_board, is_frozen), (is_auditor, is_frozen)
 )
 WRITE_DOCUMENT = permission("year_document.write", is_office)
-# Whose signature is awaited, the service knows (rule F22).
+# The service checks whose signature is awaited (rule F22).
 SIGN_DOCUMENT = permission("year_document.sign", has_role(*REGULARS))
 HAND_IN_AUDIT = permission("year_document.hand_in_audit", is_office, is_auditor)
 

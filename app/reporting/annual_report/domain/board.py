@@ -1,4 +1,4 @@
-"""The table of those who sat on the board or audited during a year. Pure."""
+"""The table of a year's board members and auditors. Pure."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace

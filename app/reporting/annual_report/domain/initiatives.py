@@ -48,7 +48,7 @@ class InitiativeFacts:
 
     @property
     def checksum(self) -> str:
-        """Identifies the owner's words, so that it is known whether the office has read these."""
+        """A hash of the owner's texts, to tell whether the office has reviewed this version."""
         content = json.dumps([self.texts, self.has_secret_papers], sort_keys=True)
         return hashlib.sha256(content.encode()).hexdigest()
 
@@ -56,7 +56,7 @@ class InitiativeFacts:
 def collect_texts(
     application: Mapping[str, Mapping[str, Any]], reports: Sequence[AcceptedReport], last_day: date
 ) -> dict[str, str]:
-    """Return the owner's words, from the reports that end in the year and by ``last_day``."""
+    """Collect the owner's texts from the application and the year's reports to ``last_day``."""
     reports = [
         report
         for report in reports
@@ -127,7 +127,7 @@ class InitiativePage:
 
     @property
     def printed_texts(self) -> dict[str, str]:
-        """Words can tell of a small group, which only a person can see (rule SMALL)."""
+        """The texts to print, withholding unreviewed ones that may identify people (rule SMALL)."""
         withheld: Collection[str] = ()
         if not self.is_reviewed and self.facts.has_secret_papers:
             withheld = TEXT_HEADINGS
@@ -164,7 +164,7 @@ def _add_heading(heading: str, text: str) -> str:
 
 
 def _describe_participants(cells: Mapping[str, Cell]) -> Iterator[str]:
-    """Yield sentences of the numbers that may be shown; a hidden one is passed over."""
+    """Yield Swedish sentences about the participant counts, skipping hidden ones."""
     counts = {name: cell.text for name, cell in cells.items() if cell.value}
     if "participants" in counts:
         genders = join_words(
@@ -215,7 +215,7 @@ def _find_participants(table: Table | None, initiative_id: int) -> dict[str, Cel
 def build_annex(
     heading: str, computed: Sequence[Part], pages: Sequence[InitiativePage]
 ) -> tuple[Chapter, ...]:
-    """Return the overview of all initiatives, whose goals have moved to the pages, and those."""
+    """Build the annex: the overview without its goal tables, then a page per initiative."""
     overview = tuple(
         part for part in computed if not (isinstance(part, Table) and part.key.startswith("goals-"))
     )

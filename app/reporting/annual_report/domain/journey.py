@@ -1,4 +1,4 @@
-"""Where a document of the year stands, and the one thing to do next. Pure."""
+"""The progress of a year document, and the office's next step. Pure."""
 
 from dataclasses import dataclass
 from datetime import date
@@ -9,7 +9,7 @@ from app.reporting.annual_report.domain import DocumentState, PaperKind
 
 
 class Stage(Enum):
-    """The steps of the way; the value is the word in the stepper."""
+    """A stage of the workflow; the value is its label in the stepper."""
 
     WRITE = "Skriv"
     AGENDA = "Dagordning"
@@ -25,12 +25,12 @@ _OF_ANNUAL_ONLY = (Stage.SIGN, Stage.AUDIT, Stage.DISCHARGE)
 
 @dataclass(frozen=True, slots=True)
 class DocumentProgress:
-    """What tells how far a document has come."""
+    """The facts that determine a document's stage."""
 
     kind: PaperKind
     state: DocumentState
     meeting_on: date | None = None
-    unread: str = ""  # the § that waits for the office to say what it means
+    unread: str = ""  # the § that the office has yet to interpret
     unsigned: tuple[str, ...] = ()
     sent: bool = False
     without_audit: int = 0  # members that have neither got the revisionsberättelse nor answered
@@ -40,7 +40,7 @@ class DocumentProgress:
 
 @dataclass(frozen=True, slots=True)
 class Next:
-    """The office's next step; ``page`` follows the document's address, and none means waiting."""
+    """The office's next step; ``page`` is relative to the document's URL, empty when waiting."""
 
     stage: Stage | None
     text: str
@@ -54,7 +54,7 @@ def stages(kind: PaperKind) -> list[Stage]:
 
 
 def next_step(now: DocumentProgress) -> Next:
-    """Return what is to happen next; no stage when everything is done."""
+    """Return the next step for a document; its stage is None when everything is done."""
     if now.state is DocumentState.DRAFTING:
         text = "När texten är klar låses dokumentet, så att styrelsen läser det som fastställs."
         return Next(Stage.WRITE, text, "Granska och lås", "las")

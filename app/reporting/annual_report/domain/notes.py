@@ -77,7 +77,7 @@ def has_references(text: str) -> bool:
 
 
 def describe_references(text: str, notes: Sequence[Part]) -> Iterator[str]:
-    """Yield what each note that a text refers to by number is today. The numbers can shift."""
+    """Yield a reminder of what each note number in a text now refers to; numbers can shift."""
     captions = [table.caption for table in tables_in([Chapter("", tuple(notes))])]
     captions += [part.text for part in notes if isinstance(part, Caption)]
     names = {

@@ -1,4 +1,4 @@
-"""What a document is made of: usual sections, tables and annexes, and its flaws. Pure."""
+"""The structure of a year document: standard sections, tables, annexes and flaws. Pure."""
 
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -169,7 +169,7 @@ ESSENTIAL = {
 
 
 def usual(kind: PaperKind, key: str) -> Usual:
-    """Return what a section is; one without a known key is the association's own."""
+    """Return the template for a section key; an unknown key means a custom section or annex."""
     own = _OWN_ANNEX if is_own_annex(key) else OWN
     return next((one for one in OUTLINES[kind] if one.key == key), own)
 
@@ -213,7 +213,7 @@ ANNEXES = {  # a first document has the first of them
 
 
 def moved(order: Sequence[T], one: T, steps: int) -> list[T]:
-    """Return the order with one of it moved; never past an end."""
+    """Return the list with one element moved by some steps, stopping at either end."""
     others = [other for other in order if other != one]
     others.insert(max(0, order.index(one) + steps), one)
     return others
@@ -252,7 +252,7 @@ class Flaw:
 
 @dataclass(frozen=True, slots=True)
 class Draft:
-    """All that a document is made of today."""
+    """The current content of a document: sections, computed tables and annexes."""
 
     sections: Sequence[Written]
     computed: Statements
@@ -271,7 +271,7 @@ class Draft:
 
     @property
     def body(self) -> list[Written]:
-        """The sections that are printed where they stand: neither annexes nor own notes."""
+        """The sections of the main text, excluding annexes and own notes."""
         return [
             section for section in self.sections if not (section.is_annex or self.is_note(section))
         ]
@@ -283,7 +283,7 @@ class Draft:
 
     @property
     def checks(self) -> tuple[FailedCheck, ...]:
-        """Return the failed checks; what the tables lack is one, since the reader must be told."""
+        """The failed checks, including missing inputs, since the reader must be told of those."""
         lacking = (
             FailedCheck(f"lack:{one.text}", "", one.text, one.href, one.stops)
             for one in self.computed.lacks
@@ -320,7 +320,7 @@ class Draft:
         return self.computed.exhibits.get(key, ())
 
     def _publishable(self, computed: Sequence[Part]) -> tuple[Part, ...]:
-        """Leave out the tables that rule SMALL has emptied, and the names that are secret."""
+        """Drop the tables that rule SMALL has emptied, and mask secret names."""
         return tuple(
             secrecy.mask_names(part, self.secret_names)
             for part in computed
@@ -334,7 +334,7 @@ class Draft:
 
     @property
     def chapters(self) -> tuple[Chapter, ...]:
-        """Return the document without its annexes; a heading over nothing is left out."""
+        """The chapters of the main text, omitting headings with no content."""
         every = [self.chapter(one) for one in self.body]
         if explained := self._publishable(self._explained()):
             keys = [one.key for one in self.body]
@@ -345,7 +345,7 @@ class Draft:
 
     @property
     def numbers(self) -> dict[int, str]:
-        """Return "2.1" for each section that is printed, by its id."""
+        """The printed number, such as "2.1", of each printed section by id."""
         every = [self.chapter(one) for one in self.body]
         found, chapter, part = {}, 0, 0
         for at, one in enumerate(self.body):
@@ -390,7 +390,7 @@ class Draft:
 
     @property
     def annexed(self) -> tuple[Chapter, ...]:
-        """Return the annexes that have something in them."""
+        """The chapters of the annexes that have content."""
         return tuple(chapter for chapters in self.chosen_annexes.values() for chapter in chapters)
 
     @property
@@ -399,7 +399,7 @@ class Draft:
         return tuple(tables_in((*self.chapters, *self.annexed)))
 
     def in_text(self, section: Written) -> list[prose.Remark]:
-        """Return what there is to say about the very words of a section."""
+        """Return remarks on a section's wording: fields, personnummer, secret names, notes."""
         captions = (picture.caption for picture in self.pictures.get(section.id, ()))
         text = "\n".join([section.heading, section.text, *captions])
         remarks = prose.remarks(text, self.computed.fields) + [
@@ -426,7 +426,7 @@ class Draft:
         return remarks
 
     def remarks(self, section: Written) -> list[prose.Remark]:
-        """Return the same, and whether its text is missing or last year's."""
+        """Return all remarks on a section, including a missing text or one from last year."""
         found = self.in_text(section)
         if not section.text and usual(self.computed.kind, section.key).required:
             found.append(prose.Remark("Texten saknas."))
@@ -437,7 +437,7 @@ class Draft:
 
     @property
     def flaws(self) -> list[Flaw]:
-        """Return what stops the freezing, then what should be looked at (rule ADD)."""
+        """All flaws: first those that block freezing, then warnings (rule ADD)."""
         in_sections = (
             Flaw(f"{one.heading}: {remark.text}", remark.stops, one.id)
             for one in self.sections
@@ -463,7 +463,7 @@ class Draft:
 
     @property
     def unmade(self) -> list[str]:
-        """Return the headings of the tables that it cannot do without and does not have."""
+        """The headings of the essential tables that could not be computed."""
         needed = ESSENTIAL[self.computed.kind]
         return [HEADINGS[key] for key in needed if key not in self.computed.exhibits]
 
@@ -493,6 +493,6 @@ class Draft:
 
 
 def _is_printed(every: Sequence[Chapter], at: int) -> bool:
-    """Say whether something stands under a heading, or under the lower ones that follow it."""
+    """Return whether a chapter or any of its subchapters has content."""
     lower = takewhile(lambda one: one.level > every[at].level, every[at + 1 :])
     return any(one.parts for one in (every[at], *lower))

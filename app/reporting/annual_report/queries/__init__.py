@@ -1,4 +1,4 @@
-"""Every question about the documents of the year, with a deterministic order."""
+"""Queries for year documents, each with a deterministic order."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -50,12 +50,12 @@ def _of_year(*, year: int) -> Select[YearDocument]:
 
 
 def find(session: Session, kind: PaperKind, year: int) -> YearDocument | None:
-    """Return the document of a kind about a year, or None before somebody has begun it."""
+    """Return a year's document of a kind, or None if it has not been started."""
     return of_year(session, year).get(kind)
 
 
 def document(session: Session, document_id: int, *, locked: bool = False) -> YearDocument:
-    """Return one document, if ``locked`` as it is now and until the commit.
+    """Return a document by id; ``locked`` reloads it and locks the row until the commit.
 
     Raises:
         NotFound: when there is none.
@@ -70,7 +70,7 @@ def document(session: Session, document_id: int, *, locked: bool = False) -> Yea
 
 
 def of_year(session: Session, year: int) -> dict[PaperKind, YearDocument]:
-    """Return the documents about a year that somebody has begun."""
+    """Return a year's existing documents by kind."""
 
     def ask() -> dict[PaperKind, YearDocument]:
         return {one.kind: one for one in db.execute(session, _of_year(year=year)).scalars()}
@@ -121,7 +121,7 @@ def _rank(seat: organisation.SeatRow) -> int:
 
 
 def awaited(session: Session, found: YearDocument) -> list[Signatory]:
-    """Return who has yet to sign; nobody but for an adopted årsredovisning (rule F22)."""
+    """List the regulars who have yet to sign an adopted årsredovisning (rule F22)."""
     if found.kind is not PaperKind.ANNUAL or found.adopted_on is None or found.signed_on:
         return []
     return domain.awaited(
@@ -146,7 +146,7 @@ class DischargeRow:
 
 
 def discharges(session: Session, year: int) -> list[DischargeRow]:
-    """Return one row for each member of the year, whether it has answered or not."""
+    """List each member of the year with its decision on ansvarsfrihet, if it has one."""
     current = select(YearDocument.id).filter_by(kind=PaperKind.ANNUAL, year=year, replaced_on=None)
     report = current.scalar_subquery()
     member = MemberOrganisation
@@ -176,13 +176,13 @@ def discharges(session: Session, year: int) -> list[DischargeRow]:
 
 
 def members_answers(session: Session, found: YearDocument) -> list[DischargeRow]:
-    """Return the rows of an årsredovisning; who joins after it was closed is not asked."""
+    """List the discharge rows of an årsredovisning; once it is closed, only answered ones."""
     rows = discharges(session, found.year)
     return [one for one in rows if one.decided_on or found.state is not DocumentState.CLOSED]
 
 
 def standing(session: Session, found: YearDocument) -> journey.DocumentProgress:
-    """Return how far a document has come."""
+    """Load the facts that determine a document's stage."""
     rows = discharges(session, found.year) if found.audit_id else []
     unanswered = [one for one in rows if one.decided_on is None]
     return journey.DocumentProgress(
@@ -212,12 +212,12 @@ def _under_way() -> Select[YearDocument]:
 
 
 def under_way(session: Session) -> Sequence[YearDocument]:
-    """Return the documents that have been frozen and have not come to their end."""
+    """Return the documents that have been frozen but whose workflow is not finished."""
     return db.execute(session, _under_way()).scalars().all()
 
 
 def final_ones(session: Session, year: int) -> Sequence[YearDocument]:
-    """Return what was adopted during a year and has become final, also if it is replaced since."""
+    """Return the final documents adopted during a year, including replaced ones."""
     during = YearDocument.adopted_on.between(date(year, 1, 1), date(year, 12, 31))
     asked = select(YearDocument).where(during, YearDocument.final_id.is_not(None))
     return session.scalars(asked.order_by(YearDocument.id)).all()
@@ -230,14 +230,14 @@ def adopted(session: Session) -> Sequence[YearDocument]:
 
 
 def sent_back(session: Session, found: YearDocument | None) -> str:
-    """Return the board's words, while a document is a draft because of them."""
+    """Return the board's wording if it referred the document back to draft, otherwise ""."""
     if found is None or found.state is not DocumentState.DRAFTING or found.frozen_id is None:
         return ""
     return _logged(session, found, "reopen", "sent_back")
 
 
 def withdrawn(session: Session, found: YearDocument | None) -> str:
-    """Return which adopted version a document corrects, and why."""
+    """Describe which adopted version a document corrects and why, or return ""."""
     if found is None or not found.replaces:
         return ""
     why = _logged(session, found, "begun", "reason").rstrip(".")
@@ -254,12 +254,12 @@ def _logged(session: Session, found: YearDocument, action: str, detail: str) -> 
 
 
 def section(found: YearDocument, section_id: int) -> YearSection:
-    """Return a section of this very document; raises NotFound."""
+    """Return a section of the given document; raises NotFound."""
     return db.or_404(next((one for one in found.sections if one.id == section_id), None))
 
 
 def frozen_paper(found: YearDocument) -> exhibits.WholeDocument:
-    """Return a frozen document as data."""
+    """Deserialize the content that a document was frozen with."""
     return keeping.read(found.chapters)
 
 
@@ -272,7 +272,7 @@ def signed_tables(session: Session, year: int) -> tuple[exhibits.Table, ...]:
 
 
 def frozen_tables(session: Session, kind: PaperKind, year: int) -> Frozen | None:
-    """Return the tables that a document was frozen with, while they should be today's."""
+    """Return a document's frozen tables, if they should still match today's figures."""
     found = find(session, kind, year)
     if found is None or not domain.follows_books(kind, found.state):
         return None
@@ -280,7 +280,7 @@ def frozen_tables(session: Session, kind: PaperKind, year: int) -> Frozen | None
 
 
 def made_of(session: Session, ends_on: date) -> str:
-    """Return the title of the locked document that is made of the books to a day, or nothing."""
+    """Return the title of the locked document based on books ending on a day, or ""."""
     kind = PaperKind.ANNUAL if is_year_end(ends_on) else PaperKind.INTERIM
     found = find(session, kind, ends_on.year)
     locked = found and found.state is not DocumentState.DRAFTING
@@ -288,12 +288,12 @@ def made_of(session: Session, ends_on: date) -> str:
 
 
 def sealed(session: Session, found: YearDocument) -> PdfExport | None:
-    """Return the making of the sealed PDF, once the document is final."""
+    """Return the export job of a final document's sealed PDF, or None."""
     return sealing.find_export(session, found.final_id, sealed=True) if found.final_id else None
 
 
 def file_of(session: Session, found: YearDocument, file_id: int) -> FileVersion:
-    """Return the frozen file, a picture, or what has come in about it; raises NotFound."""
+    """Return a file that belongs to the document; raises NotFound for any other."""
     scans = (one.paper_id for one in found.signatures)
     extracts = (one.extract_id for one in found.discharges)
     audits = (report.file_id for report in found.audits)
@@ -314,13 +314,13 @@ def auditors(session: Session) -> list[organisation.SeatRow]:
 
 
 def last_addresses(session: Session) -> dict[int | None, str]:
-    """Return where each member was last sent a document, by the member's id."""
+    """Map each member id to the e-mail address that a document was last sent to."""
     sent = select(YearSending.member_id, YearSending.address).order_by(YearSending.id)
     return dict(session.execute(sent).all())
 
 
 def paragraph(session: Session, found: YearDocument) -> DecisionRecorded | None:
-    """Return the attested § that adopted a document or waits to be read, as it came."""
+    """Return the attested § that adopted a document or awaits interpretation."""
     if found.record_id is None:
         return None
     record = session.get_one(Record, found.record_id)
@@ -337,13 +337,13 @@ def paragraph(session: Session, found: YearDocument) -> DecisionRecorded | None:
 
 
 def best_file(session: Session, found: YearDocument) -> FileVersion:
-    """Return the sealed PDF of a final document; its Word file while there is none."""
+    """Return a final document's sealed PDF, or its Word file if there is no PDF yet."""
     export = sealed(session, found)
     return db.or_404((export.file_version if export else None) or found.final)
 
 
 def meeting(session: Session, found: YearDocument) -> Meeting | None:
-    """Return the meeting whose agenda a proposal stands on."""
+    """Return the meeting that has the proposal on its agenda, or None."""
     if found.meeting_on is None:
         return None
     about = agenda_queries.meetings_about(session, db.or_404(found.case_id))

@@ -26,7 +26,7 @@ from app.reporting.annual_report.models import YearDocument, YearPicture
 
 
 def get_picture(document: YearDocument, picture_id: int) -> YearPicture:
-    """Return a picture of this very document; raises NotFound."""
+    """Return a picture of the given document; raises NotFound."""
     return db.or_404(next((row for row in document.pictures if row.id == picture_id), None))
 
 

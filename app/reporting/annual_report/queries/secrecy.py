@@ -22,7 +22,7 @@ class Outlet(StrEnum):
 def list_findings(
     session: Session, document: YearDocument, outlet: Outlet
 ) -> list[SensitiveFinding]:
-    """Return the secret names in a final document that nobody has let out (rule O3)."""
+    """List the secret names in a final document not approved for release (rule O3)."""
     names = list_secret_names(session) if document.final_id else ()
     if not names:
         return []
@@ -35,12 +35,15 @@ def list_findings(
 
 
 def is_public(session: Session, document: YearDocument) -> bool:
-    """Tell whether everybody may fetch it. A later mark withholds it until a person has decided."""
+    """Return whether a document is published and has no unapproved secret names.
+
+    A later secrecy mark withholds it until a person has decided.
+    """
     return bool(document.published_on) and not list_findings(session, document, Outlet.WEB)
 
 
 def list_public(session: Session) -> list[YearDocument]:
-    """Return what everybody may read, the latest year first."""
+    """Return the publicly readable documents, latest year first."""
     return [document for document in queries.documents(session) if is_public(session, document)]
 
 

@@ -1,4 +1,4 @@
-"""The list of the year's documents and the page of one, and what leads there from other pages."""
+"""The list and main page of year documents, shared route helpers, tasks and case panels."""
 
 from __future__ import annotations
 
@@ -58,21 +58,24 @@ KINDS = {name: kind for kind, name in domain.KIND_PATHS.items()}
 
 
 def load(year: int, name: str, needed: Permission) -> YearDocument:
-    """Return the document of an address, for somebody who may do this with it."""
+    """Load the document named in the URL, and check the user's permission for it."""
     found = db.or_404(queries.find(db.session(), KINDS[name], year))
     authorize(needed, found)
     return found
 
 
 def only_in(found: YearDocument, *states: DocumentState) -> YearDocument:
-    """Return a document that is in one of the states; the page of any other tells where it is."""
+    """Return the document if it is in one of the states; otherwise redirect to its page."""
     if found.state not in states:
         abort(redirect_to("annual_report.document", **_at(found)))
     return found
 
 
 def load_draft(year: int, name: str) -> YearDocument:
-    """Return a document to write in; what is sent to a frozen one is refused and shown again."""
+    """Load a document for editing, redirecting a GET of one that is no longer a draft.
+
+    A POST goes through, so that the service rejects it and the form is shown again.
+    """
     found = load(year, name, domain.WRITE_DOCUMENT)
     return found if request.method == "POST" else only_in(found, DocumentState.DRAFTING)
 
@@ -83,30 +86,30 @@ def _at(found: YearDocument) -> dict[str, Any]:
 
 @pages.app_template_global("year_document_url")
 def address(found: YearDocument, page: str = "document", **more: Any) -> str:
-    """Return the address of one of a document's pages."""
+    """Build the URL of one of a document's pages."""
     return url_for(f"annual_report.{page}", **_at(found), **more)
 
 
 def act(service: Callable[..., object], found: YearDocument, **more: Any) -> None:
-    """Do what a button asks for; what refuses it gets a page of its own."""
+    """Run a service on a document in a transaction; a domain error becomes an error page."""
     with db.transaction() as session:
         service(session, actor=require_actor(), document_id=found.id, **more)
 
 
 def done(sentence: str, found: YearDocument, page: str = "document", **more: Any) -> ViewResponse:
-    """Go on to one of a document's pages, where the sentence stands above it."""
+    """Flash a message and redirect to one of a document's pages."""
     return flash_and_redirect(sentence, f"annual_report.{page}", **_at(found), **more)
 
 
 def state_tag(found: YearDocument) -> dict[str, str]:
-    """Return a document's state as a word and its shape."""
+    """Return the label and style of a document's state tag."""
     return {"state": domain.STATE_WORDS[found.state], "kind": domain.STATE_MARKS[found.state]}
 
 
 @pages.get("/aret/dokument")
 @requires(READ_DOCUMENT)
 def index() -> ViewResponse:
-    """List the documents year by year, with those that it is time to begin."""
+    """List the documents by year, including those that are due to be started."""
     session, now = db.session(), clock.today().year
     rows = {(one.year, one.kind): state_tag(one) for one in queries.documents(session)}
     if require_actor().may(domain.WRITE_DOCUMENT):
@@ -128,7 +131,7 @@ def index() -> ViewResponse:
 @pages.route(ONE, methods=GET_POST)
 @requires(READ_DOCUMENT)
 def document(year: int, name: str) -> ViewResponse:
-    """Show how far a document has come and what is next; one that is not there is begun."""
+    """Show a document's progress and next step; a POST creates the document."""
     session, actor, kind = db.session(), require_actor(), KINDS[name]
     if request.method == "POST":
         authorize(domain.WRITE_DOCUMENT, kind)
@@ -172,7 +175,7 @@ def _steps(found: YearDocument, current: journey.Stage | None) -> list[dict[str,
 
 
 def flaw_lines(found: YearDocument, flaws: list[outline.Flaw]) -> list[dict[str, str]]:
-    """Return the flaws as "Det här saknas" lists them, each leading to where it is mended."""
+    """Build the "Det här saknas" rows, each linking to the page where the flaw is fixed."""
 
     def where(one: outline.Flaw) -> str:
         if one.section_id:
@@ -188,7 +191,7 @@ def flaw_lines(found: YearDocument, flaws: list[outline.Flaw]) -> list[dict[str,
 
 
 def section_state(draft: outline.Draft, one: outline.Written) -> tuple[str, str]:
-    """Return the shape and the word of a section in a list."""
+    """Return the style and label of a section's status tag."""
     if one.text and any(remark.stops for remark in draft.remarks(one)):
         return "missing", f"Från {one.from_year}, se fälten" if one.from_year else "Rätta ett fält"
     if one.from_year:
@@ -212,7 +215,7 @@ def _drafted(session: Session, found: YearDocument) -> dict[str, Any]:
             | {"kind": kind, "state": state, "number": numbers.get(one.id, "")}
             | {"note": "Skrivs ut bland noterna" if draft.is_note(one) else ""}
         )
-    # What the list of sections says already is not said twice.
+    # The section list already shows the warnings about sections.
     flaws = [one for one in draft.flaws if one.stops or not one.section_id]
     days = part_years(session, found.year) if found.kind is PaperKind.INTERIM else []
     return {
@@ -298,7 +301,7 @@ def read(year: int, name: str) -> ViewResponse:
 @pages.get(f"{ONE}/dokument.docx")
 @requires(READ_DOCUMENT)
 def word(year: int, name: str) -> ViewResponse:
-    """Give the Word file: the kept bytes, or a draft as it stands now."""
+    """Download the Word file: the stored one, or a freshly rendered draft."""
     session, found = db.session(), load(year, name, READ_DOCUMENT)
     if found.state is not DocumentState.DRAFTING:
         return web.download_stored(db.or_404(found.final or found.frozen))
@@ -309,7 +312,7 @@ def word(year: int, name: str) -> ViewResponse:
 @pages.get(f"{ONE}/tabeller.xlsx")
 @requires(READ_DOCUMENT)
 def workbook(year: int, name: str) -> ViewResponse:
-    """Give the document's tables as Excel."""
+    """Download the document's tables as an Excel file."""
     found = load(year, name, READ_DOCUMENT)
     paper = services.paper_of(db.session(), found)
     content = as_workbook(found.title, tables_in((*paper.chapters, *paper.annexes)))
@@ -319,13 +322,13 @@ def workbook(year: int, name: str) -> ViewResponse:
 @pages.get(f"{ONE}/filer/<int:file_id>")
 @requires(READ_DOCUMENT)
 def file(year: int, name: str, file_id: int) -> ViewResponse:
-    """Give the frozen file, or one that has come in about the document."""
+    """Download the frozen file, or another file that belongs to the document."""
     found = load(year, name, READ_DOCUMENT)
     return web.download_stored(queries.file_of(db.session(), found, file_id))
 
 
 def tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
-    """Return what this person has to do about the frozen documents."""
+    """List the user's tasks for the documents that have been frozen."""
     if not actor.may(READ_DOCUMENT):
         return []
     return [task for one in queries.under_way(session) if (task := _task(session, actor, one))]
@@ -351,7 +354,7 @@ def _task(session: Session, actor: Actor, found: YearDocument) -> Task | None:
 
 
 def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
-    """Return the way from a case to its document."""
+    """Build the case page's panel with a link to the case's year document."""
     found = queries.of_case(session, case.id)
     if found is None or not actor.may(READ_DOCUMENT, found):
         return CasePanel()
@@ -361,7 +364,7 @@ def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
 
 
 def withheld_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
-    """Tell the office, on a marked case, which documents are kept off the web (rule O3)."""
+    """Build the office's panel of documents that a case's secrecy keeps off the web (rule O3)."""
     if not (case.confidentiality_provision and actor.may(domain.WRITE_DOCUMENT)):
         return CasePanel()
     note = "Dokumentet nämner en insats med sekretess."

@@ -22,7 +22,7 @@ _REPORT = "revisionsberattelse/<int:file_id>"
 @pages.route(f"{ONE}/revisionsberattelse", methods=GET_POST)
 @requires(HAND_IN_AUDIT)
 def audit(year: int, name: str) -> ViewResponse:
-    """Hand in a revisionsberättelse; ``?ersatter=`` names the file whose place it takes."""
+    """Upload a revisionsberättelse; ``?ersatter=`` gives the file id of the one it replaces."""
     states = DocumentState.SIGNED, DocumentState.AUDITED, DocumentState.CLOSED
     document = only_in(load(year, name, HAND_IN_AUDIT), *states)
     replaces_id = coerce_id(request.args["ersatter"]) if "ersatter" in request.args else None
@@ -47,6 +47,7 @@ def _guess_auditor(document: YearDocument) -> str:
 @pages.route(f"{ONE}/{_REPORT}/ta-bort", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def remove_audit(year: int, name: str, file_id: int) -> ViewResponse:
+    """Ask for confirmation, then remove a revisionsberättelse."""
     document = load(year, name, WRITE_DOCUMENT)
     report = db.or_404(queries.find_audit_report(document, file_id))
     if request.method != "POST":
@@ -64,6 +65,7 @@ def remove_audit(year: int, name: str, file_id: int) -> ViewResponse:
 @pages.route(f"{ONE}/{_REPORT}/publicera", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def publish_audit(year: int, name: str, file_id: int) -> ViewResponse:
+    """Review the sensitive findings in a revisionsberättelse, and publish it."""
     document, form = load(year, name, WRITE_DOCUMENT), forms.PublishAuditForm()
     report = db.or_404(queries.find_audit_report(document, file_id))
     if form.run_on_submit(audits.publish_audit, document_id=document.id, file_id=file_id):
@@ -79,6 +81,7 @@ def publish_audit(year: int, name: str, file_id: int) -> ViewResponse:
 @pages.get(f"/arsredovisningar/{routes.YEAR}/{routes.NAME}/{_REPORT}")
 @requires(PUBLIC)
 def public_audit(year: int, name: str, file_id: int) -> ViewResponse:
+    """Download a published revisionsberättelse, without a login."""
     document = db.or_404(queries.find(db.session(), routes.KINDS[name], year))
     report = db.or_404(queries.find_audit_report(document, file_id))
     if not (report.published_on and secrecy.is_public(db.session(), document)):

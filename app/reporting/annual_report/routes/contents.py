@@ -19,6 +19,7 @@ _PICTURE = f"{ONE}/bilder/<int:picture_id>"
 
 
 def _return_to_place(sentence: str, document: YearDocument, section_id: int | None) -> ViewResponse:
+    """Redirect to the picture's section, or to the cover page if it has none."""
     if section_id is None:
         return done(sentence, document, "cover")
     return done(sentence, document, "section", section_id=section_id, _anchor="bilder")
@@ -42,19 +43,21 @@ def _add_picture(document: YearDocument, section_id: int | None) -> ViewResponse
 @pages.route(f"{ONE}/omslag", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def cover(year: int, name: str) -> ViewResponse:
+    """Show and upload the cover picture of a draft."""
     return _add_picture(load_draft(year, name), None)
 
 
 @pages.route(f"{ONE}/avsnitt/<int:section_id>/bild", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def new_picture(year: int, name: str, section_id: int) -> ViewResponse:
+    """Upload a picture to a section of a draft."""
     return _add_picture(load_draft(year, name), section_id)
 
 
 @pages.route(_PICTURE, methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def picture(year: int, name: str, picture_id: int) -> ViewResponse:
-    """Change a picture's words, move it up, or remove it."""
+    """Edit a picture's texts, move it up, or remove it."""
     document = load_draft(year, name)
     row = content_queries.get_picture(document, picture_id)
     section_id, action = row.section_id, request.form.get("do")
@@ -89,6 +92,7 @@ def annexes(year: int, name: str) -> ViewResponse:
 @pages.route(f"{ONE}/bilagor/ny", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def new_annex(year: int, name: str) -> ViewResponse:
+    """Add a custom annex to a draft."""
     document, form = load_draft(year, name), forms.NewAnnexForm()
     if form.validate_on_submit() and (
         annex := form.run_for_result(
@@ -121,7 +125,7 @@ def order_annexes(year: int, name: str) -> ViewResponse:
 @pages.route(f"{ONE}/insatser/<int:initiative_id>", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def initiative(year: int, name: str, initiative_id: int) -> ViewResponse:
-    """Read, edit or leave out what an owner has written."""
+    """Review and edit the initiative owner's texts that the document will print."""
     document = load_draft(year, name)
     by_id = {page.facts.id: page for page in services.draft_of(db.session(), document).pages}
     page = db.or_404(by_id.get(initiative_id))

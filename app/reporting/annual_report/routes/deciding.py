@@ -1,4 +1,4 @@
-"""A document's way from draft to ansvarsfrihet: frozen, adopted, signed, sent and audited."""
+"""Pages for a document's workflow: freeze, adopt, sign, send, audit and ansvarsfrihet."""
 
 from flask import render_template, request, url_for
 
@@ -38,7 +38,7 @@ def _in(year: int, name: str, *states: DocumentState) -> YearDocument:
 @pages.route(f"{ONE}/las", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def freeze(year: int, name: str) -> ViewResponse:
-    """Show what is left to do, and freeze the document."""
+    """Show the draft's remaining flaws, and freeze it."""
     document = _in(year, name, DocumentState.DRAFTING)
     draft = services.draft_of(db.session(), document)
     form = forms.FreezeForm(version=editing.content_version(draft))
@@ -58,7 +58,7 @@ def freeze(year: int, name: str) -> ViewResponse:
 @pages.route(f"{ONE}/las-upp", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def reopen(year: int, name: str) -> ViewResponse:
-    """Ask, then make a draft of a proposal."""
+    """Ask for confirmation, then turn a frozen proposal back into a draft."""
     found = _in(year, name, DocumentState.PROPOSED)
     if request.method != "POST":
         return render_template("reporting/annual_report/reopen.html", found=found)
@@ -83,7 +83,7 @@ def place(year: int, name: str) -> ViewResponse:
 @pages.route(f"{ONE}/beslut", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def decision(year: int, name: str) -> ViewResponse:
-    """Lead to the §, where the ruling is entered (rule DEC)."""
+    """Redirect to the § where the board's ruling is entered (rule DEC)."""
     own_page = url_for("annual_report.document", year=year, name=name)
     return redirect_to_paragraph(load(year, name, WRITE_DOCUMENT).case_id, own_page)
 
@@ -122,7 +122,7 @@ def _names(found: YearDocument) -> dict[str, str]:
 @pages.route(f"{ONE}/pa-papper", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def on_paper(year: int, name: str) -> ViewResponse:
-    """Note signatures on paper."""
+    """Record signatures that were made on paper."""
     document = _in(year, name, DocumentState.ADOPTED)
     form = forms.PaperForm(version=document.frozen_id)
     form.person_ids.choices = _names(document)
@@ -134,7 +134,7 @@ def on_paper(year: int, name: str) -> ViewResponse:
 @pages.route(f"{ONE}/skriver-inte-under", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def excuse(year: int, name: str) -> ViewResponse:
-    """Note that a regular does not sign."""
+    """Record that a regular board member does not sign, and why."""
     found, form = _in(year, name, DocumentState.ADOPTED), forms.ExcuseForm()
     form.person_id.choices = _names(found)
     if form.run_on_submit(signing.excuse, document_id=found.id):
@@ -145,7 +145,7 @@ def excuse(year: int, name: str) -> ViewResponse:
 @pages.post(f"{ONE}/underskrifter/<int:signature_id>/ta-bort")
 @requires(WRITE_DOCUMENT)
 def take_back(year: int, name: str, signature_id: int) -> ViewResponse:
-    """Take back what the office has noted about a signature."""
+    """Remove a paper signature or an excuse that the office recorded."""
     found = load(year, name, WRITE_DOCUMENT)
     routes.act(signing.take_back, found, signature_id=signature_id)
     return done("Anteckningen är borttagen, och underskriften väntas igen.", found)
@@ -154,7 +154,7 @@ def take_back(year: int, name: str, signature_id: int) -> ViewResponse:
 @pages.route(f"{ONE}/ratta", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def correct(year: int, name: str) -> ViewResponse:
-    """Ask why, then begin a corrected version of an adopted document."""
+    """Ask for a reason, then start a corrected version of an adopted document."""
     decided = DocumentState.ADOPTED, DocumentState.SIGNED, DocumentState.AUDITED
     found, form = _in(year, name, *decided), forms.CorrectionForm()
     if form.run_on_submit(writing.begin_correction, document_id=found.id):
@@ -166,7 +166,7 @@ _AUDITED = (DocumentState.AUDITED, DocumentState.CLOSED)
 
 
 def _send_form(found: YearDocument) -> forms.SendForm:
-    """Offer members and auditors; those who have not got these very papers are ticked."""
+    """Build the recipient form, ticking those that have not been sent the current files."""
     session = db.session()
     addresses = budget.addresses(session) | queries.last_addresses(session)
     members = {
@@ -187,7 +187,7 @@ def _send_form(found: YearDocument) -> forms.SendForm:
 @pages.route(f"{ONE}/skicka", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def send(year: int, name: str) -> ViewResponse:
-    """Mail the document to members and auditors."""
+    """E-mail the final document to members and auditors."""
     found = load(year, name, WRITE_DOCUMENT)
     if found.final_id is None:
         return web.redirect_to("annual_report.document", year=year, name=name)
@@ -229,7 +229,7 @@ def discharges(year: int, name: str) -> ViewResponse:
 @pages.route(f"{ONE}/ansvarsfrihet/<int:member_id>", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def discharge(year: int, name: str, member_id: int) -> ViewResponse:
-    """Note, correct or take back one member's decision."""
+    """Record, correct or remove one member's decision on ansvarsfrihet."""
     found = _in(year, name, *_AUDITED)
     rows = queries.discharges(db.session(), year)
     row = db.or_404(next((one for one in rows if one.member_id == member_id), None))
@@ -252,7 +252,7 @@ def discharge(year: int, name: str, member_id: int) -> ViewResponse:
 @pages.post(f"{ONE}/publicera")
 @requires(WRITE_DOCUMENT)
 def publish(year: int, name: str) -> ViewResponse:
-    """Put the document on the web, or take it off; ask first if it names a secret initiative."""
+    """Publish or unpublish the document, asking first if it names a secret initiative."""
     found, shown = load(year, name, WRITE_DOCUMENT), request.form.get("public") == "yes"
     form = forms.PublishForm(version=queries.publication_version(db.session(), found))
     if shown and not found.published_on and form.is_stale():
@@ -273,7 +273,7 @@ def publish(year: int, name: str) -> ViewResponse:
 @pages.get("/arsredovisningar")
 @requires(PUBLIC)
 def public() -> ViewResponse:
-    """List what the association has published."""
+    """List the association's published documents, without a login."""
     return render_template(
         "reporting/annual_report/public.html", published=secrecy.list_public(db.session())
     )
@@ -282,7 +282,7 @@ def public() -> ViewResponse:
 @pages.get(f"/arsredovisningar/{routes.YEAR}/{routes.NAME}")
 @requires(PUBLIC)
 def public_file(year: int, name: str) -> ViewResponse:
-    """Give a published document, as the sealed PDF once there is one."""
+    """Download a published document, as the sealed PDF once there is one."""
     found = queries.find(db.session(), routes.KINDS[name], year)
     if found is None or not secrecy.is_public(db.session(), found):
         raise NotFound

@@ -1,4 +1,4 @@
-"""Writing a document of the year: its sections, its annexes, its notes on failed checks."""
+"""Pages for writing a year document: its sections, settings and explanations of checks."""
 
 from flask import jsonify, render_template, request
 
@@ -23,7 +23,7 @@ def _written(found: YearDocument, section_id: int) -> tuple[outline.Draft, outli
 
 
 def _remarks(draft: outline.Draft, written: outline.Written) -> dict[str, str]:
-    """Return what the page says about a text, and says anew at every save."""
+    """Return a section's blocking remarks and warnings, which are refreshed on every save."""
     found = draft.in_text(written)
     return {
         "wrong": " ".join(one.text for one in found if one.stops),
@@ -34,7 +34,7 @@ def _remarks(draft: outline.Draft, written: outline.Written) -> dict[str, str]:
 @pages.route(_SECTION, methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def section(year: int, name: str, section_id: int) -> ViewResponse:
-    """Write one section, with the fields to choose from and how it will read."""
+    """Edit one section, with the available fields and a preview."""
     found = load_draft(year, name)
     row = queries.section(found, section_id)
     form = forms.SectionForm(obj=row)
@@ -79,7 +79,7 @@ def _saved(found: YearDocument, section_id: int, *, go_on: bool) -> ViewResponse
 @pages.route(f"{ONE}/avsnitt/nytt", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def new_section(year: int, name: str) -> ViewResponse:
-    """Add a section of one's own."""
+    """Add a custom section to a draft."""
     found = load_draft(year, name)
     form = forms.NewSectionForm(data={"after_id": found.body_sections[-1].id})
     form.after_id.choices = {str(one.id): one.heading for one in found.body_sections}
@@ -95,7 +95,7 @@ def new_section(year: int, name: str) -> ViewResponse:
 @pages.route(f"{_SECTION}/ta-bort", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def remove_section(year: int, name: str, section_id: int) -> ViewResponse:
-    """Ask, then remove a section of one's own."""
+    """Ask for confirmation, then remove a custom section."""
     found = load_draft(year, name)
     heading = queries.section(found, section_id).heading
     if request.method != "POST":
@@ -108,7 +108,7 @@ def remove_section(year: int, name: str, section_id: int) -> ViewResponse:
 @pages.route(f"{ONE}/ta-bort", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def discard(year: int, name: str) -> ViewResponse:
-    """Ask, then remove a draft that was begun by mistake."""
+    """Ask for confirmation, then delete a draft that was started by mistake."""
     found = load_draft(year, name)
     if request.method != "POST":
         told = "All text i utkastet försvinner. Bokföring, budget och rapporter påverkas inte."
@@ -162,7 +162,7 @@ def unit(year: int, name: str) -> ViewResponse:
 @pages.route(f"{ONE}/avvikelser", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def checks(year: int, name: str) -> ViewResponse:
-    """Show the failed checks, each with where it is mended and a note to explain it in."""
+    """List the failed checks with links to fix them, and save an explanation for one."""
     found = load_draft(year, name)
     form = forms.ExplainForm(data={"text": found.explanations.get(request.form.get("key", ""), "")})
     if form.run_on_submit(writing.explain, document_id=found.id):

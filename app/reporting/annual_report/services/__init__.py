@@ -1,4 +1,4 @@
-"""What the services share: the lock, the log, files that come in, and the document as of today."""
+"""Shared by the year document services: locking, auditing, uploads and draft building."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ advance = audit_log.Transitioner(DOCUMENT_MACHINE)
 
 
 def locked_in(session: Session, document_id: int, state: DocumentState) -> YearDocument:
-    """Return a draft or a proposal, locked until the commit.
+    """Lock and return a document, requiring it to be in the given state.
 
     Raises:
         DomainError: ``year_document.frozen`` or ``.not_proposed`` when it is in another state.
@@ -58,7 +58,7 @@ def locked_in(session: Session, document_id: int, state: DocumentState) -> YearD
 
 
 def check_day(day: date, first: date) -> None:
-    """Refuse a day before the first possible one, or one that has not been.
+    """Reject a day before the earliest possible one, or in the future.
 
     Raises:
         DomainError: ``year_document.day_outside`` on ``day``.
@@ -84,7 +84,7 @@ def take_in(
     what: str,
     sender: str,
 ) -> FileVersion:
-    """Keep a file and register it as come in today, in the document's case (rule O1).
+    """Store an upload and register it as incoming in the document's case (rule O1).
 
     Raises:
         DomainError: on ``file`` when it is not what its name says.
@@ -114,7 +114,7 @@ _BEFORE_THE_BOARD = {DocumentState.DRAFTING, DocumentState.PROPOSED}
 
 
 def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> Draft:
-    """Return the text with today's figures; a page about one section does without ``annexes``."""
+    """Build a document's draft with today's figures; ``annexes=False`` skips the annexes."""
     signed = queries.signed_tables(session, found.year - 1)
     computed = statements(session, found.kind, found.year, signed=signed, until=found.until)
     computed = thousands.convert_statements(computed) if found.in_thousands else computed
@@ -156,6 +156,7 @@ def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> 
 
 
 def _goals_lack(session: Session, found: YearDocument, *, whole: bool) -> str:
+    """Return a warning if the year's goal results are not final or are outdated, else ""."""
     final = goal_queries.final_year(session, found.year)
     if final is None:
         return f"Resultaten av förbundets mål för {found.year} är inte fastställda."
@@ -170,7 +171,7 @@ def _goals_lack(session: Session, found: YearDocument, *, whole: bool) -> str:
 def build_paper(
     session: Session, document: YearDocument, draft: Draft, state: str = ""
 ) -> WholeDocument:
-    """Return a draft as it is printed today."""
+    """Build the printable form of a draft, dated today."""
     today = clock.today()
     members = content_queries.list_member_names(session, document.year)
     board = queries.regulars(session, today)
@@ -178,7 +179,7 @@ def build_paper(
 
 
 def paper_of(session: Session, found: YearDocument) -> WholeDocument:
-    """Return a draft as it stands now, and any other document as it was frozen."""
+    """Return the printable document: built now for a draft, otherwise as it was frozen."""
     if found.state is not DocumentState.DRAFTING:
         return queries.frozen_paper(found)
     return build_paper(session, found, draft_of(session, found), documents.DRAFT)
@@ -200,7 +201,7 @@ def plan_for_members(session: Session, year: int) -> WholeDocument | None:
 
 
 class Changes(NamedTuple):
-    """What today's figures would print otherwise: tables by caption, and the chief amounts."""
+    """How today's figures differ from a frozen document: table captions and key amounts."""
 
     captions: Sequence[str]
     amounts: Sequence[str]

@@ -43,7 +43,7 @@ if TYPE_CHECKING:
 
 
 def freeze(session: Session, *, actor: Actor, document_id: int, release_reason: str = "") -> None:
-    """Keep text, figures and Word file as they are now; an agenda that has it gets the new file.
+    """Snapshot a draft's text, figures and Word file, and update any agenda that has it.
 
     Raises:
         DomainError: ``year_document.frozen``; ``.flawed`` while a field cannot be filled, a text is
@@ -73,7 +73,7 @@ def freeze(session: Session, *, actor: Actor, document_id: int, release_reason: 
 
 
 def _renew_annex(session: Session, actor: Actor, found: YearDocument) -> None:
-    """Change the file of an item that is there already, and leave what is written in it."""
+    """Replace the annex and ruling of existing agenda items, leaving their text as it is."""
     for ahead in board_meetings(session):
         at = {"meeting_id": ahead.meeting_id, "case_id": db.or_404(found.case_id)}
         if item := agenda_queries.item_about(session, **at):
@@ -85,7 +85,7 @@ def _renew_annex(session: Session, actor: Actor, found: YearDocument) -> None:
 def _exchange(
     session: Session, actor: Actor, found: YearDocument, item: AgendaItem, *, summoned: bool
 ) -> None:
-    """Exchange the annex; after the kallelse its title says so, and the board is told."""
+    """Replace an item's annex; after the kallelse, retitle it and notify the board."""
     frozen = db.or_404(found.frozen)
     annex = agenda_queries.annex_of_document(session, item_id=item.id, file_version_id=frozen.id)
     if annex and summoned and annex.file_version_id != frozen.id:
@@ -107,7 +107,7 @@ def _exchange(
 
 
 def reopen(session: Session, *, actor: Actor, document_id: int) -> None:
-    """Make a draft of a proposal again; the frozen file stays in the register.
+    """Turn a proposal back into a draft; the frozen file stays in the register.
 
     Raises:
         DomainError: ``year_document.not_proposed``.
@@ -183,7 +183,7 @@ def _waits(found: YearDocument) -> bool:
 
 
 def waiting(session: Session) -> tuple[AgendaMatter, ...]:
-    """Return the proposals that stand on no agenda."""
+    """List the proposed documents that are on no agenda."""
     proposed = queries.in_state(session, DocumentState.PROPOSED)
     return tuple(_matter(session, one) for one in proposed if _waits(one))
 
@@ -191,6 +191,7 @@ def waiting(session: Session) -> tuple[AgendaMatter, ...]:
 def send_back(
     session: Session, actor: Actor | None, found: YearDocument, came: DecisionRecorded
 ) -> None:
+    """Turn a proposal that the board did not adopt back into a draft."""
     where = domain.decided_in(came.paragraph_label, came.meeting_on)
     why = f"Styrelsen beslutade i {where} att {' och att '.join(came.clauses)}".rstrip(".") + "."
     sentence = f"låste upp dokumentet, som inte fastställdes i {where}"
@@ -200,6 +201,7 @@ def send_back(
 def adopt(
     session: Session, actor: Actor | None, found: YearDocument, came: DecisionRecorded
 ) -> None:
+    """Record the adoption; request signatures for an årsredovisning, or else finalize."""
     day = came.meeting_on
     where = domain.decided_in(came.paragraph_label, day)
     found.adopted_on = date(day.year, day.month, day.day)

@@ -62,7 +62,7 @@ def build_annex(
 
 
 def _list_comments(session: Session, document: YearDocument) -> list[str]:
-    """Return the styrkort's words about the whole year, unless the socialt bokslut has them."""
+    """Return the styrkort's comments on the year, unless the socialt bokslut has them."""
     if document.kind is not PaperKind.ANNUAL or AnnexKind.SOCIAL in document.annexes:
         return []
     chapters = goal_queries.chapters(session, document.year, GoalDocument.SCORECARD)

@@ -29,10 +29,10 @@ def take_audit(
     file: Upload,
     replaces_id: int | None = None,
 ) -> None:
-    """Register a revisionsberättelse beside the others, or for the one in the file ``replaces_id``.
+    """Register a revisionsberättelse, optionally replacing the one in file ``replaces_id``.
 
-    The same file again only gets another day or auditor. Once a member has answered, reports can
-    be added but not changed.
+    Uploading the same file again only updates its day or auditor. Once a member has answered,
+    reports can be added but not changed.
 
     Raises:
         DomainError: ``year_document.not_signed``, ``.audit_stays``, ``.audit_came``; on
@@ -103,7 +103,7 @@ def remove_audit(session: Session, *, actor: Actor, document_id: int, file_id: i
 
 
 def list_findings(session: Session, report: AuditReport) -> list[SensitiveFinding]:
-    """Return what keeps a report off the web, such as a personnummer in an e-signature."""
+    """List a report's unapproved sensitive findings, such as a personnummer in a signature."""
     # Imported late: it loads the PDF libraries, which a web process seldom needs.
     from app.documents.screening.services.scanning import scan_stored_file  # noqa: PLC0415
 

@@ -30,9 +30,9 @@ def add_picture(
     alt_text: str,
     caption: str = "",
 ) -> None:
-    """Add a picture last in a section; without a section it takes the cover picture's place.
+    """Append a picture to a section, or replace the cover picture if no section is given.
 
-    Only the cleaned picture is stored. The same picture again in the same place gets the new words.
+    Only the cleaned picture is stored. Adding the same picture in the same place updates its texts.
 
     Raises:
         DomainError: ``year_document.frozen``; on ``file`` or ``alt_text``.
@@ -115,7 +115,7 @@ def remove_picture(session: Session, *, actor: Actor, document_id: int, picture_
 
 
 def list_annex_names(document: YearDocument) -> dict[str, str]:
-    """Return what may follow a document by key: the chosen annexes in order, then the others."""
+    """Map each available annex key to its name: the chosen ones in order, then the rest."""
     names = {str(kind): outline.ANNEX_WORDS[kind] for kind in outline.ANNEXES[document.kind]}
     names |= {row.key: row.heading for row in document.sections if outline.is_own_annex(row.key)}
     return {key: names[key] for key in (*document.annexes, *names) if key in names}
@@ -124,7 +124,7 @@ def list_annex_names(document: YearDocument) -> dict[str, str]:
 def choose_annexes(
     session: Session, *, actor: Actor, document_id: int, annexes: Collection[str]
 ) -> None:
-    """Let these annexes follow the document; those that already do keep their order.
+    """Set a document's annexes; those already chosen keep their order.
 
     Raises:
         DomainError: ``year_document.frozen``.
@@ -152,7 +152,7 @@ def order_annexes(
 
 
 def add_annex(session: Session, *, actor: Actor, document_id: int, heading: str) -> YearSection:
-    """Add an annex of the association's own, last. It is written as a section is.
+    """Append a custom annex, which is edited like a section.
 
     Raises:
         DomainError: ``year_document.frozen``; on ``heading`` when there is none.
@@ -177,9 +177,9 @@ def review_initiative(
     texts: Mapping[str, str],
     checksum: str = "",
 ) -> None:
-    """Note that the office has read the owner's words, and keep what it changed or emptied.
+    """Record that the office has reviewed an initiative owner's texts, and save its edits.
 
-    ``checksum`` is that of the words that its page showed, so newer ones remain to be read.
+    ``checksum`` identifies the texts that the page showed, so newer ones remain unreviewed.
 
     Raises:
         DomainError: ``year_document.frozen``.

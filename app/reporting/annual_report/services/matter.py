@@ -108,7 +108,7 @@ class DocumentMatter(Matter):
         note(self.session, actor, self.document, "put_off", sentence)
 
     def list_printed_rulings(self) -> list[MatterRuling]:
-        """Only the board that had this very file before it can have adopted it."""
+        """List the adoption, but only if this exact file was on the board's agenda."""
         return [self.build_ruling(Verdict.ADOPT, {})] if self.document.meeting_on else []
 
     def await_ruling(self, signed: DecisionRecorded | None) -> None:

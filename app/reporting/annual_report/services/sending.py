@@ -1,4 +1,4 @@
-"""A final document among others: sent and published, audited, answered by the members (F25)."""
+"""Send and publish a final document, and record the members' ansvarsfrihet (F25)."""
 
 from __future__ import annotations
 
@@ -67,9 +67,9 @@ def send(
     message: str = "",
     release_reason: str = "",
 ) -> int:
-    """Mail the document, with every revisionsberättelse that has come; return to how many.
+    """E-mail the document and any revisionsberättelser; return the number of e-mails.
 
-    Nobody gets the same papers at the same address twice in a day.
+    Nobody gets the same files at the same address twice in a day.
 
     Raises:
         DomainError: ``year_document.not_final``, ``.no_recipient``, ``.names_secret``.
@@ -102,7 +102,7 @@ def send(
 
 
 def _name_attachments(files: list[FileVersion]) -> Iterator[str]:
-    """Yield their names, numbered where two are the same."""
+    """Yield the files' names, numbering duplicates."""
     seen: Counter[str] = Counter()
     for file in files:
         seen[file.filename] += 1
@@ -147,7 +147,7 @@ def _mail(
 def publish(
     session: Session, *, actor: Actor, document_id: int, public: bool, release_reason: str = ""
 ) -> None:
-    """Let everybody read a final document, or take it off the web again.
+    """Publish or unpublish a final document.
 
     A revisionsberättelse goes with it, unless the screening finds something in the file.
 
@@ -189,7 +189,7 @@ def _answer_of(found: YearDocument, member_id: int) -> Discharge | None:
 
 
 def version_of(row: Discharge | queries.DischargeRow | Answer | None) -> int:
-    """Return a number that changes with what is noted of a member's decision."""
+    """Return a version number that changes with a member's recorded decision."""
     if row is None or row.granted is None:
         return 0
     day = row.day if isinstance(row, Answer) else row.decided_on
@@ -205,7 +205,7 @@ def note_discharge(
     answer: Answer,
     version: int = 0,
 ) -> None:
-    """Note or correct a member's decision; the year is closed when all have answered (rule F25).
+    """Record or correct a member's decision; close the year once all have answered (F25).
 
     Raises:
         DomainError: ``year_document.not_audited``, ``.answer_came``; on ``day``, ``remark`` or
@@ -238,7 +238,7 @@ def note_discharge(
 
 
 def close_answered(session: Session) -> None:
-    """Close what waited only for somebody who turned out to be no member; the worker does."""
+    """Close the årsredovisningar that only awaited a non-member's answer. Run by the worker."""
     for one in queries.in_state(session, DocumentState.AUDITED):
         if one.discharges and _all_in(session, one):
             _close(session, queries.document(session, one.id, locked=True))
@@ -255,7 +255,7 @@ def _close(session: Session, found: YearDocument) -> None:
 
 
 def remove_discharge(session: Session, *, actor: Actor, document_id: int, member_id: int) -> None:
-    """Take back a decision that was noted by mistake; its extract stays in the register.
+    """Remove a decision that was recorded by mistake; its extract stays in the register.
 
     Raises:
         DomainError: ``year_document.not_audited``.

@@ -36,6 +36,7 @@ _SCANS = frozenset({"application/pdf", "image/jpeg", "image/png"})
 def _awaited(
     session: Session, document_id: int, person_ids: Collection[int]
 ) -> tuple[YearDocument, list[Signatory]]:
+    """Lock a document and return it with the given signers, who must all be awaited."""
     found = queries.document(session, document_id, locked=True)
     chosen = [one for one in queries.awaited(session, found) if one.person_id in person_ids]
     if not chosen or len(chosen) != len(set(person_ids)):
@@ -70,7 +71,7 @@ def _add(
 def sign(
     session: Session, /, *, actor: Actor, document_id: int, sha256: str, **strong: str
 ) -> None:
-    """Sign the adopted bytes after strong login, with one's function in the board (rule F22).
+    """Sign the adopted file after strong login, in the signer's board role (rule F22).
 
     Raises:
         DomainError: ``year_document.not_awaited``, ``.other_bytes``; what strong login refuses.
@@ -96,7 +97,7 @@ def sign_on_paper(
     day: date,
     file: Upload,
 ) -> None:
-    """Note who has signed on paper, register the scanned page, and tell each signer.
+    """Record paper signatures, register the scanned page, and notify each signer.
 
     Raises:
         DomainError: ``year_document.not_awaited``; on ``day``; on ``file``.
@@ -119,7 +120,7 @@ def sign_on_paper(
 def excuse(
     session: Session, *, actor: Actor, document_id: int, person_id: int, reason: str
 ) -> None:
-    """Note that a regular does not sign; the reason is printed where her signature would be.
+    """Record that a regular does not sign; the reason is printed in place of the signature.
 
     Raises:
         DomainError: ``year_document.not_awaited``, ``.nobody_signs``; on ``reason``.
@@ -136,7 +137,7 @@ def excuse(
 
 
 def take_back(session: Session, *, actor: Actor, document_id: int, signature_id: int) -> None:
-    """Take back what the office has noted about a signature, until everybody has signed.
+    """Remove a paper signature or an excuse, as long as signing is not complete.
 
     Raises:
         DomainError: ``year_document.signature_stays``.
@@ -155,7 +156,7 @@ def _days(found: YearDocument) -> list[date]:
 
 
 def _finish(session: Session, actor: Actor | None, found: YearDocument) -> None:
-    """Make the signed årsredovisning once nobody is awaited; the year's duty is done (rule F20)."""
+    """Finalize the årsredovisning if no signer is awaited, and mark the duty done (rule F20)."""
     if not _days(found) or queries.awaited(session, found):
         return
     found.signed_on = max(_days(found))
@@ -173,7 +174,7 @@ def _finish(session: Session, actor: Actor | None, found: YearDocument) -> None:
 
 
 def finish_after_ended_terms(session: Session) -> None:
-    """Finish what waited only for somebody whose term has ended; the worker does (rule F22)."""
+    """Finalize documents that only awaited signers whose terms ended (rule F22, worker)."""
     for one in queries.in_state(session, DocumentState.ADOPTED):
         if _days(one) and not queries.awaited(session, one):
             found = queries.document(session, one.id, locked=True)
@@ -182,7 +183,7 @@ def finish_after_ended_terms(session: Session) -> None:
 
 
 def make_final(session: Session, actor: Actor | None, found: YearDocument) -> None:
-    """Write the frozen data with decision and signatures, register it, and have it sealed."""
+    """Render the final file with decision and signatures, register it, and request its seal."""
     frozen = db.or_404(found.frozen)
     adopted_on = db.or_404(found.adopted_on)
     paper = documents.final(found, queries.frozen_paper(found), adopted_on, frozen.sha256)
@@ -199,7 +200,7 @@ def make_final(session: Session, actor: Actor | None, found: YearDocument) -> No
 
 
 def verify(session: Session) -> list[Verification]:
-    """Look whether the signatures are those that were printed, and of the adopted file."""
+    """Check that each adopted document's file is intact and its signatures are as printed."""
     every = queries.adopted(session)
     findings = tuple(
         Finding(f"year_document {one.id}", f"{one.title} {what}.")

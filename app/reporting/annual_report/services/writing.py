@@ -1,4 +1,4 @@
-"""Beginning a document of the year, or a corrected one, and writing it."""
+"""Create a year document or a corrected version of one, and edit its sections."""
 
 from collections.abc import Iterable, Sequence
 from datetime import timedelta
@@ -26,7 +26,9 @@ _SAME_SITTING = timedelta(minutes=15)
 
 
 def begin(session: Session, *, actor: Actor, kind: PaperKind, year: int) -> YearDocument:
-    """Begin a document from the latest one of its kind, or from the usual headings; twice is once.
+    """Create a document from the previous one of its kind, or the standard outline.
+
+    An existing document is returned as it is.
 
     Raises:
         DomainError: ``year_document.too_early``.
@@ -57,13 +59,13 @@ def begin(session: Session, *, actor: Actor, kind: PaperKind, year: int) -> Year
 
 
 def _keep_period(session: Session, found: YearDocument) -> None:
-    """Tie a delårsrapport to the latest books, so that newer ones change nothing under its text."""
+    """Pin a delårsrapport to the latest books, so that newer ones do not change its figures."""
     if found.kind is PaperKind.INTERIM and found.until is None:
         found.until = max(part_years(session, found.year), default=None)
 
 
 def choose_period(session: Session, *, actor: Actor, document_id: int, until: str) -> None:
-    """Let a delårsrapport be made of the books that end on a day.
+    """Base a delårsrapport on the books that end on a given day.
 
     Raises:
         DomainError: ``year_document.frozen``.
@@ -76,7 +78,7 @@ def choose_period(session: Session, *, actor: Actor, document_id: int, until: st
 
 
 def choose_unit(session: Session, *, actor: Actor, document_id: int, in_thousands: bool) -> None:
-    """Let the tables of a draft be printed in tkr, or in kronor.
+    """Set whether a draft's tables are printed in tkr or in kronor.
 
     Raises:
         DomainError: ``year_document.frozen``.
@@ -88,7 +90,7 @@ def choose_unit(session: Session, *, actor: Actor, document_id: int, in_thousand
 
 
 def _sections(rows: Iterable[outline.Usual | YearSection]) -> list[YearSection]:
-    """Return new sections with the headings of some others."""
+    """Create empty sections with the keys and headings of templates or other sections."""
     return [
         YearSection(position=at, key=one.key, heading=one.heading, level=one.level)
         for at, one in enumerate(rows)
@@ -96,7 +98,7 @@ def _sections(rows: Iterable[outline.Usual | YearSection]) -> list[YearSection]:
 
 
 def _carried_over(earlier: YearDocument, year: int) -> list[YearSection]:
-    """Return the same with their texts; those of another year say which they are from."""
+    """Copy a document's sections with their texts, marking texts from another year."""
     made = _sections(earlier.sections)
     for new, old in zip(made, earlier.sections, strict=True):
         new.text = old.text
@@ -131,7 +133,7 @@ def write(
     text: str,
     read_through: bool = False,
 ) -> YearSection:
-    """Save a section; last year's text becomes this year's when it is changed or ``read_through``.
+    """Save a section; last year's text counts as this year's once edited or ``read_through``.
 
     Raises:
         DomainError: ``year_document.frozen``; on ``heading`` when there is none.
@@ -156,7 +158,7 @@ def write(
 
 
 def _goes_on(session: Session, actor: Actor, section: YearSection) -> bool:
-    """Say whether the log tells of this sitting already: a text is saved every few seconds."""
+    """Return whether this editing session is already logged; a text autosaves often."""
     return any(
         one.user_id == actor.user_id
         and one.action == "year_document.written"
@@ -178,7 +180,7 @@ def _heading(heading: str) -> str:
 def add_section(
     session: Session, *, actor: Actor, document_id: int, heading: str, level: int, after_id: int
 ) -> YearSection:
-    """Add a section of the association's own after another.
+    """Add a custom section after another section.
 
     Raises:
         DomainError: ``year_document.frozen``; on ``heading`` when there is none.
@@ -210,14 +212,14 @@ def order_sections(
 
 
 def _put_in_order(session: Session, found: YearDocument, order: Sequence[int]) -> None:
-    # Past the sections' versions: whoever writes in one that is moved meets no conflict.
+    # Bypass the version column, so that someone editing a moved section gets no conflict.
     for position, section_id in enumerate(order):
         session.execute(update(YearSection).filter_by(id=section_id).values(position=position))
     session.expire(found, ["sections"])
 
 
 def remove_section(session: Session, *, actor: Actor, document_id: int, section_id: int) -> None:
-    """Remove a section or an annex of the association's own; its text can be read in the log.
+    """Remove a custom section or annex; its text remains readable in the audit log.
 
     Raises:
         DomainError: ``year_document.frozen``, ``.usual_section``.
@@ -240,7 +242,7 @@ def _note_gone(session: Session, actor: Actor, section: YearSection) -> str:
 
 
 def explain(session: Session, *, actor: Actor, document_id: int, key: str, text: str) -> None:
-    """Explain a failed check in a note that is printed; no text takes the note away (rule ADD).
+    """Save the printed explanation of a failed check; empty text removes it (rule ADD).
 
     Raises:
         DomainError: ``year_document.frozen``; ``.check_gone`` when the cells differ no more, or by
@@ -262,7 +264,7 @@ def explain(session: Session, *, actor: Actor, document_id: int, key: str, text:
 def begin_correction(
     session: Session, *, actor: Actor, document_id: int, reason: str
 ) -> YearDocument:
-    """Set an adopted document aside, and begin a draft with its text for a new decision.
+    """Mark an adopted document as replaced, and create a corrected draft from its text.
 
     Raises:
         DomainError: ``year_document.not_adopted``, ``.answered``; on ``reason``.
@@ -302,7 +304,7 @@ def begin_correction(
 
 
 def _copy_pictures(old: YearDocument, new: YearDocument) -> list[YearPicture]:
-    """Copy to a correction. Next year's document gets none, since a picture is of its year."""
+    """Copy the pictures to a correction. They belong to their year, so next year gets none."""
     sections = dict(zip((section.id for section in old.sections), new.sections, strict=True))
     return [
         YearPicture(

@@ -1,4 +1,4 @@
-"""The two documents, who may do what, and what Klubba says no with. Pure."""
+"""The goal documents, their permissions and error messages, and text validation. Pure."""
 
 import re
 from enum import StrEnum
@@ -13,7 +13,7 @@ EDIT_GOALS = permission("social_accounts.edit", is_office)
 
 
 class GoalDocument(StrEnum):
-    """What is made of a year's goals; the value stands in addresses."""
+    """A document made from a year's goals; the value is its URL slug."""
 
     SCORECARD = "styrkort"
     ACCOUNTS = "socialt-bokslut"
@@ -95,7 +95,7 @@ _SHARES = (
 
 
 def check_texts(**texts: str) -> None:
-    """Refuse a personnummer, and per cent that the numbers beside it contradict (rule SHARE)."""
+    """Reject a personnummer, or a percentage that contradicts its numbers (rule SHARE)."""
     for field, text in texts.items():
         if numbers := sensitive.truncated_personal_numbers(text):
             raise DomainError("social.personal_number", field=field, number=numbers[0])

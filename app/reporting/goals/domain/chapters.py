@@ -22,14 +22,14 @@ _EQUIVALENTS = (
 
 
 def light(goal: JudgedGoal) -> Cell:
-    """Return green or red, always as a word with a shape."""
+    """Build the cell for a goal's verdict, always with both a word and a mark."""
     if goal.verdict in {GoalVerdict.REACHED, GoalVerdict.MISSED}:
         return Cell(VERDICT_WORDS[goal.verdict], mark=VERDICT_MARKS[goal.verdict])
     return Cell("Inte bedömt", mark="coming")
 
 
 def summary(goals: Sequence[JudgedGoal]) -> str:
-    """Count the goals, so that no text has to: "3 av 5 mål är uppnådda."."""
+    """Summarize how many goals are reached, such as "3 av 5 mål är uppnådda."."""
     reached = sum(one.verdict is GoalVerdict.REACHED for one in goals)
     left = sum(one.verdict is GoalVerdict.OPEN for one in goals)
     if left == len(goals):
@@ -52,7 +52,7 @@ def _planned(key: str, goal: JudgedGoal) -> Row:
 
 
 def goals_table(areas: Sequence[Area], year: int, *, results: bool) -> Table:
-    """Return all goals under their areas: as a plan has them, or as they came out."""
+    """Build the table of all goals by area, with their results or as planned."""
     rows: list[Row] = []
     for n, area in enumerate((one for one in areas if one.goals), 1):
         rows.append(Row(str(n), area.name, weight=RowWeight.HEADING))
@@ -63,7 +63,7 @@ def goals_table(areas: Sequence[Area], year: int, *, results: bool) -> Table:
 
 
 def comments(goals: Sequence[JudgedGoal], *, every: bool = False) -> tuple[str, ...]:
-    """Return the comments as a list: those of goals that are not reached, or ``every`` one."""
+    """Format the comments on unreached goals, or on all goals, as a Markdown list."""
     lines = [
         f"- **{one.text.rstrip('.').replace('*', '')}:** {' '.join(one.comment.split())}"
         for one in goals
@@ -80,7 +80,7 @@ def scorecard(areas: Sequence[Area], year: int) -> list[Chapter]:
 
 
 def _measured(goal: JudgedGoal) -> tuple[str, str]:
-    """Know a goal from year to year: a computed one by its measure, a typed one by its text."""
+    """Identify a goal across years: a computed one by its measure, a manual one by its text."""
     return goal.measure, "" if goal.indicator else goal.text
 
 
@@ -120,7 +120,7 @@ def accounts(
     equivalents: Sequence[Table | Chart],
     examples: Sequence[Mapping[str, str]],
 ) -> Iterator[Chapter]:
-    """Yield the socialt bokslut; a chapter that has nothing to tell is left out."""
+    """Yield the chapters of the socialt bokslut, omitting empty ones."""
     if intro:
         yield Chapter("Inledning", (intro,))
     if participants:
@@ -175,7 +175,7 @@ def fields(
     participants: Participants | None,
     measures: Sequence[gender.Compared],
 ) -> dict[str, ProseField]:
-    """Return the fields by name; ``goals`` are by id. What is hidden has no value (rule SMALL)."""
+    """Build the prose fields by name; hidden figures have no value (rule SMALL)."""
 
     def every() -> Iterator[ProseField]:
         yield ProseField("ar", "Året", str(year))

@@ -25,12 +25,12 @@ def _columns(ages: str) -> tuple[str, ...]:
 
 
 def place_of(member: str) -> str:
-    """Return "Piteå" of "Piteå kommun"; a genitive s stays, since Vännäs has one of its own."""
+    """Return "Piteå" for "Piteå kommun"; a genitive s is kept, since Vännäs has its own s."""
     return re.sub(r"\s+(?:kommun|stad)$|^region\s+", "", member.strip(), flags=re.IGNORECASE)
 
 
 def among(regions: Iterable[str], places: Collection[str]) -> list[str]:
-    """Return the regions that are members: Boden is "Bodens kommun", Falun "Falu kommun"."""
+    """Return the regions that are members: Boden matches "Bodens kommun", Falun "Falu kommun"."""
     known = {one.casefold() + end for one in places for end in ("", "n")}
     return [one for one in regions if {one.casefold(), f"{one.casefold()}s"} & known]
 
@@ -55,16 +55,17 @@ class Mean:
 
     @property
     def tenths(self) -> int:
-        """Return the share in tenths of a per cent."""
+        """The share in tenths of a per cent."""
         return showing.percent(10 * self.count, self.inhabitants)
 
     @property
     def monthly(self) -> tuple[int, int]:
-        """Return both numbers of a mean month."""
+        """The monthly means of helårsekvivalenter and inhabitants."""
         return round(self.count / self.months), round(self.inhabitants / self.months)
 
 
 def _month(figures: Figures, key: Key) -> tuple[int, int] | None:
+    """Return a month's figures, adding up women and men if the total is missing."""
     region, gender, year, month = key
     if key in figures or gender is not Gender.ALL:
         return figures.get(key)
@@ -79,7 +80,7 @@ def mean(
     months: Sequence[int],
     gender: Gender = Gender.ALL,
 ) -> Mean | None:
-    """Return some regions together; None unless every one has every month."""
+    """Add up some regions over some months; None if any figure is missing."""
     asked = [_month(figures, (one, gender, year, month)) for one in regions for month in months]
     found = [one for one in asked if one]
     if not found or len(found) < len(asked):
@@ -100,7 +101,7 @@ def _whole_months(figures: Figures, places: Collection[str], year: int) -> list[
 
 
 def _comparable_months(figures: Figures, places: Collection[str], year: int) -> list[int]:
-    """Return the whole months that the year before has too, if there are any."""
+    """Return the complete months that last year has too, or else all complete months."""
     months, earlier = _whole_months(figures, places, year), _whole_months(figures, places, year - 1)
     return [month for month in months if month in earlier] or months
 
@@ -146,7 +147,7 @@ def _groups(figures: Figures, places: Collection[str]) -> dict[str, list[str]]:
 def exhibits(
     figures: Figures, places: Collection[str], year: int, ages: str = USUAL_AGES
 ) -> tuple[Table | Chart, ...]:
-    """Return a year beside the same months of the year before; nothing without figures."""
+    """Build the chart and table comparing a year with the same months of the year before."""
     months = _whole_months(figures, places, year)
     if not months:
         return ()
@@ -197,7 +198,7 @@ def by_month(figures: Figures, year: int, ages: str) -> list[Table]:
 
 
 def contents(figures: Figures) -> Table:
-    """Return what a file holds of each region, for whoever is to save it."""
+    """Build a table of the months and genders that a file has per region, for review."""
     rows = []
     for region in regions_in(figures):
         own = [key for key in figures if key[0] == region]
@@ -212,7 +213,7 @@ def contents(figures: Figures) -> Table:
 
 
 def reading(figures: Figures, places: Collection[str], year: int) -> Reading:
-    """Say whether the share in the association's kommuner is lower than a year before."""
+    """Return a goal result on whether the members' share is lower than a year before."""
     months, ours = _comparable_months(figures, places, year), among(regions_in(figures), places)
     now, before = (mean(figures, ours, one, months) for one in (year, year - 1))
     if not (now and before):

@@ -1,4 +1,4 @@
-"""Goda exempel: what may point a person out, and who lets one through (rule ANON). Pure."""
+"""Goda exempel: detect details that may identify a person, and who approves (rule ANON)."""
 
 import re
 from collections.abc import Collection, Iterable, Mapping
@@ -17,7 +17,7 @@ PARTS = {
 
 
 class ExampleState(StrEnum):
-    """How far an example has come; only one that is passed is shown anywhere."""
+    """The state of a good example. Only a passed one is shown anywhere."""
 
     DRAFT = "draft"
     ASKED = "asked"
@@ -79,7 +79,7 @@ READ_EXAMPLE = permission("social_accounts.read_example", is_office, (chair, _as
 
 
 def task(actor: Actor, access: Access) -> str:
-    """Return what somebody is to do about an example that waits; nothing if it waits for others."""
+    """Return the user's task text for a pending example, or "" if it waits for others."""
     wrote = actor.person_id in access.writers
     if access.state is _S.RETURNED:
         return "Skriv om ett gott exempel där någon kan kännas igen" if wrote else ""
@@ -122,7 +122,7 @@ _EVERYWHERE = re.compile(
 
 
 def pointed_out(texts: Mapping[str, str], places: Iterable[str]) -> dict[str, list[str]]:
-    """Return by kind the words that may tell who it is; ``places`` are the association's own."""
+    """Return, by kind, the words that may identify a person, including the given places."""
     text = "\n".join(texts.values())
     found = {kind: pattern.findall(text) for kind, pattern in _BY_WORDS.items()}
     own = [re.findall(rf"\b{re.escape(one)}\w*", text, re.IGNORECASE) for one in places]

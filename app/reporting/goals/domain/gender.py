@@ -29,7 +29,7 @@ SOURCES = {
 
 @dataclass(frozen=True, slots=True)
 class Pair:
-    """Women and men; with wholes it is two shares that are compared, else how a group divides."""
+    """Counts of women and men. With wholes, two shares are compared; else a group's split."""
 
     women: int
     men: int
@@ -55,7 +55,7 @@ def is_difference(source: str) -> bool:
 
 
 def typed(source: str, numbers: Mapping[str, int | None]) -> Pair | None:
-    """Return the numbers that a source needs typed; None when it needs none, or none are given."""
+    """Validate the counts entered for a source; None if it takes none or none are given."""
     if source not in SOURCES or SOURCES[source].origin != goals.TYPED:
         return None
     names = NUMBERS if is_difference(source) else NUMBERS[:2]
@@ -71,14 +71,14 @@ def typed(source: str, numbers: Mapping[str, int | None]) -> Pair | None:
 
 
 def compared(name: str, source: str, pair: Pair | None, least: int) -> Compared:
-    """Judge by the per cent that are printed: 40–60, or at most 20 points apart (rule EVEN)."""
+    """Judge a measure by its printed percentages: 40–60, or at most 20 apart (rule EVEN)."""
     apart = is_difference(source)
     rule = f"Högst {MOST_POINTS} procentenheters skillnad" if apart else f"40–60{NBSP}%"
     if pair is None:
         return Compared(name, "–", "–", rule, None)
     both = pair.women + pair.men
     wholes = (pair.women_whole or 0, pair.men_whole or 0) if apart else (both, both)
-    # Who has a seat is known, and a survey's figures come with what is small hidden already.
+    # Seat holders are public, and a survey's small groups are already hidden.
     least = 1 if source == "seats" or source.startswith(goals.ASKED) else max(least, 1)
     if min(wholes) < least:
         said = HIDDEN if max(wholes) or pair.hidden else "–"
@@ -89,7 +89,7 @@ def compared(name: str, source: str, pair: Pair | None, least: int) -> Compared:
     of = "svarande" if apart else "personer"
     read = [goals.of_persons(GoalResult(share(*one, of), *one), least) for one in parts]
     if pair.hidden or (not apart and any(one.hidden for one in read)):
-        # Of seven persons only three and four are even: the verdict would tell both groups.
+        # Of seven persons only three and four are even, so the verdict would reveal both groups.
         telling = not apart and both * (100 - MOST_SHARE) < least * 100
         return Compared(name, HIDDEN, HIDDEN, rule, None if telling else even)
     return Compared(name, read[0].words, read[1].words, rule, even)
@@ -112,7 +112,7 @@ _STATES = {
 
 
 def table(measures: Sequence[Compared]) -> Table:
-    """Return the measures, a row each."""
+    """Build the table of gender measures, one row each."""
     rows = (
         Row(str(n), one.name, (Cell(one.women), Cell(one.men), Cell(one.rule), _STATES[one.even]))
         for n, one in enumerate(measures)

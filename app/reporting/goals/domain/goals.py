@@ -21,7 +21,7 @@ class Scale(StrEnum):
 
 
 class Bound(StrEnum):
-    """How a result is held against its target."""
+    """How a result is compared with its target."""
 
     AT_LEAST = "at_least"
     AT_MOST = "at_most"
@@ -89,7 +89,7 @@ TOO_FEW = Reading("För få för att redovisas", hidden=True)
 
 @dataclass(frozen=True, slots=True)
 class Aim:
-    """A goal as the office has written it; ``result`` where that is typed."""
+    """A goal as the office defined it; ``result`` is set when it is entered by hand."""
 
     text: str
     measure: str
@@ -101,7 +101,7 @@ class Aim:
 
     @property
     def yardstick(self) -> Yardstick:
-        """Return what it is measured by."""
+        """The measure that the goal uses."""
         return YARDSTICKS.get(self.measure) or Yardstick(self.measure, self.indicator, SURVEYS)
 
     @property
@@ -122,7 +122,7 @@ class Area:
 
 
 def aim(text: str, by: Yardstick, bound: Bound, target: int | None) -> Aim:
-    """Return a goal with a target that suits its measure."""
+    """Build a goal, validating that its target suits its measure."""
     name = "" if by.origin == TYPED else by.name
     if by.scale is Scale.YES:
         return Aim(text, by.key, name, Bound.YES, None)
@@ -134,7 +134,10 @@ def aim(text: str, by: Yardstick, bound: Bound, target: int | None) -> Aim:
 
 
 def of_persons(found: GoalResult, least: int, *, hidden: bool = False) -> Reading:
-    """Return a share of persons; "59 av 60" would tell of the one (rule SMALL)."""
+    """Build the reading for a share of persons, masking small groups (rule SMALL).
+
+    "59 av 60" would reveal the remaining one.
+    """
     part, whole = found.value or 0, found.whole or 0
     if whole < least:
         return TOO_FEW if whole else NOTHING
@@ -149,7 +152,7 @@ def of_persons(found: GoalResult, least: int, *, hidden: bool = False) -> Readin
 
 
 def typed(goal: Aim, least: int) -> Reading:
-    """Read a result that the office has typed; per cent is counted, never typed (rule SHARE)."""
+    """Parse a result entered by hand; percentages are computed, never entered (rule SHARE)."""
     if not goal.result:
         return NOTHING
     if goal.yardstick.scale is Scale.YES:
@@ -177,7 +180,7 @@ def _counted(text: str) -> Reading:
 
 
 def outcome(goal: Aim, readings: Mapping[str, Reading], least: int) -> JudgedGoal:
-    """Hold a goal's result against its target, as both are printed."""
+    """Compare a goal's result with its target, as both are printed."""
     by_hand = goal.yardstick.origin == TYPED
     found = typed(goal, least) if by_hand else readings.get(goal.measure, NOTHING)
     early = found.early and found.value is not None
@@ -202,7 +205,7 @@ def outcome(goal: Aim, readings: Mapping[str, Reading], least: int) -> JudgedGoa
 
 
 def lack(goal: JudgedGoal) -> str:
-    """Return what must be written about a goal before the year is final (rule GOAL)."""
+    """Return what a goal still needs before the year can be final, or "" (rule GOAL)."""
     if goal.comment or goal.verdict is GoalVerdict.REACHED or goal.result == TOO_FEW.words:
         return ""
     text = goal.text.rstrip(".")

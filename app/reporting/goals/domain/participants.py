@@ -62,7 +62,7 @@ class Participants:
     results: ParticipantResults
 
     def readings(self) -> dict[str, goals.Reading]:
-        """Return the results of goals that the reports give."""
+        """Return the goal results that the reports provide, by measure key."""
         found = {key: self._number(key) for key in ("participants", "new")}
         ended = self.exact["ended", Gender.ALL]
         rows = {"work": "to_work", "only_work": "work", "only_studies": "studies"}
@@ -90,13 +90,13 @@ class Participants:
         return Pair(self.exact[keys[0]], self.exact[keys[1]], hidden=hidden)
 
     def tables(self, names: Mapping[int, str]) -> tuple[Table, Table]:
-        """Return all participants by gender, and each initiative's; totals are added up here."""
+        """Build the tables of all participants by gender, and of participants per initiative."""
         genders = {
             one: word
             for one, word in {**domain.GENDERS, Gender.ALL: "Totalt"}.items()
             if one is not Gender.NOT_STATED or self.exact["participants", one]
         }
-        # The mere row of a reason would tell why a few ended.
+        # Even an empty row for a reason would reveal why a small group ended.
         reasons = any(self.shown[one, Gender.ALL] for one in Common)
         whole = [
             Row(key, label, tuple(count_cell(self.shown[key, one]) for one in genders))
@@ -158,7 +158,7 @@ def participants(
     year: int,
     least: int,
 ) -> Participants:
-    """Add up the reports; what Läget i insatserna hides stays hidden here (rule SMALL)."""
+    """Add up a year's reports, hiding what Läget i insatserna hides (rule SMALL)."""
     every = [one for own in counts.values() for one in own]
     columns = {one: _column(every, choices, year, one) for one in domain.GENDERS}
     columns[Gender.ALL] = _column(every, choices, year, None)

@@ -1,7 +1,7 @@
-"""SCB's table of helårsekvivalenter, however Statistikdatabasen was asked to lay it out. Pure.
+"""Parse SCB's table of helårsekvivalenter, in any layout from Statistikdatabasen. Pure.
 
-Each number is known by what stands before it in its row and over it in its column. So the same
-reading serves variables as rows or as columns, headings in one row or several, and names that are
+Each number is identified by the labels before it in its row and above it in its column. So one
+parser handles variables as rows or as columns, headings in one row or several, and names that are
 written only where they change.
 """
 
@@ -66,7 +66,7 @@ _Months = dict[Key, dict[str, int | None]]
 
 @dataclass(frozen=True, slots=True)
 class Understood:
-    """What a file says, and what of it was left out."""
+    """The figures of an SCB file, with remarks and the content that was not read."""
 
     figures: Figures
     remarks: tuple[str, ...]
@@ -76,7 +76,7 @@ class Understood:
 
 @lru_cache(maxsize=1024)
 def _labels(cell: str) -> _Labels:
-    """Return the values of variables that a cell names; what is left of it is a region."""
+    """Return the variable values that a cell names; any remaining text is a region."""
     found = {}
     if month := _MONTH.search(cell):
         found["month"], cell = f"{month[1]}-{month[2]}", _MONTH.sub("", cell)
@@ -102,7 +102,7 @@ def _is_text(cell: str) -> bool:
 
 
 def _unstepped(rows: _Rows) -> _Rows:
-    """Move names that have a row each, in steps, down to the numbers; rows keep their places."""
+    """Move labels that sit on indented rows of their own down to their row of numbers."""
     found = [list(row) for row in rows]
     steps: dict[int, list[str]] = {}  # by the column of the row's only cell
     for row in found:
@@ -118,7 +118,7 @@ def _unstepped(rows: _Rows) -> _Rows:
 
 
 def _first_row(rows: _Rows) -> int | None:
-    """Return the first row that has names and numbers, and headings somewhere above it."""
+    """Return the index of the first row with labels and numbers below some headings."""
     headed = False
     for n, row in enumerate(rows[:_HEAD_ROWS]):
         if headed and any(map(_is_text, row)) and any(map(_VALUE.fullmatch, row)):
@@ -128,7 +128,7 @@ def _first_row(rows: _Rows) -> int | None:
 
 
 def _heads(rows: _Rows, columns: Iterable[int]) -> dict[int, _Labels]:
-    """Return what stands over some columns; a heading holds until the next one."""
+    """Return the labels above some columns; a heading applies until the next one."""
     heads: dict[int, _Labels] = {at: {} for at in columns}
     for row in rows:
         last: _Labels = {}
@@ -140,7 +140,7 @@ def _heads(rows: _Rows, columns: Iterable[int]) -> dict[int, _Labels]:
 
 @dataclass(frozen=True, slots=True)
 class _Layout:
-    """The columns that name a row, and what stands over each column of numbers."""
+    """The columns that label a row, and the labels above each column of numbers."""
 
     names: Sequence[int]
     region: int | None
@@ -168,7 +168,7 @@ def _layout(above: _Rows, body: _Rows, places: Collection[str]) -> _Layout:
 
 
 def _read_body(rows: _Rows, places: Collection[str]) -> tuple[list[_Cell], list[str]]:
-    """Return the body's cells with their row and all that names them, and what has no place."""
+    """Return the data cells with their row numbers and labels, and the unread content."""
     rows = _unstepped(rows)
     start = _first_row(rows)
     if start is None:
@@ -298,7 +298,7 @@ def _describe_gaps(months: _Months, figures: Figures, unreported: Sequence[Key])
 
 
 def read(rows: _Rows, places: Collection[str], preferred_ages: str = USUAL_AGES) -> Understood:
-    """Read the rows of a file; ``places`` are the association's kommuner.
+    """Parse the rows of an SCB file; ``places`` are the association's kommuner.
 
     Of several age spans, ``preferred_ages`` is read if it is among them.
 

@@ -42,12 +42,12 @@ def begun(year: int) -> GoalYear:
 
 
 def one_of(rows: Iterable[R], row_id: int) -> R:
-    """Return a row of the year; raises NotFound."""
+    """Return the row with an id from a list; raises NotFound."""
     return db.or_404(next((one for one in rows if one.id == row_id), None))
 
 
 def frame(year: int, plan: GoalYear | None) -> dict[str, Any]:
-    """Return what the year's tabs have alike."""
+    """Build the template context shared by the year's tabs."""
     here = request.view_args or {}
     years = year_tabs(queries.years(db.session(), year), year, str(request.endpoint), **here)
     office = require_actor().may(EDIT_GOALS)
@@ -58,7 +58,7 @@ def frame(year: int, plan: GoalYear | None) -> dict[str, Any]:
 @pages.get("/mal")
 @requires(SEE_GOALS)
 def this_year() -> ViewResponse:
-    """Go to the year that is."""
+    """Redirect to the current year's goals."""
     return redirect_to("social_accounts.year", year=clock.today().year)
 
 
@@ -81,7 +81,7 @@ def _lacks(plan: GoalYear, areas: list[goals.Area]) -> Iterator[dict[str, str]]:
 
 
 def remarks_on(sources: queries.Sources, areas: list[goals.Area]) -> list[dict[str, str]]:
-    """Return fields that cannot be filled and figures typed by hand, each with the way there."""
+    """List unfillable fields and hand-typed figures in the prose, each with a link."""
     return [
         {
             "text": f"{area.name if area else 'Inledningen'}: {remark.text}",
@@ -142,7 +142,7 @@ def year(year: int) -> ViewResponse:
 @pages.post(f"{YEAR}/borja")
 @requires(EDIT_GOALS)
 def begin(year: int) -> ViewResponse:
-    """Begin a year."""
+    """Start a year's goals from default areas or from an earlier year."""
     with db.transaction() as session:
         services.begin(
             session, actor=require_actor(), year=year, start=request.form.get("start", "")
@@ -154,7 +154,7 @@ def begin(year: int) -> ViewResponse:
 @pages.route(f"{YEAR}/omraden/<int:area_id>", methods=GET_POST)
 @requires(EDIT_GOALS)
 def area(year: int, area_id: int | None = None) -> ViewResponse:
-    """Add or change an area."""
+    """Add or edit a goal area."""
     plan = begun(year)
     row = None if area_id is None else one_of(plan.areas, area_id)
     form = forms.AreaForm.among(plan.areas, row)
@@ -222,7 +222,7 @@ def remove_goal(year: int, goal_id: int) -> ViewResponse:
 @pages.route(f"{YEAR}/<int:goal_id>/resultat", methods=GET_POST)
 @requires(EDIT_GOALS)
 def result(year: int, goal_id: int) -> ViewResponse:
-    """Comment a goal, and type its result where Klubba has none."""
+    """Comment on a goal, and enter its result if it is not computed."""
     plan = begun(year)
     row = one_of(plan.goals, goal_id)
     by = row.aim.yardstick
@@ -262,7 +262,7 @@ def intro(year: int) -> ViewResponse:
 @pages.route(f"{YEAR}/gor-slutligt", methods=GET_POST)
 @requires(EDIT_GOALS)
 def make_final(year: int) -> ViewResponse:
-    """Say what is missing, and freeze the year."""
+    """Show what is missing, and make the year's goals and documents final."""
     plan = begun(year)
     if plan.final_at:
         return redirect_to(".year", year=year)

@@ -28,7 +28,7 @@ _OFFERED = {
 
 
 def _key(plan: GoalYear, document: GoalDocument) -> str:
-    """Name what is offered; one that is made final anew has to be chosen anew."""
+    """Return a document's offer key, which changes each time the year is made final."""
     return f"{document}-{plan.edition}"
 
 
@@ -41,7 +41,7 @@ def _is_public(plan: GoalYear | None, document: GoalDocument) -> bool:
 @pages.get(f"{routes.YEAR}/{_NAME}")
 @requires(SEE_GOALS)
 def page(year: int, name: str) -> ViewResponse:
-    """Show a document."""
+    """Show a year's styrkort or socialt bokslut."""
     session, document = db.session(), GoalDocument(name)
     plan, remarks = queries.plan(session, year), []
     values = routes.frame(year, plan)
@@ -62,7 +62,7 @@ def page(year: int, name: str) -> ViewResponse:
 @pages.get(f"{routes.YEAR}/{_NAME}.docx")
 @requires(SEE_GOALS)
 def word(year: int, name: str) -> ViewResponse:
-    """Answer with a document in Word."""
+    """Download the styrkort or socialt bokslut as a Word file."""
     return _download_word(db.or_404(queries.paper(db.session(), year, GoalDocument(name))))
 
 
@@ -74,7 +74,7 @@ def _download_word(paper: WholeDocument) -> ViewResponse:
 @pages.get(f"{routes.YEAR}/{_NAME}.xlsx")
 @requires(SEE_GOALS)
 def excel(year: int, name: str) -> ViewResponse:
-    """Answer with a document's tables."""
+    """Download the tables of the styrkort or socialt bokslut as an Excel file."""
     paper = db.or_404(queries.paper(db.session(), year, GoalDocument(name)))
     return download_xlsx(figures.as_workbook(paper.title, tables_in(paper.chapters)), paper.title)
 
@@ -82,7 +82,7 @@ def excel(year: int, name: str) -> ViewResponse:
 @pages.get(f"/resultat/{routes.NUMBER}/{_NAME}.docx")
 @requires(PUBLIC)
 def public_word(year: int, name: str) -> ViewResponse:
-    """Give everybody a final document that the association has chosen to show."""
+    """Download a published styrkort or socialt bokslut as Word, without a login."""
     if not _is_public(routes.begun(year), GoalDocument(name)):
         raise NotFound
     paper = queries.find_public_paper(db.session(), year, GoalDocument(name))
@@ -90,7 +90,7 @@ def public_word(year: int, name: str) -> ViewResponse:
 
 
 def offers(session: Session, year: int) -> list[Offer]:
-    """Offer the documents of a final year to the public page."""
+    """List a final year's documents as candidates for the public results page."""
     plan = queries.plan(session, year)
     if plan is None or plan.final_at is None:
         return []

@@ -24,7 +24,7 @@ _ONE = f"{_LIST}/<int:example_id>"
 @pages.get(_LIST)
 @requires(SEE_GOALS)
 def index(year: int) -> ViewResponse:
-    """List what this reader may open, and show the examples that are passed."""
+    """List the good examples that the user may open, and show the approved ones."""
     every = queries.examples(db.session(), year)
     return render_template(
         "reporting/goals/examples.html",
@@ -39,7 +39,7 @@ def index(year: int) -> ViewResponse:
 @pages.route(f"{_ONE}/andra", methods=GET_POST)
 @requires(EDIT_GOALS)
 def write(year: int, example_id: int | None = None) -> ViewResponse:
-    """Write or change an example."""
+    """Create or edit a good example."""
     row = None if example_id is None else queries.example(db.session(), year, example_id)
     form = forms.ExampleForm(obj=row)
     if form.validate_on_submit() and (
@@ -59,7 +59,7 @@ def write(year: int, example_id: int | None = None) -> ViewResponse:
 @pages.route(_ONE, methods=GET_POST)
 @requires(READ_EXAMPLE)
 def example(year: int, example_id: int) -> ViewResponse:
-    """Show an example with what may point somebody out, and take the second person's answer."""
+    """Show a good example with its identifying words, and save the reviewer's answer."""
     session, actor = db.session(), require_actor()
     row = queries.example(session, year, example_id)
     if row.asks_chair and not actor.may(READ_EXAMPLE, row.access):  # two are asked, one answers
@@ -92,7 +92,7 @@ def example(year: int, example_id: int) -> ViewResponse:
 @pages.post(f"{_ONE}/be-om-lasning")
 @requires(EDIT_GOALS)
 def ask(year: int, example_id: int) -> ViewResponse:
-    """Ask a second person."""
+    """Ask a colleague or the chair to review a good example."""
     with db.transaction() as session:
         row = queries.example(session, year, example_id)
         services.ask(session, actor=require_actor(), example=row, chair="chair" in request.form)
@@ -104,7 +104,7 @@ def ask(year: int, example_id: int) -> ViewResponse:
 @pages.route(f"{_ONE}/ta-bort", methods=GET_POST)
 @requires(EDIT_GOALS)
 def remove(year: int, example_id: int) -> ViewResponse:
-    """Ask, and remove an example."""
+    """Ask for confirmation, then delete a good example."""
     row, form = queries.example(db.session(), year, example_id), Form()
     if form.run_on_submit(services.remove, example=row):
         return flash_and_redirect("Exemplet är borttaget.", ".index", year=year)
@@ -112,7 +112,7 @@ def remove(year: int, example_id: int) -> ViewResponse:
 
 
 def example_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
-    """Tell who is asked to read an example, and who is to write one again."""
+    """List the user's tasks to review or rewrite good examples."""
     found = []
     for one in queries.waiting_examples(session) if actor.may(READ_EXAMPLE) else ():
         text = examples.task(actor, one.access)

@@ -1,4 +1,4 @@
-"""Pages of the figures that are the socialt bokslut's own: gender index, helårsekvivalenter."""
+"""Pages for the socialt bokslut's own figures: the gender index and helårsekvivalenter."""
 
 from flask import Blueprint, render_template
 
@@ -39,7 +39,7 @@ def index(year: int) -> ViewResponse:
 @pages.route(f"{_INDEX}/<int:measure_id>", methods=GET_POST)
 @requires(EDIT_GOALS)
 def measure(year: int, measure_id: int | None = None) -> ViewResponse:
-    """Add or change a measure."""
+    """Add or edit a measure of the gender index."""
     plan = routes.begun(year)
     row = None if measure_id is None else routes.one_of(plan.measures, measure_id)
     form = forms.MeasureForm(obj=row)
@@ -55,7 +55,7 @@ def measure(year: int, measure_id: int | None = None) -> ViewResponse:
 @pages.post(f"{_INDEX}/<int:measure_id>/ta-bort")
 @requires(EDIT_GOALS)
 def remove_measure(year: int, measure_id: int) -> ViewResponse:
-    """Remove a measure."""
+    """Remove a measure from the gender index."""
     with db.transaction() as session:
         plan = routes.begun(year)
         row = routes.one_of(plan.measures, measure_id)
@@ -83,7 +83,7 @@ def scb(year: int) -> ViewResponse:
 @pages.get(f"{_SCB}.xlsx")
 @requires(SEE_GOALS)
 def scb_excel(year: int) -> ViewResponse:
-    """Answer with a year's helårsekvivalenter, month by month too."""
+    """Download a year's helårsekvivalenter as Excel, including each month."""
     found, ages = queries.select_figures(queries.saved_files(db.session()), year)
     title = f"Helårsekvivalenter {year}"
     shown = db.or_404(equivalents.exhibits(found, queries.places(db.session()), year, ages) or None)
@@ -94,7 +94,7 @@ def scb_excel(year: int) -> ViewResponse:
 @pages.route(f"{_SCB}/las-in", methods=GET_POST)
 @requires(EDIT_GOALS)
 def read_file(year: int) -> ViewResponse:
-    """Take a file from SCB."""
+    """Upload a file from SCB, and redirect to its preview."""
     form = forms.FileForm()
     if form.validate_on_submit():
         sent = form.file.data
@@ -109,7 +109,7 @@ def read_file(year: int) -> ViewResponse:
 @pages.get(f"{_SCB}/<int:file_id>")
 @requires(EDIT_GOALS)
 def file(year: int, file_id: int) -> ViewResponse:
-    """Show a file as it was understood."""
+    """Preview the parsed content of an SCB file."""
     session = db.session()
     row = queries.equivalents_file(session, file_id)
     saved = queries.saved_files(session)
@@ -131,7 +131,7 @@ def file(year: int, file_id: int) -> ViewResponse:
 @pages.post(f"{_SCB}/<int:file_id>/spara")
 @requires(EDIT_GOALS)
 def save_file(year: int, file_id: int) -> ViewResponse:
-    """Let a file count, and show a year that it has."""
+    """Save an SCB file so that its figures are used, and redirect to a year in it."""
     with db.transaction() as session:
         row = queries.equivalents_file(session, file_id)
         files.save(session, actor=require_actor(), file=row)
@@ -143,7 +143,7 @@ def save_file(year: int, file_id: int) -> ViewResponse:
 @pages.post(f"{_SCB}/<int:file_id>/ta-bort")
 @requires(EDIT_GOALS)
 def remove_file(year: int, file_id: int) -> ViewResponse:
-    """Take a file back."""
+    """Delete an imported SCB file."""
     with db.transaction() as session:
         files.remove(
             session, actor=require_actor(), file=queries.equivalents_file(session, file_id)

@@ -1,4 +1,4 @@
-"""What the office does with a year's goals: begins, writes, follows up and makes them final."""
+"""Start, edit, follow up and finalize a year's goals."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import asdict, replace
@@ -21,7 +21,7 @@ LAST_YEAR = "förra"
 
 
 def lock_open(session: Session, plan: GoalYear) -> None:
-    """Refuse a final year, and keep others from making it final meanwhile."""
+    """Lock a year's goals until the commit; raise DomainError if the year is final."""
     session.flush()
     session.refresh(plan, with_for_update=True)
     if plan.final_at:
@@ -29,13 +29,13 @@ def lock_open(session: Session, plan: GoalYear) -> None:
 
 
 def refuse_twice(name: str, others: Iterable[str], field: str) -> None:
-    """Refuse what is there already, which a form that is sent twice would also add."""
+    """Reject a name that already exists, as from a form that is submitted twice."""
     if name.casefold() in {one.casefold() for one in others}:
         raise DomainError("social.twice", field=field)
 
 
 def _put(rows: list[R], row: R, place: int | None) -> None:
-    """Number a list anew with a row at a place, counted from 1; None leaves it where it is."""
+    """Move a row to a 1-based position and renumber the list; None keeps its position."""
     order = [one for one in rows if one is not row]
     order.insert(rows.index(row) if place is None else max(place - 1, 0), row)
     for position, one in enumerate(order):
@@ -44,7 +44,7 @@ def _put(rows: list[R], row: R, place: int | None) -> None:
 
 
 def begin(session: Session, *, actor: Actor, year: int, start: str) -> GoalYear:
-    """Begin a year with some usual areas, or with the last year's goals without their results."""
+    """Start a year with default areas, or with an earlier year's goals without results."""
     plan = queries.plan(session, year) or GoalYear(year=year)
     if not plan.is_empty:
         raise DomainError("social.begun", year=year)
@@ -131,7 +131,7 @@ def save_goal(
     version: int = 0,
     place: int | None = None,
 ) -> YearGoal:
-    """Add a goal or change it; a typed result stays as long as it is of the same kind."""
+    """Add or edit a goal; an entered result is kept if the measure is of the same kind."""
     lock_open(session, plan)
     check_texts(text=aim.text)
     refuse_twice(aim.text, (one.text for one in plan.goals if one is not goal), "text")
@@ -174,7 +174,7 @@ def follow_up(
     result: str = "",
     comment: str = "",
 ) -> None:
-    """Save a goal's comment, and its result where that is typed (rules SHARE, GOAL)."""
+    """Save a goal's comment, and its result if entered by hand (rules SHARE, GOAL)."""
     lock_open(session, plan)
     check_texts(result=result, comment=comment)
     by_hand = goal.aim.yardstick.origin == goals.TYPED
@@ -200,7 +200,7 @@ def save_measure(
     source: str,
     numbers: Mapping[str, int | None],
 ) -> GenderMeasure:
-    """Add or change a measure of the gender index; ``numbers`` count where its source is typed."""
+    """Add or edit a gender index measure; ``numbers`` apply only to hand-entered sources."""
     lock_open(session, plan)
     check_texts(name=name)
     refuse_twice(name, (one.name for one in plan.measures if one is not measure), "name")
@@ -244,7 +244,7 @@ def make_final(session: Session, *, actor: Actor, plan: GoalYear) -> None:
 
 
 def reopen(session: Session, *, actor: Actor, plan: GoalYear, reason: str) -> None:
-    """Let a final year be changed; its documents leave the public page."""
+    """Reopen a final year for changes, which removes its documents from the public page."""
     if plan.final_at is None:
         raise DomainError("social.not_final")
     check_texts(reason=reason)

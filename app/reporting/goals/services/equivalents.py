@@ -1,4 +1,4 @@
-"""SCB's files: read, shown as they were understood, and only then saved."""
+"""Import SCB's files: they are parsed and previewed first, and only then saved."""
 
 from dataclasses import replace
 
@@ -21,7 +21,7 @@ _note = audit_log.Recorder("equivalents")
 
 
 def understood(content: bytes, ours: list[str], ages: str = USUAL_AGES) -> scb.Understood:
-    """Return what the first sheet with such a table says; raises DomainError on ``file``."""
+    """Parse the first sheet that holds an SCB table; raises DomainError on ``file``."""
     if len(content) > MOST_BYTES:
         raise DomainError("equivalents.too_large", field="file")
     try:
@@ -42,12 +42,12 @@ def understood(content: bytes, ours: list[str], ages: str = USUAL_AGES) -> scb.U
                 *(text for other in sheets for text in other.unread),
             )
             return replace(table, remarks=(*table.remarks, *sheet.cautions), unread=left_out)
-    # That a sheet of notes has no table says less than what is wrong with one that has.
+    # Prefer a specific error to "no table", which any sheet of notes gives.
     raise min(refusals, key=lambda one: one.code == refusals[0].code)
 
 
 def read(session: Session, *, actor: Actor, name: str, content: bytes) -> EquivalentsFile:
-    """Read a file; nothing counts until it is saved, and one that was left unsaved is dropped."""
+    """Parse and store an upload as unsaved, deleting any earlier unsaved file."""
     saved = queries.saved_files(session)
     found = understood(content, queries.places(session), saved[-1].ages if saved else USUAL_AGES)
     for left in queries.unsaved_files(session):
@@ -65,7 +65,7 @@ def read(session: Session, *, actor: Actor, name: str, content: bytes) -> Equiva
 
 
 def save(session: Session, *, actor: Actor, file: EquivalentsFile) -> None:
-    """Let a file count; its months take the place of the same in earlier files."""
+    """Mark a file as saved, so that its months override those of earlier files."""
     if file.saved_at:
         raise DomainError("equivalents.saved")
     file.saved_at = clock.now()
@@ -73,7 +73,7 @@ def save(session: Session, *, actor: Actor, file: EquivalentsFile) -> None:
 
 
 def remove(session: Session, *, actor: Actor, file: EquivalentsFile) -> None:
-    """Take a file back; what earlier ones said holds again."""
+    """Delete an SCB file; the figures of earlier files apply again."""
     _note(
         session, actor, file, "removed", f"tog bort helårsekvivalenterna ur {file.name}", gone=True
     )

@@ -22,7 +22,7 @@ def _advance(
 
 
 def _refuse_frozen(session: Session, example: GoodExample) -> None:
-    """Refuse to take back what a final socialt bokslut would go on showing."""
+    """Reject changes to an approved example that a final socialt bokslut shows."""
     plan = queries.plan(session, example.year)
     if plan and example.state is ExampleState.PASSED:
         services.lock_open(session, plan)
@@ -37,7 +37,7 @@ def write(
     example: GoodExample | None = None,
     version: int = 0,
 ) -> GoodExample:
-    """Save an example; whatever is changed in one has to be passed anew."""
+    """Create or edit a good example; an edited one must be approved again."""
     domain.check_texts(**texts)
     others = (one.heading for one in queries.examples(session, year) if one is not example)
     services.refuse_twice(texts["heading"], others, "heading")
@@ -56,7 +56,7 @@ def write(
 
 
 def ask(session: Session, *, actor: Actor, example: GoodExample, chair: bool = False) -> None:
-    """Ask a colleague to read an example; the chair when there is none, or when so wished."""
+    """Ask a colleague to review an example, or the chair if requested or nobody else can."""
     chair = chair or not queries.readers(session, example, chair=False)
     if not (readers := queries.readers(session, example, chair=chair)):
         raise DomainError("example.nobody")
@@ -77,7 +77,7 @@ def answer(
     recognisable: bool,
     remark: str = "",
 ) -> None:
-    """Answer "Kan någon kännas igen?" about the very text that was read (rule ANON)."""
+    """Record the answer to "Kan någon kännas igen?" for the exact text read (rule ANON)."""
     if version != example.version_id:
         raise DomainError("example.changed")
     domain.check_texts(remark=remark)
@@ -94,7 +94,7 @@ def answer(
 
 
 def remove(session: Session, *, actor: Actor, example: GoodExample) -> None:
-    """Remove an example for good."""
+    """Delete a good example permanently."""
     _refuse_frozen(session, example)
     sentence = f"tog bort ett gott exempel för {example.year}"
     _note(session, actor, example, "removed", sentence, gone=True)

@@ -30,7 +30,7 @@ SENTENCES = {
 
 @dataclass(frozen=True, slots=True)
 class Share:
-    """Those who gave one of the highest answers, of all who answered (rule SHARE)."""
+    """The number who gave one of the highest answers, of all who answered (rule SHARE)."""
 
     part: int = 0
     whole: int = 0
@@ -40,13 +40,13 @@ class Share:
 
     @property
     def percent(self) -> int:
-        """Return whole per cent; there must be answers."""
+        """The share in whole per cent. There must be at least one answer."""
         return percent(self.part, self.whole)
 
 
 @dataclass(frozen=True, slots=True)
 class Ask:
-    """A question to one group; two are the same when they are asked and counted alike."""
+    """A question to one group; two are equal when they are worded and counted alike."""
 
     key: str = field(compare=False)
     group: str
@@ -59,7 +59,7 @@ class Ask:
 
 @dataclass(frozen=True, slots=True)
 class KeyFigure:
-    """A year's result of one question. Who has no answers is left out; None is hidden."""
+    """A year's result for one question. Groups without answers are omitted; None is hidden."""
 
     ask: Ask
     genders: Mapping[Gender, Share | None] = field(default_factory=dict)  # ALL, WOMEN, MEN
@@ -70,7 +70,7 @@ class KeyFigure:
 
     @property
     def share(self) -> Share | None:
-        """Return the result of all who answered, if it may be shown."""
+        """The result for all respondents, or None if it is hidden."""
         return self.genders.get(Gender.ALL)
 
 
@@ -88,5 +88,5 @@ class Offer:
 
     @property
     def is_empty(self) -> bool:
-        """Say whether everybody would find nothing under it."""
+        """Whether the public would find nothing under it."""
         return not (self.links or (self.has_chapters or self.chapters)())

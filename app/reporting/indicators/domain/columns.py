@@ -1,4 +1,4 @@
-"""What the headings of a pasted table say that its columns hold. Pure."""
+"""Identify the columns of a pasted table from its headings. Pure."""
 
 import re
 from collections.abc import Iterable, Sequence
@@ -50,21 +50,21 @@ class Column:
 
     @property
     def has_figures(self) -> bool:
-        """Say whether it holds figures, and not what they are about."""
+        """Whether the column holds figures rather than labels."""
         return self.role not in _NAMING
 
     def numbers(self, cell: str) -> bool:
-        """Say whether a cell is a question's number, which reports let be the indicator's."""
+        """Return whether a cell is a question number, which reports use for the indicator's."""
         return cell.isdecimal() and self.heading.lower().startswith("fråg")
 
 
 def gender_in(words: str) -> Gender:
-    """Return the gender that some words name, or all."""
+    """Return the gender that a text names, or ``Gender.ALL``."""
     return next((key for key, one in _GENDERS.items() if re.search(one, words)), Gender.ALL)
 
 
 def under(above: Sequence[str], row: Sequence[str]) -> list[str]:
-    """Return two rows of headings as one; a merged cell stands over those that follow it."""
+    """Merge two heading rows into one; a merged cell spans the empty cells after it."""
     spread: Iterable[str] = accumulate(above, lambda before, one: one or before)
     last = next(filter(None, reversed(above)), "")
     over = chain(spread, repeat(last))
@@ -72,7 +72,7 @@ def under(above: Sequence[str], row: Sequence[str]) -> list[str]:
 
 
 def columns_of(row: Sequence[str]) -> list[Column]:
-    """Return what a row of headings says; nothing when it is another kind of row."""
+    """Parse a row of headings into columns; empty if it is another kind of row."""
     found: list[Column] = []
     for at, heading in enumerate(row):
         found += filter(None, [_column(at, heading, found[-1] if found else Column(0, "", ""))])
@@ -97,7 +97,7 @@ def _column(at: int, heading: str, before: Column) -> Column | None:
 
 
 def ours(columns: Sequence[Column], source: Source, year: int) -> list[Column]:
-    """Return the columns to read: not other years', not the other source's, and none twice."""
+    """Return the columns to read, skipping other years, the other source and duplicates."""
     totals = {one.whose for one in columns if one.has_figures and one.gender is Gender.ALL}
     # Beside a column that is called riket's, those that are called nothing are the association's.
     unnamed = source is Source.OWN or Source.NATIONAL not in totals or totals == {Source.NATIONAL}

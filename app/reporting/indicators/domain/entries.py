@@ -1,4 +1,4 @@
-"""Figures that are typed or pasted: what they may be about, and what can be. Pure."""
+"""Figures that are entered or pasted: their keys, and their validation. Pure."""
 
 import hashlib
 from collections.abc import Iterable, Iterator, Mapping
@@ -24,7 +24,7 @@ class Source(StrEnum):
 
 
 def ask_of(question: AskedQuestion, group_word: str) -> Ask:
-    """Return a survey's question as results know it."""
+    """Convert a survey's question to the form that results use."""
     return Ask(
         question.key,
         question.group,
@@ -69,12 +69,12 @@ class FigureEntry:
 
     @property
     def is_responses(self) -> bool:
-        """Say whether it tells how many answered at all."""
+        """Whether the entry is a response rate rather than a question's result."""
         return self.key.startswith(RESPONSES)
 
     @property
     def pairs(self) -> dict[Gender, tuple[int, int | None]]:
-        """Return part and whole of those genders that are given, and of all."""
+        """The (part, whole) of the total and of each gender that is given."""
         every = {
             Gender.ALL: (self.part, self.whole),
             Gender.WOMEN: (self.women_part, self.women_whole),
@@ -84,7 +84,7 @@ class FigureEntry:
 
     @property
     def shares(self) -> dict[Gender, Share]:
-        """Return the association's own counts as women, men and the rest."""
+        """The association's own counts, split into women, men and not stated."""
         found = {
             gender: Share(part, part if self.is_responses else whole or 0)
             for gender, (part, whole) in self.pairs.items()
@@ -94,7 +94,7 @@ class FigureEntry:
         return found | {Gender.NOT_STATED: rest}
 
     def words(self, source: Source, gender: Gender) -> str:
-        """Write one of its figures as it is typed."""
+        """Format one gender's figure as it would be typed."""
         part, whole = self.pairs.get(gender, ("", None))
         if part != "" and source is Source.NATIONAL:
             return per_cent(part)
@@ -102,7 +102,7 @@ class FigureEntry:
 
 
 def fingerprint(stored: Mapping[str, FigureEntry], keys: Iterable[str]) -> str:
-    """Return what tells whether the figures of some keys are still the same."""
+    """Hash the stored figures of some keys, to detect concurrent changes."""
     return hashlib.sha256(repr([stored.get(key) for key in sorted(keys)]).encode()).hexdigest()
 
 
@@ -112,7 +112,7 @@ def per_cent(value: object) -> str:
 
 
 def impossible(entry: FigureEntry, source: Source) -> str:
-    """Return why an entry cannot be true, or nothing (rule SHARE)."""
+    """Return why an entry cannot be true, or "" (rule SHARE)."""
     return next(_faults(entry, source), "")
 
 
@@ -138,7 +138,7 @@ def _faults(entry: FigureEntry, source: Source) -> Iterator[str]:
 
 
 def outside(everybody: int, women: int | None, men: int | None) -> str:
-    """Name a result of all that lies outside both women's and men's: unlikely, not impossible."""
+    """Return a warning if the total lies outside both women's and men's results, or ""."""
     if women is None or men is None or min(women, men) <= everybody <= max(women, men):
         return ""
     return (
@@ -148,7 +148,7 @@ def outside(everybody: int, women: int | None, men: int | None) -> str:
 
 
 def parts_giving(share: int, whole: int) -> list[int]:
-    """Return the counts of which ``share`` is the per cent: rounded, or else cut."""
+    """Return the counts out of ``whole`` that give a percentage, rounded or else truncated."""
     near = range(max(0, (share - 1) * whole // 100), min(whole, (share + 1) * whole // 100) + 1)
     rounded = [part for part in near[:ALL_OF_IT] if showing.percent(part, whole) == share]
     return rounded or [part for part in near[:ALL_OF_IT] if 100 * part // whole == share]

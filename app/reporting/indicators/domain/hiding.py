@@ -1,6 +1,6 @@
-"""Which results of a question may be shown (rule SMALL). Pure.
+"""Decide which results of a question must be hidden (rule SMALL). Pure.
 
-The answers lie in a grid of initiatives and genders. Only its margins are ever printed.
+The answers form a grid of initiatives and genders. Only its margins are ever printed.
 """
 
 from collections import defaultdict
@@ -24,7 +24,7 @@ _TOGETHER = "hidden"  # hidden margins can be worked out as one, from the whole
 
 
 def hidden(grid: Grid, least: int, already: Collection[Margin] = ()) -> set[Margin]:
-    """Return the margins to hide: those that are ``already``, or hidden from the office, too."""
+    """Return the margins to hide, including those already hidden or hidden from the office."""
     grid = {cell: answers for cell, answers in grid.items() if answers}
     from_office = _hidden(grid, FEWEST, already)
     return from_office if least == FEWEST else _hidden(grid, least, from_office)
@@ -41,7 +41,7 @@ def sum_margins(cells: Mapping[tuple[Origin, Gender], Share]) -> dict[Margin, Sh
 def hide_unanimous(
     cells: Mapping[tuple[Origin, Gender], Share], least: int, already: Collection[Margin] = ()
 ) -> set[Margin]:
-    """Return what :func:`hidden` does, and the margins that would tell each person's answer.
+    """Return the margins to hide for small groups, and those that reveal every answer.
 
     The whole less the margins that are shown is a result too, so it must not be unanimous either.
     """
@@ -99,7 +99,7 @@ def _hidden(grid: Grid, least: int, already: Collection[Margin]) -> set[Margin]:
 
 
 def _cross(grid: Grid, gone: Collection[Margin], least: int) -> bool:
-    """Say whether some initiatives less some genders leave a small group.
+    """Return whether subtracting genders from initiatives leaves a small group.
 
     Where an initiative has all the women and one man, its result less theirs is his answer.
     """

@@ -1,4 +1,4 @@
-"""A table of results from a spreadsheet: which question each row is, and its figures. Pure."""
+"""Parse a pasted table of survey results: identify each row's question and figures. Pure."""
 
 import re
 import textwrap
@@ -45,7 +45,7 @@ _Cells = Mapping[Column, str]
 
 @dataclass
 class Understood:
-    """What a paste says: the rows that can be kept, those that cannot, and what to look at."""
+    """A parsed paste: accepted entries, rejected rows (``left``), remarks and unread content."""
 
     entries: dict[str, FigureEntry] = field(default_factory=dict)
     left: list[str] = field(default_factory=list)
@@ -54,7 +54,7 @@ class Understood:
 
 
 def understand(text: str, source: Source, year: int) -> Understood:
-    """Read a pasted table; raises ParseError when it is none."""
+    """Parse a pasted table of results; raises ParseError if it has no usable rows."""
     rows = _rows(text)
     reader = _Reader(source, year, values.are_fractions(cell for row in rows for cell in row))
     reader.whose_at = _riket_at(rows)
@@ -84,7 +84,7 @@ def _rows(text: str) -> list[list[str]]:
 
 
 def _by_rows(rows: Sequence[list[str]]) -> Iterator[tuple[int, list[str]]]:
-    """Yield numbered rows; a table with a column for each group becomes a row for each figure."""
+    """Yield numbered rows, turning a table with a column per group into one row per figure."""
     groups: dict[int, str] = {}
     for number, row in enumerate(rows, start=1):
         named = {at: one for at, one in enumerate(row) if at and "?" not in one and _group_in(one)}
@@ -123,7 +123,7 @@ def _group_in(words: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class _About:
-    """What a row says that it is about."""
+    """The group, question and indicator that a row refers to."""
 
     group: str = ""
     question: str = ""
@@ -143,7 +143,7 @@ class _About:
         return cls(_group_in(words), "", indicator)
 
     def then(self, other: "_About") -> "_About":
-        """Return what holds after another: an empty cell, as under merged ones, is as above."""
+        """Overlay another row's labels; an empty cell, as under a merged one, keeps these."""
         stays = other.indicator in {None, self.indicator}
         return _About(
             other.group or self.group,
@@ -152,6 +152,7 @@ class _About:
         )
 
     def key(self) -> str:
+        """Return the key of the single figure that the row matches; raises ParseError."""
         if self.question in LABELS:
             return self.question
         if self.question.startswith(_ABOUT_RESPONSES) or not (self.question or self.indicator):
@@ -178,7 +179,7 @@ class _About:
 
 @dataclass
 class _Reader:
-    """Reads row by row."""
+    """Parses a pasted table row by row."""
 
     source: Source
     year: int
@@ -198,6 +199,7 @@ class _Reader:
     spare: dict[tuple[int, str], list[str]] = field(default_factory=dict)  # by place and heading
 
     def read(self, number: int, row: Sequence[str]) -> None:
+        """Parse one row as headings, a title or figures."""
         figures = any(map(_is_result, row))
         if not any(row):
             return
@@ -219,7 +221,7 @@ class _Reader:
         self.title = first if "?" in first and not others else ""
 
     def _begin_table(self, corner: str, headed: Sequence[Column]) -> None:
-        """Take the headings; a printed table has its question above them, and its number first."""
+        """Start a new table; a printed one has its question above it and its number first."""
         headed = [one for one in headed if one.at != self.whose_at or not one.has_figures]
         self.columns = columns.ours(headed, self.source, self.year)
         self.of_questions = any(
@@ -247,6 +249,7 @@ class _Reader:
 
     @contextmanager
     def _leaving(self, where: str) -> Iterator[None]:
+        """Record a ParseError raised in the block as a rejected row."""
         try:
             yield
         except ParseError as error:
@@ -332,7 +335,7 @@ class _Reader:
         kept.parts, kept.wholes = {**kept.parts, **written.parts}, {**kept.wholes, **written.wholes}
 
     def _check_name(self, role: str, name: str) -> None:
-        """Refuse a row that names something else, so that it is not taken for the one above."""
+        """Reject a row about something else, so that it is not taken for the one above."""
         if role == "group" and not _group_in(name) and name != REGISTER.group_word:
             raise ParseError(f"Gruppen ”{name[:40]}” finns inte i indikatorerna.")
         if role == "indicator" and _About.named(name, numbered=True) == _About():
@@ -341,7 +344,7 @@ class _Reader:
             raise ParseError(f"Raden gäller {name[:40]}, inte hela {self.year}.")
 
     def _check_total(self, names: Sequence[tuple[str, str]], given: _Cells) -> bool:
-        """Say whether the groups above bear out a row that is called a total."""
+        """Return whether a total row matches the groups above; raise if it contradicts them."""
         if not any(re.match(_TOTAL, name) for _, name in names):
             raise ParseError("Det går inte att se vilken grupp och fråga raden gäller.")
         groups = [one for key, (_, one) in self.written.items() if key not in ASKS]
@@ -383,7 +386,7 @@ class _Reader:
 
 
 def _check_number(ask: Ask) -> None:
-    """Refuse a number that is one question as an indicator's, and another on the group's form."""
+    """Reject a number that means one question as an indicator and another on the form."""
     on_form = [one for one in ASKS.values() if one.group == ask.group]
     if dict[int | None, Ask](enumerate(on_form, 1)).get(ask.indicator, ask) is not ask:
         raise ParseError(

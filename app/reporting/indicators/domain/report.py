@@ -42,7 +42,6 @@ def chapter_key(ask: Ask) -> str:
 
 
 def heading(key: str) -> str:
-    """Return what a chapter is called."""
     return {SUMMARY: "Sammanfattning", OWN: "Förbundets egna frågor"}.get(key, f"Indikator {key}")
 
 
@@ -51,7 +50,7 @@ def _share(value: int | None) -> Cell:
 
 
 def _result(among: Mapping[Margin, Share | None], margin: Margin) -> tuple[Cell, Cell]:
-    """Return per cent, and the answers that it rests on (rule SHARE)."""
+    """Return the cells for a percentage and the counts that it rests on (rule SHARE)."""
     share = among.get(margin)
     if share is None:
         return (Cell(HIDDEN), Cell(HIDDEN)) if margin in among else (_NONE, _NONE)
@@ -92,7 +91,7 @@ class Report:
 
     @property
     def titles(self) -> dict[str, str]:
-        """Return what each chapter after the summary is about, by its key."""
+        """The title of each chapter after the summary, by key."""
         return {
             chapter_key(ask): INDICATORS.get(ask.indicator or 0, "")
             for ask in (one.ask for one in self.now.answered)
@@ -171,7 +170,7 @@ class Report:
         return Chapter(heading(key), (f"{self.titles[key]}.", *parts, *self._comment(key)))
 
     def method(self) -> Chapter:
-        """Return how the figures are to be read."""
+        """Return the chapter that explains how to read the figures."""
         hidden = (
             f"Där det står ”{HIDDEN}” har färre än {self.now.least} svarat, eller så skulle talet "
             "röja en sådan grupp eller vad var och en har svarat. Ett streck betyder att uppgiften "
@@ -185,7 +184,7 @@ class Report:
         return [Chapter(heading(key), (self.comments[key],)) for key in keys]
 
     def strange_shares(self, key: str) -> list[str]:
-        """Return the per cent that a comment names and that its tables do not show."""
+        """List the percentages in a chapter's comment that its tables do not show."""
         named = dict.fromkeys(map(int, _PER_CENT.findall(self.comments.get(key, ""))))
         if not named:
             return []
@@ -316,7 +315,7 @@ class Report:
 
 
 def sheets(chapters: Iterable[Chapter]) -> list[Table]:
-    """Return the tables for a workbook: those of the questions stand together, on one sheet."""
+    """Return the tables for a workbook, merging the question tables onto one sheet."""
     tables = list(exhibits.tables_in(chapters))
     questions = [one for one in tables if one.key.startswith(_QUESTION)]
     rows = tuple(

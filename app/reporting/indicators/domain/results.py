@@ -1,4 +1,4 @@
-"""What a year's answers come to, and whether it got better. Pure."""
+"""Aggregate a year's survey answers into results, and compute trends. Pure."""
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -31,7 +31,7 @@ _POINTS = 2
 
 
 class Trend(StrEnum):
-    """How a result stands to another."""
+    """How a result compares with another."""
 
     UP = "up"
     SAME = "same"
@@ -39,10 +39,10 @@ class Trend(StrEnum):
 
 
 def trend(now: Share, other: Share | int) -> Trend:
-    """Compare with another result, or with ready-made per cent (rule MARGIN).
+    """Compare a result with another, or with a given percentage (rule MARGIN).
 
-    The printed figures differ by more than two points, and by more than one answer in the smaller
-    of the groups would move them.
+    There is a trend only if the printed figures differ by more than two points, and by more than
+    one answer in the smaller group would move them.
     """
     then = other if isinstance(other, Share) else Share(other, 100)
     fewest = min(now.whole, then.whole) if isinstance(other, Share) else now.whole
@@ -77,7 +77,7 @@ class Results:
 
     @property
     def answered(self) -> list[KeyFigure]:
-        """Return the figures that the association has answers to, shown or not."""
+        """The figures that the association has answers to, hidden or not."""
         return [one for one in self.figures.values() if one.genders]
 
     @property
@@ -111,7 +111,7 @@ _Cell = tuple[Origin, Gender]
 
 @dataclass
 class _Given:
-    """What one survey, or what is typed, says of one question."""
+    """The counts for one question from one survey, or from hand-entered figures."""
 
     cells: defaultdict[_Cell, Share] = field(default_factory=lambda: defaultdict(Share))
     spread: Counter[int] = field(default_factory=Counter)
@@ -147,7 +147,7 @@ class _Given:
         return on_paper if on_paper.grid.total() >= least else self
 
     def list_hidden_for_good(self, least: int) -> set[Margin]:
-        """Return what a change after the closing would show as a difference."""
+        """Return the margins that a change after closing would reveal as a difference."""
         has_changed = self.at_closing.total() and +self.at_closing != +self.grid
         earlier = [grid for grid in (self.at_closing, self.left_out) if grid.total()]
         return {margin for grid in earlier if has_changed for margin in hidden(grid, least)}
@@ -160,7 +160,7 @@ class _Given:
 
 @dataclass
 class _Heap:
-    """Counts of all sources: by question and survey's id (None for what is typed), and by group."""
+    """The counts of all sources, by question and survey id (None if entered), and by group."""
 
     given: defaultdict[Ask, defaultdict[int | None, _Given]] = field(
         default_factory=lambda: defaultdict(lambda: defaultdict(_Given))
@@ -207,10 +207,10 @@ def results(
     least: int,
     fewest_persons: int = 0,
 ) -> Results:
-    """Add up a year's closed surveys and typed counts; ``secret`` initiatives get no rows.
+    """Add up a year's closed surveys and entered counts; ``secret`` initiatives get no rows.
 
-    ``fewest_persons`` is nought on the office's own screen. Elsewhere it is the smallest side of
-    the register study, which counts persons, and no result may be unanimous.
+    ``fewest_persons`` is 0 on the office's own screen. Elsewhere it is the smallest side of the
+    register study, which counts persons, and no result may be unanimous.
     """
     heap = _Heap()
     for entry in own:
@@ -259,11 +259,11 @@ def _margins(cells: Mapping[_Cell, Share], gone: Collection[Margin]) -> dict[Mar
 def _figure(
     ask: Ask, heap: _Heap, national: Mapping[Gender, int], least: int, *, is_exact: bool
 ) -> KeyFigure:
-    """Add a question's sources up so that none of them shows as a difference (rule SMALL).
+    """Add up a question's sources so that none is revealed as a difference (rule SMALL).
 
-    One may have been printed before the next one came. So a small source is left out beside a
-    large one, and what a source hides by itself stays hidden in the sum. Small sources are never
-    added up: whoever types one of them could read the other.
+    One may have been printed before the next arrived. So a small source is left out beside a large
+    one, and what a source hides by itself stays hidden in the sum. Small sources are never added
+    up: the person who enters one could derive the other.
     """
 
     def hide(cells: Mapping[_Cell, Share], already: Collection[Margin] = ()) -> set[Margin]:
@@ -318,7 +318,7 @@ def _turnout(group: str, heap: _Heap, national: int | None, least: int) -> Turno
 
 
 def overanswered(found: Results) -> Iterator[str]:
-    """Yield the groups and initiatives that have more answers than people who were asked."""
+    """Yield a warning for each group or initiative with more answers than people asked."""
     for one in found.turnouts.values():
         for margin, asked in one.asked.items():
             if (answers := one.parts.get(margin) or 0) > asked and margin != Origin():
@@ -327,7 +327,7 @@ def overanswered(found: Results) -> Iterator[str]:
 
 
 def doubts(found: Results) -> Iterator[tuple[Ask, str]]:
-    """Yield what cannot be true of the year's figures together, or hardly can."""
+    """Yield (question, warning) for figures that are inconsistent or implausible together."""
     for ask, figure in found.figures.items():
         share, turnout = figure.share, found.turnouts.get(ask.group)
         if share and turnout and share.whole > turnout.answers:

@@ -1,4 +1,4 @@
-"""One row of figures as people type it and spreadsheets write it. Pure."""
+"""Parse one row of figures as people type it and spreadsheets write it. Pure."""
 
 import re
 from collections.abc import Iterable, Mapping
@@ -22,7 +22,7 @@ _WHO = {Gender.WOMEN: "Kvinnornas", Gender.MEN: "Männens"}
 
 
 def plain(cell: str) -> str:
-    """Return the figure of a cell; nothing where a sign says that there is none."""
+    """Strip a cell down to its figure; return "" if it is marked as missing."""
     text = " ".join(cleaning.fold_for_search(cell).lower().split()).lstrip("'=").strip('" ')
     text = _ASIDE.sub("", text).strip()
     return "" if _NOTHING.fullmatch(text) else text
@@ -40,7 +40,7 @@ def are_fractions(cells: Iterable[str]) -> bool:
 
 @dataclass
 class Written:
-    """The cells of one row, by what they are of."""
+    """The text cells of one row, by gender."""
 
     key: str
     parts: Mapping[Gender, str]
@@ -51,7 +51,7 @@ class Written:
     dropped: list[str] = field(default_factory=list)  # why some cells are not in the entry
 
     def entry(self, source: Source) -> FigureEntry | None:
-        """Return what the cells say, None when they are empty; raises ParseError."""
+        """Parse the cells to an entry, or None if they are empty; raises ParseError."""
         read = self._national if source is Source.NATIONAL else self._own
         given = {gender: plain(text) for gender, text in self.parts.items() if plain(text)}
         if not given:
@@ -106,7 +106,7 @@ class Written:
         return int(value.quantize(Decimal(1), ROUND_HALF_UP))
 
     def _part(self, share: int, whole: int) -> int:
-        """Return the one count that gives a printed share; per cent is never kept (rule SHARE)."""
+        """Return the only count that gives a percentage, which is never stored (rule SHARE)."""
         parts, said = entries.parts_giving(share, whole), f"{per_cent(share)} av {whole} svar"
         if len(parts) > 1:
             raise ParseError(f"{said} kan vara flera antal. Skriv antalet i stället.")
@@ -131,7 +131,7 @@ class Written:
         return "" if added == entry.part else fault
 
     def _doubt(self, source: Source, given: Mapping[Gender, str]) -> str:
-        """Name per cent that hardly can be true together; counts are looked at on the page."""
+        """Return a warning if the percentages hardly fit together; counts are checked later."""
         cells = [given.get(one, "") for one in (Gender.ALL, *_WHO)]
         shares = all(source is Source.NATIONAL or "%" in one or not self.counted for one in cells)
         if not (self.key in ASKS and shares and all(map(_NUMBER.fullmatch, cells))):
@@ -140,7 +140,7 @@ class Written:
 
 
 def _nearest(share: int, whole: int) -> str:
-    """Name the nearest counts that do give a share: a report's n is often the whole group's."""
+    """Suggest nearby counts that give the share: a report's n is often the whole group's."""
     for other in (whole + step for step in _NEAR if whole + step > 0):
         if parts := [n for n in entries.parts_giving(share, other) if percent(n, other) == share]:
             return f"Frågan kan ha ett annat antal svar. Skriv i så fall {parts[0]} av {other}."

@@ -23,7 +23,7 @@ pages = Blueprint("indicators", __name__, url_prefix="/indikatorer")
 
 @pages.url_value_preprocessor
 def known_year(_endpoint: str | None, values: dict[str, Any] | None) -> None:
-    """Let no page be about a year that cannot have results."""
+    """Raise NotFound if the URL's year cannot have results."""
     if (values or {}).get("year", YEARS[0]) not in YEARS:
         raise NotFound
 
@@ -34,7 +34,7 @@ def _exact() -> bool:
 
 
 def _doubts(report: Report, only: str = "") -> list[dict[str, str]]:
-    """Return what the office should look at, each with the way there."""
+    """Build the office's warnings about the results, each with a link."""
     exact = queries.compute_results(db.session(), report.now.year, exact=True)
     said = [
         (chapter_key(ask), f"{heading(chapter_key(ask))}, {ask.group_word.lower()}: {text}")
@@ -146,7 +146,7 @@ def _paper(year: int) -> WholeDocument:
 @pages.get("/<int:year>/indikatorrapport.docx")
 @requires(SEE_RESULTS)
 def word(year: int) -> ViewResponse:
-    """Give the report; files are passed on, so they hide small groups for all (rule SMALL)."""
+    """Download the indicator report as Word, with small groups hidden for all (rule SMALL)."""
     paper = _paper(year)
     content = figures.as_word(db.session(), paper)
     return download(content, filename=f"{paper.title}.docx", media_type=DOCX)
@@ -155,6 +155,6 @@ def word(year: int) -> ViewResponse:
 @pages.get("/<int:year>/indikatorrapport.xlsx")
 @requires(SEE_RESULTS)
 def excel(year: int) -> ViewResponse:
-    """Give the report's tables, hidden as in Word."""
+    """Download the indicator report's tables as Excel, with small groups hidden."""
     paper = _paper(year)
     return download_xlsx(figures.as_workbook(paper.title, sheets(paper.chapters)), paper.title)

@@ -36,7 +36,7 @@ _GROUPS = GROUP_WORDS | {REGISTER.group: f"Indikator {REGISTER.key}"}
 
 
 def _frame(year: int, whose: str, group: str = "") -> dict[str, Any]:
-    """Return what the pages have in common: whose figures they are, and the tabs."""
+    """Build the template context shared by these pages: the source and the tabs."""
     at: dict[str, Any] = {"year": year, "whose": whose}
     tabs = [("", "Klistra in", url_for("indicator_figures.paste", **at))] + [
         (key, word, url_for("indicator_figures.type_in", group=key, **at))
@@ -54,7 +54,7 @@ def _frame(year: int, whose: str, group: str = "") -> dict[str, Any]:
 def _save(
     form: Form, year: int, source: Source, given: Mapping[str, FigureEntry | None], seen: str
 ) -> str:
-    """Save figures, and return what was done; nothing when it was refused."""
+    """Save figures and return a success message, or "" if they were rejected."""
     rows = form.run_for_result(
         services.enter, actor=require_actor(), year=year, source=source, given=given, seen=seen
     )
@@ -66,7 +66,7 @@ def _save(
 @pages.route(_WHOSE, methods=GET_POST)
 @requires(EDIT_RESULTS)
 def paste(year: int, whose: str) -> ViewResponse:
-    """Show how a pasted table is understood; only what has been shown is saved."""
+    """Preview a pasted table of results, and save it once the preview is confirmed."""
     session, source, form, found = db.session(), _SOURCES[whose], PasteForm(), None
     if form.validate_on_submit():
         try:
@@ -94,7 +94,7 @@ def paste(year: int, whose: str) -> ViewResponse:
 @pages.route(f"{_WHOSE}/<group>", methods=GET_POST)
 @requires(EDIT_RESULTS)
 def type_in(year: int, whose: str, group: str) -> ViewResponse:
-    """Type, correct or take away one group's figures."""
+    """Enter, correct or remove one group's figures."""
     if group not in _GROUPS:
         raise NotFound
     session, source = db.session(), _SOURCES[whose]
@@ -123,7 +123,7 @@ def type_in(year: int, whose: str, group: str) -> ViewResponse:
 @pages.get(f"{_WHOSE}/mall.xlsx")
 @requires(EDIT_RESULTS)
 def sheet(year: int, whose: str) -> ViewResponse:
-    """Give a sheet with every question, to fill in and paste back."""
+    """Download an Excel template with every question, to fill in and paste back."""
     title = f"Indikatorer {year}, {whose}"
     head, *rows = documents.sheet_to_fill(_SOURCES[whose])
     content = table_writer.to_xlsx(title, head, rows, made_on=clock.today())

@@ -19,7 +19,7 @@ site = Blueprint("public_results", __name__, url_prefix="/resultat")
 
 
 def _chosen(year: int) -> dict[str, Offer]:
-    """Return what is chosen and is still on offer; a year without a choice has no page."""
+    """Return a year's published offers that still exist; NotFound if none were chosen."""
     keys = queries.chosen(db.session()).get(year)
     if not keys:
         raise NotFound
@@ -29,7 +29,7 @@ def _chosen(year: int) -> dict[str, Offer]:
 @site.get("")
 @requires(PUBLIC)
 def index() -> ViewResponse:
-    """Show the latest year that has anything to show."""
+    """Show the public results of the latest year that has any."""
     years = queries.chosen(db.session())
     shown = (year for year in years if not all(offer.is_empty for offer in _chosen(year).values()))
     latest = next(shown, None)
@@ -43,7 +43,7 @@ def index() -> ViewResponse:
 @site.get("/<int:year>")
 @requires(PUBLIC)
 def year(year: int) -> ViewResponse:
-    """List for everybody what the association has chosen of a year."""
+    """List a year's published results, without a login."""
     return render_template(
         "reporting/indicators/public.html",
         year=year,
@@ -61,7 +61,7 @@ def year(year: int) -> ViewResponse:
 @site.get("/<int:year>/<key>")
 @requires(PUBLIC)
 def part(year: int, key: str) -> ViewResponse:
-    """Show one of the things that are chosen."""
+    """Show one published part of a year's results, without a login."""
     offer = db.or_404(_chosen(year).get(key))
     chapters = offer.chapters()
     return render_template(
@@ -76,7 +76,7 @@ def part(year: int, key: str) -> ViewResponse:
 @site.get("/<int:year>/<key>/tabeller.xlsx")
 @requires(PUBLIC)
 def excel(year: int, key: str) -> ViewResponse:
-    """Give its tables."""
+    """Download the tables of a published part as an Excel file."""
     offer = db.or_404(_chosen(year).get(key))
     tables = report.sheets(offer.chapters())
     if not tables:
@@ -87,7 +87,7 @@ def excel(year: int, key: str) -> ViewResponse:
 @routes.pages.route("/<int:year>/publicera", methods=GET_POST)
 @requires(EDIT_RESULTS)
 def publish(year: int) -> ViewResponse:
-    """Let the office read each offer as everybody would, and choose."""
+    """Let the office preview each publishable part and choose which are public."""
     session = db.session()
     offers, chosen = services.offers(session, year), queries.chosen(session).get(year, [])
     closed = [

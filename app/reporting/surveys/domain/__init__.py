@@ -1,4 +1,4 @@
-"""What a survey is made of, its life, and who may do what. Pure."""
+"""The building blocks, state machine and permissions of a survey. Pure."""
 
 import re
 from collections.abc import Sequence
@@ -87,7 +87,7 @@ _NO_GRADE = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class Group:
-    """Those who get the same questions; its key is the same from year to year."""
+    """Respondents who get the same questions. Its key is the same from year to year."""
 
     key: str
     name: str
@@ -95,7 +95,7 @@ class Group:
 
     @property
     def genders(self) -> tuple[Gender, ...]:
-        """Return what its answers are counted apart by."""
+        """The genders that its answers are counted separately for."""
         return tuple(GENDERS) if self.asks_gender else (Gender.ALL,)
 
 
@@ -117,20 +117,20 @@ class AskedQuestion:
 
     @property
     def highest(self) -> tuple[str, ...]:
-        """Return the answers that its key figure counts."""
+        """The answers that the key figure counts as positive."""
         return self.answers[len(self.answers) - self.positive :]
 
 
 @dataclass(frozen=True, slots=True)
 class Questionnaire:
-    """What one group is asked; it stands from when the survey opens."""
+    """The questions for one group. They are fixed once the survey opens."""
 
     group: Group
     questions: tuple[AskedQuestion, ...]
 
 
 class SurveyState(StrEnum):
-    """Where a survey is."""
+    """The state of a survey."""
 
     DRAFT = "draft"
     OPEN = "open"
@@ -158,7 +158,7 @@ TAGS = {
 
 @dataclass(frozen=True, slots=True)
 class Readiness:
-    """What decides whether a survey can be opened."""
+    """The facts that decide whether a survey can be opened."""
 
     asked: frozenset[str]  # the groups that have questions
     linked: frozenset[str]  # the groups that have links
@@ -177,7 +177,7 @@ def _has_time(facts: Readiness) -> str | None:
     return "survey.overdue" if facts.overdue else None
 
 
-# Rule ANON: nothing leads back to open, where two looks at the counts would tell one answer.
+# Rule ANON: a survey is never reopened, since comparing two results could reveal one answer.
 SURVEY_MACHINE: StateMachine[SurveyState, SurveyEvent, Readiness] = StateMachine(
     "survey",
     SurveyState.DRAFT,
@@ -206,7 +206,7 @@ def questions_to(group: str, questions: Sequence[AskedQuestion]) -> list[AskedQu
 
 
 def seems_best_first(answers: Sequence[str]) -> bool:
-    """Say whether answers end with a bad one, as "Ja, Delvis, Nej" does; it may be meant so."""
+    """Return whether the answers seem ordered best first, as in "Ja, Delvis, Nej"."""
     graded = [one for one in answers if not _NO_GRADE.search(one)]
     return bool(graded and _BAD.search(graded[-1]) and not _BAD.search(graded[0]))
 

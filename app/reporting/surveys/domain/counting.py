@@ -1,4 +1,4 @@
-"""Counts of answers: all that is kept of them, and what a closed survey gives. Pure."""
+"""Counts of answers, which are all that is stored of them, and a closed survey's data."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -20,7 +20,7 @@ Counts = dict[str, dict[str, list[int]]]
 
 
 def nothing(group: Group, questions: Iterable[AskedQuestion]) -> Counts:
-    """Return every count that a group's answers can add to, at nought."""
+    """Return zeroed counts for every gender, question and answer of a group."""
     widths = {SHEETS: 1} | {one.key: len(one.answers) for one in questions}
     return {
         gender.value: {key: [0] * width for key, width in widths.items()}
@@ -33,7 +33,7 @@ def _added(rows: Iterable[Sequence[int]]) -> list[int]:
 
 
 def together(*parts: Counts) -> Counts:
-    """Add counts up; the first one decides the order, so that it tells nothing of the others."""
+    """Add up counts. The first decides the key order, so that it reveals nothing of the rest."""
     whole: Counts = {}
     for part in parts:
         for gender, rows in part.items():
@@ -43,7 +43,7 @@ def together(*parts: Counts) -> Counts:
 
 
 def chosen_in(sent: Mapping[str, str], questions: Iterable[AskedQuestion]) -> dict[str, int]:
-    """Return the place of the answer to each question that a form has one of its answers to."""
+    """Map each validly answered question in a submitted form to its answer's index."""
     return {
         one.key: at
         for one in questions
@@ -53,12 +53,12 @@ def chosen_in(sent: Mapping[str, str], questions: Iterable[AskedQuestion]) -> di
 
 
 def one_sheet(gender: Gender, chosen: Mapping[str, int]) -> Counts:
-    """Return what one person adds, who chose these answers by their place (rule ANON)."""
+    """Return the counts that one person's chosen answers add (rule ANON)."""
     return {gender.value: {SHEETS: [1]} | {key: [0] * at + [1] for key, at in chosen.items()}}
 
 
 def marked(marks: str, ticket: str) -> str | None:
-    """Return the marks with that of a form's random number; None when it has been sent before."""
+    """Prepend a ticket's hash to the recent marks; None if it has been submitted before."""
     mark = sha256(ticket.encode()).hexdigest()[:_MARK]
     return None if mark in marks else f"{mark} {marks}"[: REMEMBERED * (_MARK + 1)]
 
@@ -74,7 +74,7 @@ def max_web_answers(asked_by_office: int | None) -> int:
 
 
 def gives_away(before: Counts, after: Counts, least: int) -> bool:
-    """Say whether a change is the answers of fewer than ``least`` of a gender (rule SMALL)."""
+    """Return whether a change in counts exposes a small group of one gender (rule SMALL)."""
 
     def ticks(rows: Mapping[str, list[int]]) -> dict[str, list[int]]:
         return {key: row for key, row in rows.items() if key != SHEETS and any(row)}
@@ -87,7 +87,7 @@ def gives_away(before: Counts, after: Counts, least: int) -> bool:
 
 
 def faults(counts: Counts, questions: Sequence[AskedQuestion]) -> list[tuple[str, str]]:
-    """Return gender and key of the rows that cannot be: they have more answers than forms."""
+    """Return (gender, key) of the rows that are malformed or have more answers than forms."""
     widths = {SHEETS: 1} | {one.key: len(one.answers) for one in questions}
     return [
         (gender, key)
@@ -99,7 +99,7 @@ def faults(counts: Counts, questions: Sequence[AskedQuestion]) -> list[tuple[str
 
 @dataclass(frozen=True, slots=True)
 class Answered:
-    """What has come by one link, on the web and on paper together."""
+    """The counts received through one link, on the web and on paper together."""
 
     group: str
     initiative_id: int | None

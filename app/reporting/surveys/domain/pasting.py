@@ -37,10 +37,10 @@ class _Line(NamedTuple):
 
 
 def read_counts(text: str, questions: Sequence[AskedQuestion]) -> PastedCounts:
-    """Return the pasted counts, and name what is neither a count, a heading nor a sum.
+    """Parse pasted answer counts, listing content that is not a count, heading or sum.
 
-    A row is known by its question's number or words; rows of numbers only must be all questions.
-    Under a row of answers the columns are known by these, in any order.
+    A row is identified by its question's number or text; rows of numbers only must cover all
+    questions. Under a row of answer labels the columns are matched by label, in any order.
     """
     lines: dict[str, _Line] = {}
     bare: list[_Line] = []
@@ -141,7 +141,7 @@ def _is_label(cell: str) -> bool:
 
 
 def _is_heading(cells: Cells, questions: Sequence[AskedQuestion]) -> bool:
-    """Tell a row of answers from a row of counts, also where the answers are "1" to "5"."""
+    """Return whether a row holds answer labels rather than counts, even if they are "1"–"5"."""
     said = [_folded(one) for one in cells]
     if sum(map(_is_label, cells[1:])) > 1 or all(map(_is_label, filter(None, cells))):
         return True
@@ -184,7 +184,7 @@ def _in_order(
 
 
 def _find_places(line: _Line, question: AskedQuestion | None) -> list[int]:
-    """Return where a row has each answer's count; without a question, the number of forms."""
+    """Return the column of each answer's count; without a question, of the number of forms."""
     if question is None:
         return [next(at for at, cell in enumerate(line.cells) if at >= line.first and cell)]
     answers, heading = list(map(_folded, question.answers)), list(map(_folded, line.heading))

@@ -1,4 +1,4 @@
-"""What a person who answers reads, in Swedish or as the association has translated it. Pure."""
+"""The texts that respondents read, in Swedish or the association's translation. Pure."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
@@ -93,12 +93,12 @@ GENDER_ANSWERS = {
 
 
 def page_texts(intro: str) -> list[str]:
-    """Return what stands around the questions."""
+    """Return the translatable texts that surround the questions."""
     return [*filter(None, [intro]), *WORDS.values(), *GENDER_ANSWERS.values()]
 
 
 def question_texts(questions: Iterable[AskedQuestion]) -> list[str]:
-    """Return what some questions say, each text once."""
+    """Return the distinct texts, help texts and answers of some questions."""
     said = (text for one in questions for text in (one.text, one.help, *one.answers) if text)
     return list(dict.fromkeys(said))
 
@@ -120,14 +120,14 @@ def offered(
 
 @dataclass(frozen=True, slots=True)
 class Voice:
-    """Says Swedish texts in a language; what is not translated stays Swedish."""
+    """Translates Swedish texts into a language; untranslated ones stay Swedish."""
 
     language: Language
     translated: Mapping[str, str] = field(hash=False)  # compared all the same
     secret_names: frozenset[str] = frozenset()
 
     def __call__(self, text: str) -> str:
-        """Return the text as it is to be read."""
+        """Return the translated text, with secret names masked."""
         return self.mask(self.translated.get(text, text))
 
     def mask(self, text: str) -> str:
@@ -139,5 +139,5 @@ class Voice:
         return "" if initiative_name in self.secret_names else self.mask(name)
 
     def lacks(self, text: str) -> bool:
-        """Say whether a text is Swedish on a page in another language."""
+        """Return whether a text is untranslated on a page in another language."""
         return self.language is not SWEDISH and text not in self.translated

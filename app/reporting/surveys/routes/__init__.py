@@ -1,4 +1,4 @@
-"""The office's pages of surveys: the list, one survey, its steps and what is said about it."""
+"""The office's survey pages: the list, one survey, its details and its state changes."""
 
 from datetime import date
 from typing import Any
@@ -38,7 +38,7 @@ _STEPS = {
 
 
 def found(year: int, survey_id: int) -> Survey:
-    """Return the survey at an address; raises NotFound."""
+    """Return the survey named in the URL; raises NotFound."""
     survey = queries.survey(db.session(), survey_id)
     if survey.year != year:
         raise NotFound
@@ -47,19 +47,19 @@ def found(year: int, survey_id: int) -> Survey:
 
 @pages.app_template_global("survey_url")
 def address(survey: Survey, page: str = "survey", **values: Any) -> str:
-    """Return the address of a page about a survey."""
+    """Build the URL of one of a survey's pages."""
     return url_for(f"surveys.{page}", year=survey.year, survey_id=survey.id, **values)
 
 
 def back(sentence: str, survey: Survey, page: str = "survey", **values: Any) -> ViewResponse:
-    """Go on to a page about a survey, where the sentence says what was done."""
+    """Flash a message and redirect to one of a survey's pages."""
     return flash_and_redirect(
         sentence, f"surveys.{page}", year=survey.year, survey_id=survey.id, **values
     )
 
 
 def tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return the surveys that the office has to close, or the links that an owner has to use."""
+    """List tasks: overdue surveys for the office, or links to hand out for an owner."""
     if actor.may(HANDLE_SURVEYS):
         late = queries.overdue(session)
         return [Task(f"Stäng eller förläng enkäten {one.title}", address(one)) for one in late]
@@ -88,7 +88,7 @@ def index() -> ViewResponse:
 @pages.route("/ny", methods=GET_POST)
 @requires(HANDLE_SURVEYS)
 def new() -> ViewResponse:
-    """Make a survey from an earlier one, from the national questions, or from nothing."""
+    """Create a survey from an earlier one, from the national questions, or empty."""
     earlier = {str(one.id): one for one in queries.every(db.session())}
     year = clock.today().year
     last = next((key for key, one in earlier.items() if one.year < year), "national")
@@ -153,7 +153,7 @@ def details(year: int, survey_id: int) -> ViewResponse:
 @pages.route(f"{SURVEY}/steg/<name>", methods=GET_POST)
 @requires(HANDLE_SURVEYS)
 def step(year: int, survey_id: int, name: str) -> ViewResponse:
-    """Say what a step leads to, and take it."""
+    """Ask for confirmation, then open, close, publish or unpublish a survey."""
     one, (event, done) = found(year, survey_id), db.or_404(_STEPS.get(name))
     if event not in domain.SURVEY_MACHINE.allowed_events(one.state):
         return redirect_to("surveys.survey", year=year, survey_id=survey_id)

@@ -1,4 +1,4 @@
-"""The pages of those who answer: no login, no cookie, and nothing kept but counts (rule ANON)."""
+"""The respondents' pages: no login, no cookie, and only counts are stored (rule ANON)."""
 
 import hmac
 import secrets
@@ -27,7 +27,7 @@ _TICKET_HALF = 32  # hexadecimal digits: the random number, then its signature
 
 
 def shown(survey: Survey | queries.Link, asked: Questionnaire) -> dict[str, Any]:
-    """Return what a group's pages are made of, in the language that the address asks for."""
+    """Build the template context for a group's questions, in the URL's language."""
     languages = wording.offered(survey.translations, asked.questions)
     wanted = (one for one in languages if one.code == request.args.get("sprak"))
     language = next(wanted, wording.SWEDISH)
@@ -45,17 +45,18 @@ def shown(survey: Survey | queries.Link, asked: Questionnaire) -> dict[str, Any]
 
 
 def _link(session: Session, code: str) -> queries.Link:
-    return db.or_404(queries.link(session, code.lower().strip().rstrip(".,)")))  # as it is copied
+    # tolerate punctuation copied along with the URL
+    return db.or_404(queries.link(session, code.lower().strip().rstrip(".,)")))
 
 
 @cache_per_app(maxsize=256)
 def _standing(code: str) -> tuple[str, Questionnaire]:
     """Return a link's own code and its questions, which never change once its survey has opened."""
-    # Read beside the request's session: on SQLite that one may keep everybody else from writing.
+    # Use a separate session: on SQLite the request's one may block all other writers.
     with db.new_session(read_only=True) as reading:
         link = _link(reading, code)
         if link.state is SurveyState.DRAFT:
-            raise DomainError("survey.not_open")  # and so nothing is remembered
+            raise DomainError("survey.not_open")  # raising keeps it out of the cache
         return link.code, queries.questionnaire(reading, link.survey_id, link.group)
 
 
@@ -91,7 +92,7 @@ def _page(name: str, link: queries.Link, **values: Any) -> str:
 
 @pages.errorhandler(NotFound)
 def unknown(_error: NotFound) -> ViewResponse:
-    """Say in simple words that there is no such link."""
+    """Render a plain-language 404 page for an unknown survey link."""
     page = ui.render_partial(
         "reporting/surveys/unknown.html", say=wording.Voice(wording.SWEDISH, {}), languages=()
     )
@@ -102,7 +103,7 @@ def unknown(_error: NotFound) -> ViewResponse:
 @requires(PUBLIC)
 @anonymous_view
 def form(code: str) -> ViewResponse:
-    """Show the questions; each page has a random number of its own, by which it counts once."""
+    """Show the survey form, with a signed ticket so that each form is counted only once."""
     link = _link(db.session(), code)
     if not _takes_answers(link):
         return _page("closed", link)
@@ -115,7 +116,7 @@ def form(code: str) -> ViewResponse:
 @requires(PUBLIC)
 @anonymous_view
 def send(code: str) -> ViewResponse:
-    """Count what was answered; what is no answer to one of the questions is passed over."""
+    """Count a submitted survey form, ignoring values that are not valid answers."""
     sent = request.form
     ticket = sent.get("ticket", "")
     try:
@@ -144,5 +145,5 @@ def send(code: str) -> ViewResponse:
 @requires(PUBLIC)
 @anonymous_view
 def thanks(code: str) -> ViewResponse:
-    """Thank, and be ready for the next person."""
+    """Show the thank-you page, ready for the next respondent."""
     return _page("thanks", _link(db.session(), code), again="igen" in request.args)

@@ -52,7 +52,7 @@ def _format_public_label(link: SurveyInvitation, say: wording.Voice) -> str:
 
 
 def panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativePanel | None:
-    """Return an initiative's links, for those who hand them out."""
+    """Build the panel of an initiative's open survey links, for users who hand them out."""
     links = queries.open_links(session, initiative.id) if actor.may(HAND_OUT) else ()
     if links and actor.may(HAND_OUT, initiatives.access(session, initiative)):
         return InitiativePanel(55, "reporting/surveys/_links.html", {"links": links})
@@ -62,7 +62,7 @@ def panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativeP
 @routes.pages.route(f"{routes.SURVEY}/lank/ny", methods=GET_POST)
 @requires(HANDLE_SURVEYS)
 def new_link(year: int, survey_id: int) -> ViewResponse:
-    """Give a group one more link."""
+    """Create another link for a group."""
     survey = routes.found(year, survey_id)
     asked = {one.group for one in survey.questions}
     form = forms.LinkForm(initiative_id=request.args.get("insats", 0))
@@ -79,7 +79,7 @@ def new_link(year: int, survey_id: int) -> ViewResponse:
 @routes.pages.route(_LINK, methods=GET_POST)
 @requires(HAND_OUT)
 def link(year: int, survey_id: int, link_id: int) -> ViewResponse:
-    """Show a link as a sheet to print, and take the number that have been asked."""
+    """Show a link as a printable sheet with a QR code, and save the number of people asked."""
     import segno  # noqa: PLC0415 -- few pages need it, and it takes memory
 
     one = _link(year, survey_id, link_id)
@@ -104,7 +104,7 @@ def link(year: int, survey_id: int, link_id: int) -> ViewResponse:
 @routes.pages.post(f"{_LINK}/ta-bort")
 @requires(HANDLE_SURVEYS)
 def remove_link(year: int, survey_id: int, link_id: int) -> ViewResponse:
-    """Remove a link."""
+    """Remove a survey link and its counts."""
     one = _link(year, survey_id, link_id)
     with db.transaction() as session:
         services.remove_link(session, actor=require_actor(), link=one)
@@ -125,7 +125,7 @@ def leave_out_link(year: int, survey_id: int, link_id: int) -> ViewResponse:
 @routes.pages.get(f"{_LINK}/blankett.docx")
 @requires(HAND_OUT)
 def paper(year: int, survey_id: int, link_id: int) -> ViewResponse:
-    """Give the paper form, in one of the link's languages."""
+    """Download the paper form as Word, in one of the link's languages."""
     one, session = _link(year, survey_id, link_id), db.session()
     page = shown(one.survey, queries.questionnaire(session, survey_id, one.group))
     label = _format_public_label(one, page["say"])
@@ -149,7 +149,7 @@ def paper(year: int, survey_id: int, link_id: int) -> ViewResponse:
 @routes.pages.get(f"{_LINK}/rakneblad.xlsx")
 @requires(HANDLE_SURVEYS)
 def tally_sheet(year: int, survey_id: int, link_id: int) -> ViewResponse:
-    """Give an empty sheet to count paper forms on."""
+    """Download an empty Excel sheet for tallying paper forms."""
     one = _link(year, survey_id, link_id)
     rows = documents.counting_rows(domain.questions_to(one.group, one.survey.questions))
     head = [one.label, *[""] * (max(map(len, rows)) - 1)]
@@ -162,7 +162,7 @@ def tally_sheet(year: int, survey_id: int, link_id: int) -> ViewResponse:
 @routes.pages.route(f"{_LINK}/bunt/<int:number>", methods=GET_POST)
 @requires(HANDLE_SURVEYS)
 def bundle(year: int, survey_id: int, link_id: int, number: int | None) -> ViewResponse:
-    """Type in a bundle of paper forms, correct it, or remove it."""
+    """Enter, correct or remove a bundle of paper forms."""
     one, actor = _link(year, survey_id, link_id), require_actor()
     survey, bundles = one.survey, {kept.number: kept for kept in one.bundles}
     kept = None if number is None else db.or_404(bundles.get(number))
@@ -191,7 +191,7 @@ def bundle(year: int, survey_id: int, link_id: int, number: int | None) -> ViewR
 
 
 def _save(form: forms.BundleForm, one: SurveyInvitation, kept: SurveyBundle | None) -> str:
-    """Save the form's counts, and return what was done; nothing when it was refused."""
+    """Save the form's counts and return a success message, or "" if they were rejected."""
     counts, actor = form.counts, require_actor()
     sheets = counting.sheets_in(counts)
     if kept:

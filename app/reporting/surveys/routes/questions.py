@@ -35,7 +35,7 @@ def group(year: int, survey_id: int, key: str) -> ViewResponse:
 @routes.pages.get(f"{_GROUP}/prova")
 @requires(domain.SEE_SURVEYS)
 def preview(year: int, survey_id: int, key: str) -> ViewResponse:
-    """Show the page as the group gets it, with nothing to send it by."""
+    """Preview a group's survey form, without a way to submit it."""
     survey = routes.found(year, survey_id)
     db.or_404(survey.groups.get(key))
     values = answering.shown(survey, queries.questionnaire(db.session(), survey_id, key))
@@ -64,7 +64,7 @@ def edit_group(year: int, survey_id: int, key: str) -> ViewResponse:
 @routes.pages.post(f"{_GROUP}/ordning")
 @requires(domain.HANDLE_SURVEYS)
 def order(year: int, survey_id: int, key: str) -> ViewResponse:
-    """Move a question up or down, or take the order that they were dragged into."""
+    """Move a question up or down, or save the order that the questions were dragged into."""
     survey = routes.found(year, survey_id)
     keys = [one.key for one in domain.questions_to(key, survey.questions)]
     way, _, moved = request.form.get("do", "").partition(":")
@@ -81,7 +81,7 @@ def order(year: int, survey_id: int, key: str) -> ViewResponse:
 @routes.pages.route(f"{_GROUP}/fraga/<name>", methods=GET_POST)
 @requires(domain.HANDLE_SURVEYS)
 def question(year: int, survey_id: int, key: str, name: str) -> ViewResponse:
-    """Add, change or remove a question, or put the national one back."""
+    """Add, edit or remove a question, or restore the national wording."""
     survey = routes.found(year, survey_id)
     asked = db.or_404(survey.groups.get(key))
     quoted = {one.key: one for one in domain.questions_to(key, catalogue.QUESTIONS)}

@@ -19,7 +19,8 @@ from app.reporting.surveys.domain import AskedQuestion, Group, SurveyEvent, Surv
 from app.reporting.surveys.models import Survey, SurveyInvitation, SurveyQuestion
 
 note = audit_log.Recorder("survey")
-_LETTERS = "abcdefghjkmnpqrstuvwxyz23456789"  # none that is taken for another on paper
+# no characters that are easily confused on paper
+_LETTERS = "abcdefghjkmnpqrstuvwxyz23456789"
 _CODE = 10
 _DONE = {
     SurveyEvent.OPEN: "öppnade",
@@ -30,7 +31,7 @@ _DONE = {
 
 
 def lock(session: Session, survey: Survey, *, draft: bool = False) -> None:
-    """Let others wait who change the survey; refuse a published one, or all but a ``draft``."""
+    """Lock a survey; reject it if published or, with ``draft``, if it is not a draft."""
     queries.lock(session, survey)
     if draft and survey.state is not SurveyState.DRAFT:
         raise DomainError("survey.not_draft")
@@ -61,7 +62,7 @@ def create(
 
 
 def copy(session: Session, *, actor: Actor, source: Survey, year: int, title: str) -> Survey:
-    """Make a draft like an earlier survey, with new links, to the initiatives of its own year."""
+    """Create a draft from an earlier survey, with new links to its own year's initiatives."""
     groups, questions = source.groups.values(), source.questions
     made = create(session, actor=actor, year=year, title=title, groups=groups, questions=questions)
     made.intro, made.translations = source.intro, source.translations
@@ -75,7 +76,7 @@ def copy(session: Session, *, actor: Actor, source: Survey, year: int, title: st
 def link_group(
     session: Session, survey: Survey, group: str, names: Iterable[str], *, by_initiative: bool
 ) -> None:
-    """Give a group of a new survey its links: some named ones, one for each initiative, or one."""
+    """Create a group's links: named ones, one per initiative, or else a single one."""
     running = queries.with_participants(session, survey.year) if by_initiative else ()
     parts = dict.fromkeys(names) | {one.name: one.id for one in running}
     for name, initiative_id in (parts or {"": None}).items():
@@ -94,7 +95,7 @@ def describe(
     intro: str,
     last_day: date | None,
 ) -> None:
-    """Change what is said about a survey; raises ``survey.twice``, ``.published``, a conflict."""
+    """Update a survey's details; raises ``survey.twice``, ``.published`` or a conflict."""
     lock(session, survey)
     refuse_personal_numbers(title=title, intro=intro)
     if queries.named(session, year, title) not in {None, survey}:
@@ -123,7 +124,7 @@ def invite(
     name: str = "",
     asked: int | None = None,
 ) -> SurveyInvitation:
-    """Give a group a link: for an initiative, for some part that has a name, or for all of it.
+    """Add a link for a group: for an initiative, a named subset, or the whole group.
 
     Raises:
         DomainError: ``survey.group_unasked``, ``.link_twice``, ``.published``.
@@ -145,7 +146,7 @@ def invite(
 
 
 def add_link(survey: Survey, group: str, initiative_id: int | None, name: str) -> SurveyInvitation:
-    """Add a link with a code of its own, as a part of an act that is logged."""
+    """Append a link with a new random code; the caller writes the audit entry."""
     code = "".join(secrets.choice(_LETTERS) for _ in range(_CODE))
     link = SurveyInvitation(group=group, initiative_id=initiative_id, name=name, code=code)
     survey.invitations.append(link)
@@ -153,13 +154,13 @@ def add_link(survey: Survey, group: str, initiative_id: int | None, name: str) -
 
 
 def _lay_out(link: SurveyInvitation) -> None:
-    """Put every count there before anybody answers (rule ANON)."""
+    """Store all counts as zeros before anybody answers (rule ANON)."""
     questions = domain.questions_to(link.group, link.survey.questions)
     link.counts = counting.nothing(link.survey.groups[link.group], questions)
 
 
 def remove_link(session: Session, *, actor: Actor, link: SurveyInvitation) -> None:
-    """Remove a link with its counts, unseen; after the closing the difference would show them."""
+    """Remove a link and its counts; not after closing, when the difference would reveal them."""
     survey = link.survey
     lock(session, survey)
     if survey.state is SurveyState.CLOSED:
@@ -171,7 +172,7 @@ def remove_link(session: Session, *, actor: Actor, link: SurveyInvitation) -> No
 
 
 def set_asked(session: Session, *, actor: Actor, link: SurveyInvitation, asked: int | None) -> None:
-    """Say how many were asked by a link. Only the office's number moves the link's ceiling.
+    """Set how many people a link was given to. Only the office's number moves its ceiling.
 
     Raises:
         DomainError: ``survey.published``; ``survey.over_ceiling`` on ``asked``.
@@ -197,7 +198,7 @@ def readiness(survey: Survey) -> domain.Readiness:
 
 
 def advance(session: Session, *, actor: Actor, survey: Survey, event: SurveyEvent) -> None:
-    """Open, close or publish a survey, or take its publishing back (rule ANON)."""
+    """Open, close, publish or unpublish a survey (rule ANON)."""
     queries.lock(session, survey)
     done = f"{_DONE[event]} enkäten {survey.title}"
     audit_log.Transitioner(domain.SURVEY_MACHINE)(

@@ -20,7 +20,7 @@ from app.reporting.surveys.domain.counting import SHEETS, Counts
 from app.reporting.surveys.models import Survey, SurveyBundle, SurveyInvitation
 from app.reporting.surveys.services import lock, note
 
-# Put together once, and run without the session's work on entities: thousands may answer at once.
+# Built once and run without the ORM's entity tracking: thousands may answer at once.
 _THIS = SurveyInvitation.code == bindparam("link")  # an id may be used again after a removal
 _KEPT = (
     select(SurveyInvitation.counts, SurveyInvitation.marks, SurveyInvitation.asked_by_office)
@@ -28,7 +28,7 @@ _KEPT = (
     .with_for_update()
 )
 _ADDED = update(SurveyInvitation).where(_THIS)
-# Asked when the link is ours: a closing has then either happened, or waits for us.
+# Runs while we hold the link's lock, so a closing has either happened or waits for us.
 _ADDED_IF_OPEN = _ADDED.where(
     exists().where(
         Survey.id == SurveyInvitation.survey_id,
@@ -41,9 +41,9 @@ _ADDED_IF_OPEN = _ADDED.where(
 def answer(
     session: Session, *, code: str, gender: Gender, chosen: Mapping[str, int], ticket: str
 ) -> bool:
-    """Add one person's answers to the counts; False when this very form has been counted before.
+    """Add one person's answers to the counts; return False if the form was already counted.
 
-    Unlike every other act it writes no log row, and asks nobody's name (rule ANON).
+    Unlike every other action it writes no audit entry and takes no actor (rule ANON).
 
     Raises:
         DomainError: ``survey.not_open``, ``.link_full``.
@@ -59,7 +59,7 @@ def answer(
 def _added(
     session: Session, code: str, counts: Counts, ticket: str, *, is_on_web: bool = False
 ) -> dict[str, Any] | None:
-    """Take a link's lock, and return its row with these counts too; None when it has them."""
+    """Lock a link and return the update parameters adding the counts; None for a used ticket."""
     this = {"link": code}
     so_far, earlier, asked = db.or_404(session.connection().execute(_KEPT, this).first())
     marks = counting.marked(earlier, ticket)
@@ -69,7 +69,7 @@ def _added(
 
 
 def _check(link: SurveyInvitation, counts: Counts) -> int:
-    """Return how many forms some typed counts are of, when they can be right."""
+    """Validate a bundle's entered counts, and return the number of forms."""
     if link.survey.state is SurveyState.DRAFT:
         raise DomainError("survey.not_opened")
     if counting.faults(counts, domain.questions_to(link.group, link.survey.questions)):
@@ -82,7 +82,7 @@ def _check(link: SurveyInvitation, counts: Counts) -> int:
 
 
 def _refuse_few(session: Session, survey: Survey, before: Counts, after: Counts) -> None:
-    """Refuse what the difference between two results would give away (rules ANON, SMALL)."""
+    """Reject a change after closing that would reveal a small group (rules ANON, SMALL)."""
     least = organisation.charter(session).smallest_answers
     if survey.state is SurveyState.CLOSED and counting.gives_away(before, after, least):
         raise DomainError("survey.few_late", least=least)
@@ -93,7 +93,7 @@ def _sum_counts(link: SurveyInvitation) -> Counts:
 
 
 def _keep_closing_counts(link: SurveyInvitation) -> None:
-    """Call before a change: a group that was too small at the closing stays hidden (rule SMALL)."""
+    """Snapshot a closed link's counts before a change, so small groups stay hidden (SMALL)."""
     if link.survey.state is SurveyState.CLOSED and link.counts_at_closing is None:
         link.counts_at_closing = _sum_counts(link)
 
@@ -150,7 +150,7 @@ def add_bundle(
 
 
 def _locked(session: Session, bundle: SurveyBundle) -> SurveyInvitation:
-    """Return a bundle's link, once nobody else can remove the bundle; raises NotFound."""
+    """Lock the survey and return the bundle's link; raises NotFound if it was removed."""
     link = bundle.invitation
     lock(session, link.survey)
     if bundle not in link.bundles:
@@ -160,7 +160,7 @@ def _locked(session: Session, bundle: SurveyBundle) -> SurveyInvitation:
 
 
 def _both(bundle: SurveyBundle, counts: Counts) -> Iterator[tuple[str, str, str, str]]:
-    """Yield each row of counts as it was typed and as it is stored, for the page with both."""
+    """Yield each row of counts as entered and as stored, for the edit conflict page."""
     texts = {one.key: one.text for one in bundle.invitation.survey.questions}
     for gender, rows in counts.items():
         for key, mine in rows.items():
@@ -172,7 +172,7 @@ def _both(bundle: SurveyBundle, counts: Counts) -> Iterator[tuple[str, str, str,
 def correct_bundle(
     session: Session, *, actor: Actor, bundle: SurveyBundle, counts: Counts, version: int
 ) -> None:
-    """Put other counts in the place of a bundle's; the log keeps neither (rule ANON).
+    """Replace a bundle's counts; the audit log keeps neither version (rule ANON).
 
     Raises:
         DomainError: as :func:`add_bundle`; ``survey.single_sheet``; a conflict.

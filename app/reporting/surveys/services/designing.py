@@ -1,4 +1,4 @@
-"""What a survey asks and whom: changed while it is a draft, translated until it is published."""
+"""Edit a survey's groups and questions while a draft, and translations until published."""
 
 import secrets
 from collections.abc import Mapping, Sequence
@@ -62,7 +62,7 @@ def remove_group(session: Session, *, actor: Actor, survey: Survey, key: str) ->
 
 
 def _keep(survey: Survey, rows: Sequence[SurveyQuestion]) -> None:
-    """Let these be the questions, in this order; a group without any has no links."""
+    """Set the survey's questions in order, and drop the links of groups that have none."""
     survey.question_rows = list(rows)
     for place, row in enumerate(rows):
         row.place = place
@@ -104,7 +104,8 @@ def save_question(
         before.append(("Nyckeltal", ", ".join(row.question.highest)))
         for name, value in asdict(question).items():
             setattr(row, name, value)
-        flag_modified(survey, "title")  # a new version, for whoever has the old words before them
+        # bump the version, so that pages with the old wording become stale
+        flag_modified(survey, "title")
         told = f"ändrade frågan ”{question.text}”"
         note(session, actor, survey, "question_changed", told, replaced=before)
 
@@ -137,7 +138,7 @@ def translate(
     texts: Mapping[str, str],
     version: int,
 ) -> None:
-    """Put translations of Swedish texts in the place of a language's; none takes it away.
+    """Replace a language's translations; an empty set removes the language.
 
     Raises:
         DomainError: ``survey.published``, a conflict.

@@ -1,4 +1,4 @@
-"""The steps of a year, from the plan to ansvarsfrihet: how far it has come, what is next. Pure."""
+"""The steps of a year, from the plan to ansvarsfrihet, and their states. Pure."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -17,7 +17,7 @@ AUDIT_YEAR = permission("year.audit", is_office, is_auditor)
 
 
 class Stage(StrEnum):
-    """The steps, in order; the values stand in addresses."""
+    """The steps of a year, in order. The values are used in URLs."""
 
     PLAN = "plan"
     CONSULTATION = "samrad"
@@ -62,7 +62,7 @@ def duty_year(year: int, kind: DutyKind) -> int:
 
 @dataclass(frozen=True, slots=True)
 class Written:
-    """A document of the year that somebody has begun."""
+    """The state and dates of a year document that has been started."""
 
     state: DocumentState
     adopted_on: date | None = None
@@ -73,7 +73,7 @@ class Written:
 
 @dataclass(frozen=True, slots=True)
 class Facts:
-    """What there is of a year."""
+    """The facts that determine how far a year has come."""
 
     year: int
     today: date
@@ -98,7 +98,7 @@ class Facts:
         return self.booked_to == date(self.year, 12, 31)
 
     def reached(self, kind: PaperKind, state: DocumentState) -> bool:
-        """Say whether a document has come at least so far."""
+        """Return whether a document exists and is at or past a state."""
         return kind in self.documents and has_reached(self.documents[kind].state, state)
 
 
@@ -114,12 +114,11 @@ class Step:
 
     @property
     def label(self) -> str:
-        """Return what it is called."""
         return STAGE_WORDS[self.stage]
 
     @property
     def date(self) -> str:
-        """Return the day as the stepper has it."""
+        """The day, formatted for the stepper."""
         if self.day is None:
             return ""
         words = format_day(self.day, "d MMM y").replace(".", "")
@@ -127,7 +126,7 @@ class Step:
 
 
 def _by_duty(stage: Stage, duty: Duty, *, begun: bool, passed: bool) -> Step:
-    """Return a step that nothing in Klubba has finished, as the year's duty knows it."""
+    """Derive a step from the calendar duty, when nothing in Klubba has completed it."""
     if duty.reference == NOT_OURS and not begun:
         return Step(stage, "skipped", note=NOT_OURS_LABEL)
     if duty.done_on and duty.reference != NOT_OURS:
@@ -206,14 +205,14 @@ def _reporting(facts: Facts) -> Iterator[Step]:
 
 
 def steps(facts: Facts) -> list[Step]:
-    """Return the eight steps; the first that is neither done nor passed over is the present one."""
+    """Build the year's eight steps, marking the first unfinished one as current."""
     found = [*_planning(facts), _interim(facts), *_reporting(facts)]
     first = next((one for one in found if one.state == "coming"), None)
     return [replace(one, state="current") if one is first else one for one in found]
 
 
 def current(every: Sequence[Step]) -> Step | None:
-    """Return the present step; None when the year asks for nothing more."""
+    """Return the current step, or None when nothing remains for the year."""
     return next((one for one in every if one.state == "current"), None)
 
 

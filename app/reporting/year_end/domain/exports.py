@@ -205,7 +205,7 @@ Facts = dict[str, Fact]
 
 
 def of_books(books: BookOutcome) -> str:
-    """Say how far the books go."""
+    """Return the source note for a booked value, with the end date for a part-year."""
     return "Bokföringen." if books.whole_year else f"Bokföringen till och med {books.ends_on}."
 
 
@@ -215,7 +215,7 @@ def association_facts(
     decided: Mapping[str, int],
     parties: Mapping[str, PartyType],
 ) -> Facts:
-    """Return what Uppföljning Finsam asks of the association; ``decided`` is öre by line."""
+    """Compute the association's values for Uppföljning Finsam; ``decided`` is öre by line."""
     found: Facts = {}
     ledger, year, plan = outlook.ledger, outlook.year, outlook.plan
     booked = {key: ore for key, ore in books.lines.items() if is_contribution(key)} if books else {}
@@ -242,7 +242,7 @@ def _party(line: str, parties: Mapping[str, PartyType]) -> str:
 
 
 def scb_facts(books: BookOutcome, parties: Mapping[str, PartyType]) -> Facts:
-    """Return every amount of the räkenskapssammandrag; each krona is on one row of each part."""
+    """Compute the amounts of the räkenskapssammandrag; each krona is on one row per part."""
     posts: defaultdict[str, list[AccountPost]] = defaultdict(list)
     for post in books.posts:
         for key in _rows(post, parties):
@@ -261,7 +261,10 @@ def scb_facts(books: BookOutcome, parties: Mapping[str, PartyType]) -> Facts:
 
 
 def _rows(post: AccountPost, parties: Mapping[str, PartyType]) -> list[str]:
-    """Go by the lines where the office has placed the accounts: not all keep to Kommun-Bas."""
+    """Return the SCB rows that a post counts on.
+
+    They follow the placed lines rather than account numbers, since not all use Kommun-Bas.
+    """
     line, section = post.line.key, post.line.section
     if section is StatementSection.COST:
         paid_out = line == "board" and post.account.startswith("5")  # arvoden, not meetings
@@ -293,7 +296,7 @@ SENTENCES = {
 
 @dataclass(frozen=True, slots=True)
 class Kept:
-    """What the office has done about a value: its own in the place of it, and what it carried."""
+    """The office's input for a value: its own override, and the value it has transferred."""
 
     own: str | None = None  # money in öre
     carried: str | None = None
@@ -312,7 +315,7 @@ class Value:
 
     @property
     def called(self) -> str:
-        """Return which it is, away from its part."""
+        """The field's label with its part's heading, for use out of context."""
         return f"{self.field.label} ({self.under})"
 
     def _figure(self, raw: int | str) -> int | str:
@@ -333,22 +336,22 @@ class Value:
 
     @property
     def figure(self) -> int | str | None:
-        """Return what is typed into the tool: no spaces and no unit."""
+        """The value to type into the tool, without spaces or unit."""
         return None if self._raw is None else self._figure(self._raw)
 
     @property
     def text(self) -> str:
-        """Return it as it is read; nothing when it is unknown."""
+        """The value formatted for reading, or "" if it is unknown."""
         return "" if self._raw is None else self._words(self._raw)
 
     @property
     def computed(self) -> str:
-        """Return what Klubba itself has."""
+        """Klubba's own computed value, formatted."""
         return self._words(self.fact.value) if self.fact else ""
 
     @property
     def note(self) -> str:
-        """Return where it comes from."""
+        """A note on the value's source."""
         if self.kept.own is not None:
             return (
                 f"Kansliets eget värde. {f'Klubba har {self.computed}.' * bool(self.fact)}".strip()
@@ -357,12 +360,12 @@ class Value:
 
     @property
     def ticked(self) -> bool:
-        """Say whether this very value has been carried over; a tick falls when it changes."""
+        """Whether the current value has been transferred; a changed value loses its tick."""
         return self.kept.carried == self.text
 
     @property
     def fallen(self) -> bool:
-        """Say whether another value has been carried over."""
+        """Whether the value has changed since it was transferred."""
         return self.kept.carried is not None and not self.ticked
 
 
@@ -404,7 +407,7 @@ def parts(
     initiatives: Sequence[InitiativeValues],
     kept: Mapping[str, Kept],
 ) -> Iterator[ExportPart]:
-    """Yield the page from top to bottom."""
+    """Yield the parts of a tool's page with their values, in the office's order."""
     for name in layout.sorted(tool.blocks):
         block = tool.blocks[name]
         for one in (
@@ -429,7 +432,7 @@ def parts(
 
 
 def siblings(tool: Tool, layout: Layout, key: str) -> list[str]:
-    """Return the blocks, or the fields of a block, that a key stands among; none if unknown."""
+    """Return the ordered blocks, or fields of a block, that include a key; empty if unknown."""
     groups = [tool.blocks.keys(), *(block.fields.keys() for block in tool.blocks.values())]
     return next((layout.sorted(group) for group in groups if key in group), [])
 

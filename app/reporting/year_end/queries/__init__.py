@@ -1,4 +1,4 @@
-"""What there is of a year, and what has happened to it."""
+"""Queries for a year's progress, audit log and meetings."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -51,7 +51,7 @@ def _denied(document: YearDocument) -> bool:
 
 
 def of_year(session: Session, year: int) -> Year:
-    """Return how far a year has come, without computing its tables."""
+    """Load the facts on how far a year has come, without computing its tables."""
     written, budgets = annual_report_queries.of_year(session, year), budget.versions(session, year)
     consultation = budget.consultation(session, year)
     facts = Facts(

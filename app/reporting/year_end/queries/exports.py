@@ -43,7 +43,7 @@ class Export:
 
     layout: Layout
     parts: list[exports.ExportPart]
-    lacks: list[tuple[str, str]]  # with the endpoint that mends it
+    lacks: list[tuple[str, str]]  # with the endpoint where it is fixed
 
     @property
     def values(self) -> dict[str, exports.Value]:
@@ -57,13 +57,13 @@ def tool_row(session: Session, name: str) -> ExportTool | None:
 
 
 def layout(session: Session, name: str) -> Layout:
-    """Return how the office wants a tool's page."""
+    """Return the office's order and unit for a tool's page, or the defaults."""
     row = tool_row(session, name)
     return Layout(row.thousands, row.key_order) if row else Layout(TOOLS[name].thousands)
 
 
 def value_rows(session: Session, name: str, year: int) -> dict[str, ExportValue]:
-    """Return what the office has done about a year's values."""
+    """Return the office's own values and ticks for a tool and year, by key."""
     rows = session.scalars(select(ExportValue).filter_by(tool=name, year=year))
     return {one.key: one for one in rows}
 
@@ -74,7 +74,7 @@ def value(session: Session, name: str, year: int, key: str) -> exports.Value:
 
 
 def export(session: Session, name: str, year: int) -> Export:
-    """Return a tool's page. It is the office's alone, and hides no small group."""
+    """Build a tool's page for a year. It is for the office only, and hides no small group."""
     tool, outcome = TOOLS[name], books.outcome(session, year)
     members = organisation.members(session, date(year, 1, 1))
     parties = {member_key(one.id): one.party_type for one in members}
@@ -111,7 +111,7 @@ def _lacks_of_efforts(outlook: Outlook) -> Iterator[tuple[str, str]]:
 
 
 def _amounts(outlook: Outlook, outcome: BookOutcome | None, activity: Activity) -> Facts:
-    """Return an activity's budget and outcome. Without a row in the budget, its grant stands in."""
+    """Return an activity's budget and outcome, using its grant if it has no budget row."""
     ledger, year, facts = outlook.ledger, outlook.year, {}
     if outlook.plan and (budgeted := ledger.total(Measure.BUDGET, year, activity)):
         facts["budget"] = Fact(budgeted, f"Budgeten, {outlook.plan.words}.")

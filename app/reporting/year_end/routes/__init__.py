@@ -1,4 +1,4 @@
-"""Året: the steps of a year, the next one, what is missing, and the ways to its parts."""
+"""The Året page: a year's steps, the next one, what is missing, and links to its parts."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 
 
 def opens(path: str, obj: object = None) -> str:
-    """Return a path of another package's, or nothing for one who may not open it."""
+    """Return another package's URL path if the user may open it, otherwise ""."""
     try:
         endpoint, values = current_app.url_map.bind("").match(path)
     except HTTPException:
@@ -44,7 +44,7 @@ def opens(path: str, obj: object = None) -> str:
 
 
 def document_link(document: YearDocument) -> PanelLink:
-    """Return a document of the year with its state, and where it was adopted."""
+    """Build the link to a year document, with its state and where it was adopted."""
     adopted_on = document.adopted_on
     return PanelLink(
         life.KIND_WORDS[document.kind],
@@ -62,7 +62,7 @@ _WAIVER = f"/<int:year>/galler-inte/<any({', '.join(domain.DUTY_OF)}):stage>"
 @pages.get("")
 @requires(SEE_YEAR)
 def index() -> ViewResponse:
-    """Lead to the year that has something to do."""
+    """Redirect to the year with the most urgent step."""
     today = clock.today()
     near = [queries.of_year(db.session(), today.year + at).facts for at in (-1, 0, 1)]
     return redirect_to("year.show", year=domain.most_pressing(near, today))
@@ -120,7 +120,7 @@ def _wants(found: Year, facts: Facts, stage: Stage) -> Iterator[Want]:
 
 
 def _of_document(found: Year, stage: Stage) -> Iterator[Want]:
-    """Yield the next step of the document that a step is done by, once it is begun."""
+    """Yield the next action on the document that completes a stage, if it has been started."""
     kind = domain.DOCUMENT_OF.get(stage)
     document = found.documents.get(kind) if kind else None
     if document is None:
@@ -140,7 +140,7 @@ def _of_document(found: Year, stage: Stage) -> Iterator[Want]:
 
 
 def _besides(found: Year, closing: Statements | None, stage: Stage | None) -> Iterator[Want]:
-    """Yield what should be seen to, though the present step does not wait for it."""
+    """Yield the things that need attention but do not block the current step."""
     facts = found.facts
     for since in closing.faults if closing and stage else ():
         if since.key == checks.OVERTAKEN:
@@ -165,7 +165,7 @@ def _besides(found: Year, closing: Statements | None, stage: Stage | None) -> It
 @pages.post(_WAIVER)
 @requires(HANDLE_YEAR)
 def waive(year: int, stage: str) -> ViewResponse:
-    """Note that a step does not concern the association that year."""
+    """Record that a step does not apply to the association that year."""
     kind = domain.DUTY_OF[Stage(stage)]
     with db.transaction() as session:
         facts = queries.of_year(session, known_year(year)).facts
@@ -187,7 +187,7 @@ def waive(year: int, stage: str) -> ViewResponse:
 @pages.post(f"{_WAIVER}/angra")
 @requires(HANDLE_YEAR)
 def unwaive(year: int, stage: str) -> ViewResponse:
-    """Take back that a step does not concern the association; what is really done stays."""
+    """Undo that a step was marked as not applying; a step that is really done stays."""
     kind = domain.DUTY_OF[Stage(stage)]
     with db.transaction() as session:
         if queries.of_year(session, known_year(year)).facts.duties[kind].reference != NOT_OURS:
@@ -199,7 +199,7 @@ def unwaive(year: int, stage: str) -> ViewResponse:
 
 
 def _document(found: Year, kind: PaperKind) -> PanelLink:
-    """Return a document; the office is led to begin one, unless its time is over."""
+    """Build the link to a document, or for the office to start one if it is not too late."""
     if kind in found.documents:
         return document_link(found.documents[kind])
     in_time = kind is PaperKind.ANNUAL or not found.facts.is_over

@@ -30,7 +30,7 @@ _PAID = (Measure.PAID_IN_YEAR, Measure.PAID_FOR_YEAR)
 
 
 def _minutes(year: int, adopted_on: date | None) -> Iterator[tuple[date, str, str]]:
-    """Yield day, body and address of the year's minutes, and of those that adopt its report."""
+    """Yield (day, body, URL) of the year's minutes, and of those adopting its report."""
     for one in queries.meetings_of(db.session(), year, also=adopted_on):
         href = url_if_allowed("minutes.read", one, day=one.day) if one.state in ATTESTED else ""
         yield one.held_on, one.body.name, href
@@ -77,7 +77,7 @@ def show(year: int) -> ViewResponse:
 @pages.get("/saldon.xlsx")
 @requires(domain.AUDIT_YEAR)
 def workbook(year: int) -> ViewResponse:
-    """Give the balances."""
+    """Download the year's account balances as an Excel file."""
     booked = books.outcome(db.session(), known_year(year))
     if booked is None:
         raise NotFound(f"Bokföringen för {year} är inte inläst.")

@@ -1,4 +1,4 @@
-"""Pages of what the office carries to Uppföljning Finsam and to SCB."""
+"""Pages for the values that the office transfers to Uppföljning Finsam and to SCB."""
 
 from dataclasses import replace
 from typing import Any
@@ -49,7 +49,7 @@ class OwnForm(Form):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """Return it as it is stored."""
+        """The entered value as the string that is stored, or None if empty."""
         return {"own": None if self.own.data in {None, ""} else str(self.own.data)}
 
 
@@ -94,7 +94,7 @@ def page(year: int, name: str) -> ViewResponse:
 @pages.post(f"{_PAGE}/bock/<key>")
 @requires(exports.EXPORT)
 def tick(year: int, name: str, key: str) -> ViewResponse:
-    """Tick a value as it read on the page, or take the tick away."""
+    """Mark a value as transferred to the national tool, or remove that mark."""
     carried = request.form.get("carried")
     try:
         with db.transaction() as session:
@@ -114,7 +114,7 @@ def tick(year: int, name: str, key: str) -> ViewResponse:
 @pages.route(f"{_PAGE}/varde/<key>", methods=GET_POST)
 @requires(exports.EXPORT)
 def own(year: int, name: str, key: str) -> ViewResponse:
-    """Give a value that Klubba has not, or has otherwise."""
+    """Enter the office's own value where Klubba has none or a different one."""
     value = queries.value(db.session(), name, known_year(year), key)
     form = own_form(value)
     if form.run_on_submit(services.set_own, name=name, year=year, key=key):
@@ -129,7 +129,7 @@ def own(year: int, name: str, key: str) -> ViewResponse:
 @pages.get(f"{_PAGE}/ordning")
 @requires(exports.EXPORT)
 def order(year: int, name: str) -> ViewResponse:
-    """Show the order and the unit, which hold for all years."""
+    """Show the page for changing the order and the unit, which apply to all years."""
     layout = queries.layout(db.session(), name)
     return render_template(
         "reporting/year_end/export_order.html",
@@ -161,7 +161,7 @@ def arrange(year: int, name: str) -> ViewResponse:
 @pages.get(f"{_PAGE}/uppgifter.xlsx")
 @requires(exports.EXPORT)
 def excel(year: int, name: str) -> ViewResponse:
-    """Give the page as a workbook."""
+    """Download a tool's values for a year as an Excel file."""
     found = queries.export(db.session(), name, known_year(year))
     title = f"{TOOLS[name].title} {year}".replace(":", "")
     table = exports.as_table(title, found.parts, thousands=found.layout.thousands)

@@ -1,4 +1,4 @@
-"""A year's package on disk: made whole or not there at all, and verified."""
+"""Write a year's archive package to disk atomically, and verify packages."""
 
 import hashlib
 import shutil
@@ -28,10 +28,10 @@ from app.site.archive.services.papers import Paper, archival_pdf, bundles, gathe
 
 
 def prepare(year: int) -> int:
-    """Ask for every PDF of the year that nobody has asked for, make them, and return how many.
+    """Request and generate the year's missing archival PDFs; return how many were made.
 
-    The worker makes them as well; two never make the same one. What cannot be made is left, and
-    the export tells of it. Opens its own transactions.
+    The worker generates PDFs too, but never the same one. A PDF that cannot be generated is
+    skipped, and the export reports it. Opens its own transactions.
     """
     with db.new_transaction() as session:
         for version in queries.attested_versions(session, year):
@@ -69,16 +69,16 @@ _NAMING = f"{{{texts.METS}}}file", f"{{{texts.METS}}}mdRef"
 
 
 def packages_in(path: Path) -> list[Path]:
-    """Return the packages that somebody means by a directory: itself, or those that lie in it."""
+    """Return the directory itself if it is a package, else the packages inside it."""
     if (path / "METS.xml").is_file() or not path.is_dir():
         return [path]
     return sorted(one.parent for one in path.glob("*/METS.xml")) or [path]
 
 
 def verify_package(root: Path) -> list[str]:
-    """Return in Swedish everything that is wrong with a package; works without network.
+    """List in Swedish everything that is wrong with a package; works offline.
 
-    Both METS files are held against the grammar of the profile, the metadata against the ERMS
+    Both METS files are validated against the profile's grammar, the metadata against the ERMS
     schema, and every file against its size and SHA-256.
     """
     if not (root / "METS.xml").is_file():
@@ -112,13 +112,13 @@ def _read(path: Path) -> Any:
 
 
 def _files(root: Path) -> Iterator[str]:
-    """Hold what METS tells of against what lies there."""
+    """Yield the differences between the files listed in METS and those on disk."""
     told: set[Path] = {root / "METS.xml"}
     for mets in ("METS.xml", _INNER):
         try:
             document = _read(root / mets)
         except (OSError, etree.XMLSyntaxError):
-            continue  # the grammar has told
+            continue  # Already reported by the schema check
         folder = (root / mets).parent
         for entry in document.iter(*_NAMING):
             path = folder / _href(entry)
@@ -158,11 +158,10 @@ class Exported:
 
 
 def export(session: Session, *, year: int, out: Path, incomplete: bool = False) -> Exported:
-    """Write the package of a year in the directory ``out``; reads the database only.
+    """Write a year's archive package into ``out``, without writing to the database.
 
-    It is made under another name, verified against its schemas and checksums, and takes the place
-    of an earlier one. Made twice of the same documents it differs in no byte but the moments at
-    which it was made.
+    It is built under a temporary name, verified against its schemas and checksums, and then
+    replaces any earlier package. Two exports of the same documents differ only in their timestamps.
 
     Raises:
         DomainError: ``archive.nothing``, ``archive.incomplete`` (unless ``incomplete``),
@@ -187,7 +186,7 @@ def export(session: Session, *, year: int, out: Path, incomplete: bool = False) 
 
 
 def note_export(session: Session, *, actor: Actor | None, exported: Exported) -> None:
-    """Write in the log that a package was made, with the SHA-256 of its METS file."""
+    """Record the export in the audit log, with the SHA-256 of its METS file."""
     package = exported.package
     audit_log.record(
         session,
@@ -210,7 +209,7 @@ def _refuse(package: PackageFacts, *, incomplete: bool) -> None:
 
 
 def _put_in_place(unfinished: Path, target: Path) -> None:
-    """Let the new package have the name; the earlier one is there until then."""
+    """Rename the new package into place, keeping the previous one until then."""
     earlier = unfinished.with_name(f"{unfinished.name}-tidigare")
     if target.exists():
         target.rename(earlier)

@@ -1,4 +1,4 @@
-"""What a year's package is to hold: every attested document, as rows and then as files."""
+"""Collect a year's attested documents and their files for the archive package."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Other:
-    """A file that goes beside the archival PDF."""
+    """A file that is archived beside the archival PDF."""
 
     file: FileVersion
     name: str  # "original", without the ending
@@ -50,7 +50,7 @@ class Other:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Paper(domain.RecordFacts):
-    """One document with what its PDF is made of, and what goes beside it."""
+    """A document to archive, with the source of its PDF and its companion files."""
 
     source: FileVersion
     sealed: bool
@@ -81,7 +81,7 @@ def mark_of(case: Case) -> domain.MarkFacts:
 
 
 def _main_signatory(printed: str) -> domain.AgentFacts:
-    """Return who "Bo Almqvist, ordförande" is; the role may be empty."""
+    """Parse "Bo Almqvist, ordförande" into a main signatory; the role may be empty."""
     name, _, role = printed.partition(", ")
     return domain.AgentFacts("main_signatory", name, role)
 
@@ -90,7 +90,7 @@ _AS_MADE = "Beslutet i original (Word)"
 
 
 def outside(session: Session, year: int) -> Iterator[Bundle]:
-    """Give each decision of the year that was made outside meetings."""
+    """Yield a bundle for each of the year's decisions made outside meetings."""
     for one in delegated.decisions(session, year=year):
         yield _bundle(_delegated(one), one.body.name, one.case, one.label)
     for asked in per_capsulam.decisions(session, drafts=False):
@@ -118,7 +118,7 @@ def _notified(where: str | None, day: object) -> list[str]:
 
 
 def _delegated(one: DelegatedDecision) -> Paper:
-    """Return a delegated decision, or the chair's urgent one (rules F17/K16)."""
+    """Build the paper of a delegated or urgent chair's decision (rules F17/K16)."""
     file = one.file_version
     return Paper(
         key=f"delegated_decision {one.id}",
@@ -137,7 +137,7 @@ def _delegated(one: DelegatedDecision) -> Paper:
 
 
 def _per_capsulam(one: PerCapsulamDecision, file: FileVersion, day: date) -> Paper:
-    """Return a decision per capsulam with those who answered (rule PC)."""
+    """Build the paper of a per capsulam decision, with its voters (rule PC)."""
     carried = "Frågan bifölls" if one.carried else "Frågan avslogs"
     return Paper(
         key=f"per_capsulam_decision {one.id}",
@@ -157,7 +157,7 @@ def _per_capsulam(one: PerCapsulamDecision, file: FileVersion, day: date) -> Pap
 
 
 def bundles(session: Session, year: int) -> list[Bundle]:
-    """Return everything of the year that is to be archived, in order of time."""
+    """List everything to archive for the year, in chronological order."""
     versions = queries.attested_versions(session, year)
     meetings = [
         _meeting(session, list(own))
@@ -169,7 +169,7 @@ def bundles(session: Session, year: int) -> list[Bundle]:
 
 
 def _year_document(session: Session, one: YearDocument) -> Bundle:
-    """Return an årsredovisning or its like with what has come in about it, as it came."""
+    """Build the bundle of an annual report or similar, with related files as received."""
     final, frozen = db.or_404(one.final), db.or_404(one.frozen)
     others = [
         Other(frozen, "original", "Fastställt original (Word)"),
@@ -206,7 +206,7 @@ def _year_document(session: Session, one: YearDocument) -> Bundle:
 
 
 def _earlier(session: Session, year: int) -> Iterator[Bundle]:
-    """Give the minutes from before Klubba, of whose signatures nothing is known here."""
+    """Yield bundles for minutes from before Klubba, whose signatures are unknown."""
     for one in legacy_minutes.of_year(session, year):
         records = [row for row in register.records(session, one.case_id) if row.moved_in]
         marks = [mark_of(one.case)] if one.case.confidentiality_provision else []
@@ -264,7 +264,7 @@ def _meeting(session: Session, versions: list[MinutesVersion]) -> Bundle:
 
 
 def _minutes(session: Session, version: MinutesVersion) -> Paper:
-    """Return the whole minutes or a § attested at once, as signed and with signatures."""
+    """Build the paper of whole minutes or of an immediately attested §."""
     frozen = version.file_version
     made = attested_document(session, version.id)
     others = [Other(frozen, "original", "Undertecknat original (Word)")]
@@ -315,7 +315,7 @@ def _scanned(pages: Iterable[FileVersion]) -> Iterator[Other]:
 
 
 def _evidence(session: Session, signed: Sequence[Attestation]) -> Iterator[Other]:
-    """Give the scanned pages and the outside signatures, each file once."""
+    """Yield the scanned pages and external signature files, each once."""
     first = dict.fromkeys(one.scan_id for one in signed if one.scan_id)
     scans = [file_queries.get_file_version(session, file_id).document_id for file_id in first]
     # A wrong scan that has been replaced is kept too.
@@ -382,7 +382,7 @@ ARCHIVAL = "arkivexemplar"
 
 
 def gather(session: Session, year: int, bundles: Iterable[Bundle]) -> domain.PackageFacts:
-    """Return the facts of a year's package; what lacks its PDF stands in ``missing``."""
+    """Build the facts of a year's package; documents without a PDF go in ``missing``."""
     head = organisation.get_association(session)
     made = [_aggregation(session, head.organisation_number, one) for one in bundles]
     missing = tuple(
@@ -404,7 +404,7 @@ def gather(session: Session, year: int, bundles: Iterable[Bundle]) -> domain.Pac
 
 
 def archival_pdf(session: Session, paper: Paper) -> FileVersion | None:
-    """Return the PDF/A of a paper, sealed when there is such a one; None while it is not made."""
+    """Find a paper's PDF/A, preferring the sealed one; None if not yet generated."""
     exports = [sealing.find_export(session, paper.source.id, sealed=one) for one in (True, False)]
     return next((one.file_version for one in exports if one and one.file_version), None)
 

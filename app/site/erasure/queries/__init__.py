@@ -38,7 +38,7 @@ class Plan:
 
 
 def get_record(session: Session, record_id: int, *, lock: bool = False) -> Record:
-    """Raises NotFound. With ``lock``, a concurrent erasure or correction has finished first."""
+    """Get a record or raise NotFound; ``lock`` waits for concurrent changes to it."""
     return db.or_404(session.get(Record, record_id, with_for_update=lock, populate_existing=lock))
 
 

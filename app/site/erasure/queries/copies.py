@@ -36,7 +36,7 @@ class Cell(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Copies:
-    """``texts`` are the passages to remove from ``emails``."""
+    """The cells, log entries and e-mails that quote a file; ``texts`` are the passages."""
 
     cells: Sequence[Cell] = ()
     log_entries: Sequence[AuditEntry] = ()
@@ -45,7 +45,7 @@ class Copies:
 
 
 def find_copies(session: Session, file: FileVersion) -> Copies:
-    """Call this before the file is erased."""
+    """Find where a file's text is also stored. Call this before the file is erased."""
     if report_and_version := find_report(session, file):
         return _find_report_copies(session, *report_and_version)
     if file.document.kind != "meddelande":
@@ -152,7 +152,7 @@ def _find_consultation_cells(session: Session, record: Record, text: str) -> Ite
 
 
 def _find_report_copies(session: Session, report: ProgressReport, version: ReportVersion) -> Copies:
-    """The reason for a correction goes with its version, and so does the office's remark on it."""
+    """Find copies of a report version's correction reason and the office's remark on it."""
     number, remarks = 0, []
     for entry in _list_entries(session, report):
         number += entry.action == "report.send"

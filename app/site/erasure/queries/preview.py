@@ -55,7 +55,10 @@ def build_preview(session: Session, plan: Plan) -> Preview:
 
 
 def _list_erasable_files(session: Session, record: Record) -> list[FileVersion]:
-    """A meeting's late annexes are in no record, so every record of its case offers them."""
+    """List a record's separately erasable files and its case's unregistered annexes.
+
+    A meeting's late annexes are in no record, so every record of its case offers them.
+    """
     files = [link.file_version for link in record.files]
     files += list_unregistered_annexes(session, record.case_id)
     return [file for file in files if not (file.is_erased or find_file_protection(session, file))]

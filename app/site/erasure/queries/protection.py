@@ -66,7 +66,7 @@ _DECISION_TABLES = {
 
 
 def list_referring_columns(model: type[db.Base]) -> Iterator[Column[Any]]:
-    """Ask the schema, so that a table that is added later is not forgotten."""
+    """Yield the foreign keys to a model, from the schema so that new tables are included."""
     for table in db.Base.metadata.tables.values():
         for key in table.foreign_keys:
             if key.column is model.__table__.c.id:
@@ -114,6 +114,7 @@ def find_file_protection(session: Session, file: FileVersion) -> Protection | No
 
 
 def _is_awaited(session: Session, record_ids: Select[int]) -> bool:
+    """Say whether a request for public records needs any of these records."""
     statement = select(Record.id).where(
         Record.id.in_(record_ids.correlate(None)), Record.id.in_(select_awaited_record_ids())
     )

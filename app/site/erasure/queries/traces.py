@@ -134,7 +134,7 @@ def _is_naming(entry: AuditEntry, file: FileVersion, titles: Collection[str]) ->
 
 
 def _find_logged_subjects(session: Session, file: FileVersion) -> set[Subject]:
-    """Find what a file was added to even if it has been taken off, when only the log knows."""
+    """Find from the log what a file was attached to, even if it has been detached since."""
     entries = session.scalars(
         select(AuditEntry)
         .where(AuditEntry.at.between(file.created_at, file.created_at + _SAME_REQUEST))
@@ -237,7 +237,7 @@ def is_named_in_minutes(session: Session, traces: Traces) -> bool:
 
 
 def list_record_entries(session: Session, record: Record) -> list[AuditEntry]:
-    """List the log entries from before records were named by number alone."""
+    """List a record's old-style log entries, which name more than its number."""
     statement = select(AuditEntry).filter_by(
         subject_type="case_file", subject_id=record.case_id, action="registry.register_record"
     )

@@ -113,6 +113,7 @@ def _carry_out(session: Session, actor: Actor, plan: Plan, ground: Ground) -> Er
 
 
 def record_act(session: Session, actor: Actor | None, subject: str, ground: Ground) -> Erasure:
+    """Create the Erasure row that records who erased what, and on what ground."""
     act = Erasure(
         erased_at=clock.now(),
         erased_by=actor.name if actor else audit_log.SYSTEM_NAME,
@@ -128,7 +129,7 @@ def record_act(session: Session, actor: Actor | None, subject: str, ground: Grou
 def confirm_and_erase(
     session: Session, *, actor: Actor, plan: Plan, ground: Ground, credentials: Mapping[str, str]
 ) -> Erasure:
-    """Confirm who acts with two factors, erase, and tell the chair."""
+    """Confirm the actor with two factors, erase, and notify the chair."""
     statement = f"Jag gallrar {plan.subject}"
     confirm_strongly(session, actor=actor, bound_to=plan.sha256, statement=statement, **credentials)
     if plan.record is not None:
@@ -144,7 +145,7 @@ def confirm_and_erase(
 def erase_unsent_files(
     session: Session, actor: Actor | None = None, file_version_ids: Collection[int] | None = None
 ) -> None:
-    """Erase those of some uploads, or of all, that left a draft without having been sent.
+    """Erase uploads that were removed from a draft unsent: the given ones, or all.
 
     They were never public records, so this takes no person and no ground.
     """

@@ -21,7 +21,7 @@ _STOPPED = (
 
 
 def replace_attachment(message: outbox.OutboxMessage, old_sha256: str, file: FileVersion) -> None:
-    """Point at a file's new bytes. A message that has not left never takes the placeholder."""
+    """Point an attachment at the file's new bytes; drop it if erased and still unsent."""
     is_dropped = file.is_erased and message.sent_at is None
     message.attachments = [
         outbox.to_attachment(file) if attachment["sha256"] == old_sha256 else attachment
@@ -33,13 +33,13 @@ def replace_attachment(message: outbox.OutboxMessage, old_sha256: str, file: Fil
 
 
 def stop_email(message: outbox.OutboxMessage) -> None:
-    """Leave it to the office, among the undelivered e-mail, whether the rest should be sent."""
+    """Stop an unsent e-mail, leaving the office to decide whether to send the rest."""
     if message.sent_at is None and outbox.get_status(message).state is not MailState.SET_ASIDE:
         outbox.mark_refused(message, _STOPPED)
 
 
 def blank_email(session: Session, act: Erasure, message: outbox.OutboxMessage) -> None:
-    """The row stays, since summonses and extracts point at it for when it was sent."""
+    """Blank an e-mail's content; the row stays, as summonses and extracts refer to it."""
     for attachment in message.attachments:
         erasure.release_file(session, attachment["sha256"])
     message.recipient = message.heading = ERASED_TEXT

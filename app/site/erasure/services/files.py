@@ -1,4 +1,4 @@
-"""Erase one file with its name, wherever that stands, and all that was made from its bytes."""
+"""Erase a file, every mention of its name, and everything derived from its bytes."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 def erase_file_everywhere(session: Session, act: Erasure, file: FileVersion) -> None:
-    """The caller has checked that the file may be erased."""
+    """Erase a file and all its traces. The caller has checked that this is allowed."""
     blank_copies(session, act, find_copies(session, file))
     blank_approvals(session, act, list_release_approvals(session, file_version_id=file.id))
     traces = queries.find_traces(session, file)
@@ -67,7 +67,7 @@ def _redact(session: Session, act: Erasure, file: FileVersion, data: dict[str, o
 def _redact_submission(
     session: Session, act: Erasure, submission: Submission, identity: FileIdentity
 ) -> None:
-    """The submission keeps the checksum that the applicant's receipt states."""
+    """Redact the file from a submission, keeping the checksum on the applicant's receipt."""
     content = redact_file_lists(submission.content, identity)
     erasure.overwrite(session, act, submission, content=content)
     application = queries.get_application(session, submission)
@@ -105,12 +105,12 @@ def _drop_copies(session: Session, act: Erasure, file: FileVersion, old_sha256: 
 
 
 def _erase_report_texts(session: Session, act: Erasure, file: FileVersion) -> None:
-    """A report is kept as answers too. Its running text goes with it, and its figures stay."""
+    """Erase the free text of a report's stored answers, keeping the figures."""
     if (report_and_version := queries.find_report(session, file)) is None:
         return
     report, version = report_and_version
     texts = {name: text for name, text in version.answers.items() if is_prose(name) and text}
-    if version is report.versions[-1]:  # a later version has sent the present answers anew
+    if version is report.versions[-1]:  # A later version has resubmitted the current answers
         report.answers = {
             name: ERASED_TEXT if name in texts and text == texts[name] else text
             for name, text in report.answers.items()

@@ -1,4 +1,4 @@
-"""Files and pasted text, read by their content into the one shape of ``domain.source``."""
+"""Parse files and pasted text, detected by content, into a ``domain.source.Source``."""
 
 from app.documents.files.domain import MAX_UPLOAD_SIZE, clean_filename, get_extension
 from app.kernel.core.errors import DomainError
@@ -19,7 +19,7 @@ _INSTEAD = {
 
 
 def read(filename: str, content: bytes) -> Source:
-    """Return what a file says.
+    """Parse an uploaded file into paragraphs and tables.
 
     Raises:
         DomainError: empty, too large, locked by a password, broken, or of a kind that is not read.
@@ -51,7 +51,7 @@ def read(filename: str, content: bytes) -> Source:
 
 
 def too_large(name: str, size: int) -> DomainError:
-    """Return the refusal of a file of so many bytes."""
+    """Build the error for a file of ``size`` bytes that exceeds the limit."""
     return DomainError("documents.too_large", name=name, size=-(-size // 1024**2))
 
 

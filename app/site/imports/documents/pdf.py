@@ -40,7 +40,7 @@ class _Page:
 
 
 def read(name: str, content: bytes) -> source.Source:
-    """Return what stands on every page; nothing for a page that is a picture."""
+    """Extract a PDF's paragraphs and tables; a scanned page gives no text."""
     with PDFIUM_LOCK:
         try:
             document = open_pdf(content)
@@ -97,7 +97,7 @@ class _Ruled:
         return same and self.page == page.number - 1
 
     def add(self, rows: list[list[source.SourceCell]], page: int) -> None:
-        """Add a page's rows; the first is the rest of the last if it begins inside a sentence."""
+        """Append a page's rows, merging a first row that continues the previous last row."""
         head, self.page = [one.text for one in self.rows[0]], page
         rows = [row for row in rows if [one.text for one in row] != head]
         cells = list(zip(self.rows[-1], rows[0], strict=True)) if rows else []
@@ -120,7 +120,7 @@ class _Ruled:
 
 
 def _parts(pages: list[_Page]) -> Iterator[tuple[_Page, _Ruled | list[Letters]]]:
-    """Yield tables and runs of lines; a table that goes on overleaf gets those rows too."""
+    """Yield tables and runs of lines, joining a table that continues on the next page."""
     last: _Ruled | None = None
     for page in pages:
         # One row is only a box, and what is in the margin a header, unless a table goes on there.
@@ -163,7 +163,7 @@ def _letters(page: Any) -> Iterator[Letter]:
 
 
 def _box(page: Any, index: int) -> tuple[float, float, float, float]:
-    """Return a sign's box by its baseline and size: in some fonts a full stop's own is tiny."""
+    """Return a character's box from baseline and font size; a full stop's own can be tiny."""
     x, y, matrix = ctypes.c_double(), ctypes.c_double(), pdfium.FS_MATRIX()
     pdfium.FPDFText_GetCharOrigin(page, index, x, y)
     pdfium.FPDFText_GetMatrix(page, index, matrix)

@@ -1,4 +1,4 @@
-"""Letters at their places on a page, and which of their lines belong together."""
+"""Group a PDF page's positioned characters into lines, paragraphs and cells."""
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
@@ -18,7 +18,7 @@ _A_BULLET = re.compile(r"^[\ue000-\uf8ff]\s*")  # of Word's symbol fonts
 
 
 class Letter(NamedTuple):
-    """A sign, after the space or the tab that stands before it."""
+    """A positioned character, with any space or tab that precedes it."""
 
     sign: str
     left: float
@@ -32,7 +32,7 @@ Letters = list[Letter]
 
 
 def lines_of(letters: Iterable[Letter]) -> list[Letters]:
-    """Return the letters of each line as they were written, which keeps a cell's lines together."""
+    """Group characters into lines in writing order, which keeps a cell's lines together."""
     lines: list[Letters] = []
     for one in letters:
         last, sign = lines[-1][-1] if lines else None, one.sign
@@ -47,7 +47,6 @@ def lines_of(letters: Iterable[Letter]) -> list[Letters]:
 
 
 def text_of(line: Letters) -> str:
-    """Return what a line says."""
     return _A_BULLET.sub("• ", "".join(one.sign for one in line).strip())
 
 
@@ -58,7 +57,7 @@ def is_close(line: Letters, following: Letters) -> bool:
 
 
 def paragraphs_of(lines: Sequence[Letters], page: int, edge: float) -> Iterator[SourceParagraph]:
-    """Yield the lines; one that ends inside a word, an address or a number gets its rest."""
+    """Yield a paragraph per line, joining lines broken inside a word, address or number."""
     text = ""
     for line, following in zip(lines, [*lines[1:], []], strict=False):
         text = together(text, text_of(line)) if text else text_of(line)
@@ -83,7 +82,7 @@ def _had_no_room(line: Letters, following: Letters, edge: float) -> bool:
 
 
 def cell_of(lines: Sequence[Letters], edge: float, page: int = 0) -> SourceCell:
-    """Return lines as a cell has them in Word: whole, where only its width has parted them."""
+    """Build a table cell, rejoining lines that were only wrapped by the cell's width."""
     found = tuple(paragraphs_of(lines, page, edge))
     full = {text_of(line) for line, below in pairwise(lines) if _is_full(line, below[0], edge)}
     between = ["", *(_between(last, one, full) for last, one in pairwise(found))]

@@ -1,4 +1,4 @@
-"""The tables of a PDF: by the rules that are drawn, or else by where the head's words stand."""
+"""Detect a PDF's tables from drawn rules, or else from the header words' positions."""
 
 import math
 import re
@@ -25,7 +25,7 @@ _A_VALUE = re.compile(r"@|\d\d[-/.:]\d|\d \d{3}")
 
 
 class Rule(NamedTuple):
-    """A straight line: where it lies, and from where to where it runs."""
+    """A drawn straight line: its position, start and end."""
 
     at: float
     start: float
@@ -45,7 +45,7 @@ def _is_drawn(rules: Sequence[Rule], at: float, by: float) -> bool:
 
 
 class Grid:
-    """Upright rules that hang together, the level ones among them, and the letters between."""
+    """A ruled table: connected vertical rules and the horizontal rules across them."""
 
     def __init__(self, upright: Sequence[Rule], level: Sequence[Rule]) -> None:
         self.bottom, self.top = min(r.start for r in upright), max(r.end for r in upright)
@@ -56,7 +56,7 @@ class Grid:
         self.ys = _places([*self._level, Rule(self.bottom, 0, 0), Rule(self.top, 0, 0)])
 
     def contains(self, one: Letter) -> bool:
-        """Say whether a letter stands inside."""
+        """Say whether a character is inside the grid."""
         return self.ys[0] < one.bottom < self.ys[-1] and self.xs[0] < one.right <= self.xs[-1]
 
     def rows(self, letters: Iterable[Letter], page: int) -> list[list[SourceCell]]:
@@ -75,7 +75,7 @@ class Grid:
         ]
 
     def _first(self, x: int, y: int) -> tuple[int, int]:
-        """Return the upper left one of the cells that no rule parts from this one."""
+        """Return the upper left cell of the merged area that contains this cell."""
         xs, ys = self.xs, self.ys
         while x and not _is_drawn(self._upright, xs[x], (ys[y] + ys[y + 1]) / 2):
             x -= 1
@@ -85,7 +85,7 @@ class Grid:
 
 
 def grids(upright: Sequence[Rule], level: Sequence[Rule], height: float) -> list[Grid]:
-    """Return a page's ruled tables from the top; a frame around the page is none."""
+    """Find a page's ruled tables from the top, ignoring a frame around the page."""
     bands: list[list[Rule]] = []
     bottom = math.inf
     for one in sorted(upright, key=lambda rule: -rule.end):
@@ -102,7 +102,7 @@ def grids(upright: Sequence[Rule], level: Sequence[Rule], height: float) -> list
 
 
 def aligned(pages: Iterable[Sequence[Letters]]) -> list[list[SourceCell]]:
-    """Return lines as rows with each cell under its head, so that an empty one leaves its trace."""
+    """Split lines into rows with each cell under its header, preserving empty cells."""
     found: list[list[SourceCell]] = []
     lefts: list[float] = []
     for row in (row for lines in pages for row in _rows(lines)):
@@ -122,7 +122,7 @@ def aligned(pages: Iterable[Sequence[Letters]]) -> list[list[SourceCell]]:
 
 
 def _parted(line: Letters, lefts: Sequence[float] = ()) -> Iterator[Letters]:
-    """Part a line at its tabs, and where a word begins right at a column's edge."""
+    """Split a line at its tabs, and where a word begins at a column's edge."""
     starts = [
         n
         for n, one in enumerate(line)

@@ -1,4 +1,4 @@
-"""Plain text, a saved mail and a workbook of Excel, in the shape of a source."""
+"""Parse plain text, saved e-mails and Excel workbooks into a ``Source``."""
 
 import email.policy
 import re
@@ -11,7 +11,7 @@ _A_MAIL = re.compile(rb"(?im)^MIME-Version: ")
 
 
 def read(name: str, content: bytes) -> source.Source | None:
-    """Return the text line by line and as a table; None for what is no plain text."""
+    """Parse text both as lines and as a delimited table; None if it is not plain text."""
     text = table_reader.as_plain_text(_of_a_mail(content) or table_reader.decode_text(content))
     if text is None:
         return None

@@ -1,4 +1,4 @@
-"""A Word file or template in the shape of a source."""
+"""Parse a Word file or template into a ``Source``."""
 
 import zipfile
 from collections.abc import Iterable, Iterator
@@ -62,7 +62,7 @@ def _convert_rows(table: word_reader.Table) -> Iterator[list[source.SourceCell]]
 
 
 def _convert_cell(cell: word_reader.Cell) -> source.SourceCell:
-    """A cell that is struck through whole keeps its text, so that its row can be offered."""
+    """Convert a Word cell. A wholly struck-through one keeps its text for review."""
     inside = list(word_reader.iter_paragraphs(cell.blocks))
     struck = any(p.struck for p in inside) and not any(p.text.strip() for p in inside)
     blocks = [replace(p, text=" ".join(p.struck)) for p in inside] if struck else cell.blocks

@@ -1,4 +1,4 @@
-"""What offices' files say, in plain shapes, and the rules that read facts out of them. Pure."""
+"""Pure data shapes for imported files, and the rules that extract facts from them."""
 
 from app.kernel.core.actor import is_office, permission
 from app.site.imports.domain import calendar, initiatives, minutes, people, register

@@ -1,4 +1,4 @@
-"""Which days of a calendar or a list are the board's meetings, as rows to look through. Pure."""
+"""Extract the board's meetings from a calendar or date list, as rows to review. Pure."""
 
 import re
 from collections.abc import Sequence
@@ -88,7 +88,7 @@ def _names_the_board(text: str) -> bool:
 
 
 def _split(entry: CalendarEntry) -> None:
-    """Part a line's words into what it is and where, if any of them says what it is."""
+    """Split an entry's text into title and place, if some part names the kind of event."""
     entry.what = _ABOUT_IT.sub("", entry.what)
     parts = _APART.split(entry.what)
     named = next((one for one in parts if _THE_BOARD.search(one)), parts[0])
@@ -122,7 +122,7 @@ def _read_entries(source: Source, mapper: Mapper) -> tuple[list[CalendarEntry], 
 
 
 def read(source: Source, context: Context, mapper: Mapper) -> list[ImportRow]:
-    """Return the meetings, and apart from them every other day."""
+    """Parse a calendar into rows for board meetings and rows for all other days."""
     entries, usual = _read_entries(source, mapper)
     named = any(_names_the_board(one.what) for one in entries)
     timed = any(one.starts_at for one in entries)
@@ -161,7 +161,7 @@ def read(source: Source, context: Context, mapper: Mapper) -> list[ImportRow]:
 
 
 def _get_title(entry: CalendarEntry) -> str:
-    """Return what makes a day the board's: its own title, or else a short heading above it."""
+    """Return the entry's title if it names the board, else a short heading above it."""
     if _names_the_board(entry.what):
         return entry.what
     is_heading = len(entry.under.split()) <= _HEADING_WORDS and not _SOMETHING_ELSE.search(
@@ -191,7 +191,7 @@ def _ask_if_held(row: ImportRow, remarks: Sequence[str], mapper: Mapper) -> Impo
 
 
 def _ask_whose(row: ImportRow, title: str, mapper: Mapper, *, has_own: bool) -> ImportRow:
-    """Ask once about a title that says more than the board; leave out one that names another."""
+    """Ask whether an ambiguous title is this board's meeting; leave out another board's."""
     meaning = mapper.ask("Rubrik", title, _WHOSE)
     if meaning == "ours":
         return row
@@ -201,7 +201,7 @@ def _ask_whose(row: ImportRow, title: str, mapper: Mapper, *, has_own: bool) -> 
 
 
 def _settle_years(entries: Sequence[CalendarEntry]) -> None:
-    """Give a day without a year that of the day before, or the next where the year turns."""
+    """Give a date without a year the previous date's year, or the next at a new year."""
     pairs = list(pairwise(entry.day for entry in entries if isinstance(entry.day, date)))
     is_rising = sum(a > b for a, b in pairs) <= max(1, sum(a < b for a, b in pairs))
     previous = None
@@ -226,7 +226,10 @@ def _settle_years(entries: Sequence[CalendarEntry]) -> None:
 
 
 def _row(entry: CalendarEntry, usual: CalendarEntry, *, named: bool, timed: bool) -> ImportRow:
-    """In a list that has never ``named`` the board, what is called nothing else is its meeting."""
+    """Build a meeting or other-day row.
+
+    If the list never names the board, an entry that is called nothing else is its meeting.
+    """
     if _names_the_board(entry.what):
         return _meeting(entry, usual)
     if not _SOMETHING_ELSE.search(f"{entry.what} {entry.under}"):
@@ -265,7 +268,7 @@ def _meeting(entry: CalendarEntry, usual: CalendarEntry, *, unsure: bool = False
 
 
 def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
-    """Return the meetings and the other days."""
+    """Return the meetings and the other days as JSON."""
     return {
         "meetings": [
             {name: one or None for name, one in row.as_json().items() if one or name != "ends_on"}

@@ -1,4 +1,4 @@
-"""Case numbers as an office wrote them, whatever Excel has made of them since. Pure."""
+"""Recover case numbers that Excel has turned into dates. Pure."""
 
 import re
 from contextlib import suppress
@@ -21,7 +21,7 @@ def is_a_lost_day(text: str) -> bool:
 
 
 def case_number_in(cell: SourceCell) -> str:
-    """Return a cell's case number; Excel makes the first of a month of one such as 2025-02."""
+    """Read a cell's case number, restoring one like 2025-02 that Excel made a date."""
     if isinstance(cell.value, date) and cell.value.day == 1:
         return f"{cell.value:%Y-%m}"
     text = re.sub(r"^(?i:dnr)[.:]?\s*|^[-–]$", "", cleaning.clean_line(cell.text)).replace("–", "-")
@@ -33,7 +33,7 @@ def case_number_in(cell: SourceCell) -> str:
 
 
 def spellings(number: str) -> list[str]:
-    """Return the other ways to write a year and a serial; letters make a series of its own."""
+    """List other spellings of a year-and-serial case number; none if it has letters."""
     found = None if _LETTERS.search(number) else read_others_number(number, date.max.year)
     if found is None:
         return []

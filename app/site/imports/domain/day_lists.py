@@ -1,4 +1,4 @@
-"""The days of a table with named columns, or of lines that each name a day. Pure."""
+"""Parse calendar entries from tables with named columns or from dated lines. Pure."""
 
 import re
 from collections.abc import Iterator
@@ -63,7 +63,7 @@ _ABOUT_THE_LIST = re.compile(
 
 
 def read(source: Source, mapper: Mapper) -> list[CalendarEntry]:
-    """Return the days of the tables that name their columns, or else of all lines."""
+    """Parse calendar entries from tables with named columns and from lines of text."""
     titles = [one.text for one in source.paragraphs if not times.DAY.search(times.flat(one.text))]
     parts = [part for table in source.tables for part in parted(upright(table, _COLUMNS), _COLUMNS)]
     heads = [mapper.map_columns(part, _head(part), _COLUMNS) for part in parts]
@@ -89,7 +89,7 @@ def read(source: Source, mapper: Mapper) -> list[CalendarEntry]:
 
 
 def _head(table: SourceTable) -> Head | None:
-    """Return the head; a column called "Sammanträde" may hold the days themselves."""
+    """Find a table's header; a column called "Sammanträde" may hold the dates themselves."""
     head = find_head(table, _COLUMNS)
     if head and "month" in head.columns:  # then "Start" is an hour
         head = find_head(table, _COLUMNS | {"day": ("datum", "startdatum", "mötesdatum", "dag")})
@@ -116,12 +116,12 @@ def _is_period(heading: str) -> bool:
 
 
 def _is_another(_above: str, line: str) -> bool:
-    """Say whether a line of a PDF is about another day; "12" and "juni" may have been parted."""
+    """Say whether a PDF line starts a new date; "12" and "juni" may be on separate lines."""
     return _has_a_day(line) and not (line[0].islower() and times.MONTH.match(line))
 
 
 def _lines(source: Source) -> list[str]:
-    """Return the text with all that is said of a day on one line."""
+    """Return the source's lines, with everything about one date joined on one line."""
     text = flow.flowed(flow.unwrapped(source), _is_another).text
     text = _WITH_A_POINT.sub(r"\1/\2 ", _INVITATION.sub(r"\1, \2, \3", text))
     text = _ANOTHER_S_DAY.sub(r"\n\1", text)
@@ -134,7 +134,7 @@ def _lines(source: Source) -> list[str]:
 
 
 def _cards(lines: list[str]) -> list[str]:
-    """Join each day with the lines below it, where those are what tells the hours."""
+    """Join each date with the lines below it, if those lines give the times."""
     days = [n for n, line in enumerate(lines) if _has_a_day(line)]
     starts = [n - 1 if n and _AFTER_A_TITLE.match(lines[n]) else n for n in days]
     cards = [lines[start:end][:_CARD] for start, end in pairwise([*starts, len(lines)])]
@@ -177,7 +177,7 @@ def _of_months(table: SourceTable, titles: list[str], mapper: Mapper) -> Iterato
 
 
 def usual(source: Source, mapper: Mapper) -> CalendarEntry:
-    """Return the hours and the place that a list says once, for all its meetings."""
+    """Parse the time and place that a list states once for all its meetings."""
     found = CalendarEntry("")
     hours, places = set(), set()
     for line in map(times.flat, _lines(source)):
@@ -232,7 +232,7 @@ def _of_table(head: Head, titles: list[str], mapper: Mapper) -> Iterator[Calenda
 
 
 def _odd(entry: CalendarEntry, written: str, year: int | None) -> str:
-    """Ask about a cell with two days, and about a year that Excel may have put in by itself."""
+    """Warn about a cell with two dates, or a year that Excel may have filled in."""
     if len(times.DAY.findall(written)) > 1:
         return "Rutan har flera dagar. Vilken gäller?"
     earlier = year and isinstance(entry.day, date) and entry.day.year < year
@@ -240,7 +240,7 @@ def _odd(entry: CalendarEntry, written: str, year: int | None) -> str:
 
 
 def _crossed(head: Head, line: SourceLine) -> str:
-    """Return the name of the column that has a cross; without one, that of the board's column."""
+    """Return the names of the row's crossed columns, or else the board column's name."""
     crosses = (n for n, one in enumerate(line.cells) if one.text.lower() in _CROSSES)
     return ", ".join(head.line.at(n).text for n in crosses) or head.text(head.line, "board")
 
@@ -312,7 +312,7 @@ def _of_lines(source: Source, mapper: Mapper) -> Iterator[CalendarEntry]:
 
 
 def _entry(found: re.Match[str], rest: str, year: int | None) -> CalendarEntry:
-    """Return a day with the hours beside it; all else that is said stands as ``what``."""
+    """Build an entry from a date and the times after it; other text goes in ``what``."""
     starts_at, ends_at, rest = times.hours(rest)
     words = "\t".join(filter(None, (one.strip(_AROUND) for one in re.split(r"[\t\n]", rest))))
     weekday = "" if found["first"] else (found["weekday"] or "").replace(",", "")
@@ -320,7 +320,8 @@ def _entry(found: re.Match[str], rest: str, year: int | None) -> CalendarEntry:
     if isinstance(times.day(found["day"]), str) and not found["first"]:
         entry.yearless = weekday + found["day"]
     if isinstance(entry.day, str) and year and not times.YEAR.search(entry.day[-5:]):
-        entry.day = f"{entry.day} {year}" if weekday else entry.day  # so that its fault is told
+        # So that its error is reported
+        entry.day = f"{entry.day} {year}" if weekday else entry.day
     if found["first"] and isinstance(entry.day, date):  # "11–12 juni"
         first = times.day(f"{entry.day:%Y-%m}-{found['first']}")
         entry.day, entry.ends_on = first, entry.day

@@ -1,4 +1,4 @@
-"""Running text without what only its page or its mail has done to it. Pure."""
+"""Clean running text of line wrapping and e-mail headers and signatures. Pure."""
 
 import re
 from collections.abc import Callable, Iterable, Iterator
@@ -23,7 +23,10 @@ def is_cut(line: str) -> bool:
 
 
 def together(line: str, following: str) -> str:
-    """Tell "samord-ning" from "Lars-Erik", from an address and from "hälso- och sjukvård"."""
+    """Join two lines, removing the hyphen of "samord-ning" but not of "Lars-Erik".
+
+    The hyphen also stays in an e-mail address and in "hälso- och sjukvård".
+    """
     if not is_cut(line) or re.match(r"(?:och|eller|samt)\b", following):
         return f"{line} {following}"
     address = "@" in line.rpartition(" ")[2] + following.partition(" ")[0]
@@ -32,7 +35,7 @@ def together(line: str, following: str) -> str:
 
 
 def flowed(source: Source, anew: Callable[[str, str], object]) -> Source:
-    """Return a PDF with whole paragraphs; ``anew`` tells a line that is not the rest of another."""
+    """Join a PDF's wrapped lines into paragraphs, except where ``starts_paragraph``."""
     found: list[SourceParagraph | SourceTable] = []
     for one in source.blocks:
         last = found[-1] if found else None
@@ -46,7 +49,7 @@ def flowed(source: Source, anew: Callable[[str, str], object]) -> Source:
 
 
 def unwrapped(source: Source) -> Source:
-    """Return a mail without who sent it and when, and without the signature."""
+    """Return the source without e-mail headers and signature."""
     return replace(source, blocks=tuple(_letter(source.blocks)))
 
 

@@ -1,4 +1,4 @@
-"""Which columns of a list of initiatives hold what, and which hold a year's grant. Pure."""
+"""Detect the columns of a list of initiatives, including each year's grant. Pure."""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -43,7 +43,7 @@ _YEARS_OFFERED = 5  # before and after this year, beside those that the head nam
 def map_head(
     table: SourceTable, mapper: Mapper, this_year: int
 ) -> tuple[Head | None, dict[int, str]]:
-    """Return a table's head, and the whole name of each column where the head has two rows."""
+    """Map a table's columns; return its header and the full name of each column."""
     head, names, upper = _find_head(table), dict[int, str](), SourceLine(0, ())
     if head:
         upper, lower = head.above[-1] if head.above else upper, head.line
@@ -69,14 +69,14 @@ def map_head(
 
 
 def _find_head(table: SourceTable) -> Head | None:
-    """Return the head, which in a budget may name nothing but the initiative and the years."""
+    """Find the header, which in a budget may name only the initiative and the years."""
     head = find_head(table, COLUMNS) or find_head(table, COLUMNS, at_least=1)
     is_head = head and (len(head.columns) > 1 or any(map(_year_of, head.line.filled[1:])))
     return head if is_head else None
 
 
 def _find_names(head: Head) -> Head:
-    """Find the names where their column is called "Insats/ägare", or nothing at all."""
+    """Find the name column when it is called "Insats/ägare" or has no heading."""
     if "name" in head.columns:
         return head
     if re.search(r"[/(]", head.text(head.line, "owner")):
@@ -104,7 +104,7 @@ def _continues_head(head: Head, line: SourceLine) -> bool:
 
 
 def _join_names(head: Head, upper: SourceLine, lower: SourceLine) -> Iterator[tuple[int, str]]:
-    """Yield each column's name with the one above it; a merged cell stands in its first column."""
+    """Yield each column's name joined with the (possibly merged) header cell above it."""
     over, text_columns = "", {0, *_list_text_columns(head)}
     for n in range(max(len(upper.cells), len(lower.cells))):
         over = upper.at(n).text or over
@@ -116,7 +116,7 @@ def _join_names(head: Head, upper: SourceLine, lower: SourceLine) -> Iterator[tu
 
 
 def _suggest_state(head: Head) -> Head:
-    """Take a column for the status when a value in it speaks of granting or of something else."""
+    """Suggest as status column one whose values say granted or not granted."""
     free = (n for n in range(len(head.line.cells)) if n not in head.columns.values())
     for n in (*free, *filter(None, map(head.columns.get, ("direction", "amount", "decided_on")))):
         values = {line.at(n).text for line in head.below}
@@ -130,7 +130,7 @@ def _suggest_state(head: Head) -> Head:
 
 
 def _suggest_money(head: Head, names: Mapping[int, str]) -> Head:
-    """Preselect one column for each year, or all its parts."""
+    """Preselect the amount column of each year, or all columns for parts of that year."""
     ours = [n for n, name in names.items() if grant_words.suggest(name) == grant_words.GRANTED]
     unknown = [n for n, name in names.items() if _year_of(name) and not grant_words.suggest(name)]
     wordings = {tuple(grant_words.split_words(names[n])) for n in unknown}

@@ -1,4 +1,4 @@
-"""What a sentence or a cell says of a grant: kronor by year, the decision, the case. Pure."""
+"""Parse a grant's yearly amounts, decision and case number from text. Pure."""
 
 import re
 from dataclasses import dataclass, field
@@ -45,7 +45,7 @@ _DECIDED = re.compile(r"beslut|styrelse|bevilja|delega", re.IGNORECASE)
 
 @dataclass(slots=True)
 class Facts:
-    """What has been read of one initiative so far; a day that is text could not be read."""
+    """What has been parsed of one initiative; a date left as text could not be parsed."""
 
     name: str = ""
     owner: str = ""
@@ -72,7 +72,7 @@ class Facts:
 
 
 def unit_in(*texts: str) -> str:
-    """Return "tkr" or "mkr" as the first text to name a unit has it, or else nothing."""
+    """Return "tkr" or "mkr" from the first text that names a unit, else ""."""
     for text in texts:
         if found := _UNIT.search(text):
             return "mkr" if found[0].lower().startswith("m") else "tkr"
@@ -82,7 +82,7 @@ def unit_in(*texts: str) -> str:
 
 
 def ore(text: str, unit: str = "") -> int | str:
-    """Return an amount; ``unit`` is what a bare number is in."""
+    """Parse an amount to öre, or return the text; ``unit`` applies to a bare number."""
     return times.or_text(
         parsing.parse_ore, f"{text} {unit}" if unit and text[-1].isdigit() else text
     )
@@ -100,18 +100,17 @@ def to_kronor(amount: int) -> float:
 
 
 def has_money(text: str) -> bool:
-    """Say whether an amount stands in a text."""
     return _MONEY.search(text) is not None
 
 
 def has_words_between(text: str) -> bool:
-    """Say whether a text's amounts are parted by more than the words of a list of years."""
+    """Say whether the amounts are separated by more than the words of a list of years."""
     between = " ".join(_MONEY.split(text)[1:-1])
     return not all(map(_IN_A_LIST.fullmatch, re.findall(r"[^\W\d]+", between.lower())))
 
 
 def first_fact(text: str) -> int:
-    """Return where the first day, amount, § or case number stands, or else the length."""
+    """Return the index of the first date, amount, § or case number, else the length."""
     found = (one.search(text) for one in (times.PERIOD, times.DAY, _MONEY, _PARAGRAPH, _CASE))
     return min((one.start() for one in found if one), default=len(text))
 
@@ -121,7 +120,7 @@ def _without(text: str, found: re.Match[str]) -> str:
 
 
 def take_decision(facts: Facts, text: str) -> str:
-    """Note the case, the § and whether it was by delegation; return the rest of the text."""
+    """Store the case number, § and delegation in ``facts``; return the remaining text."""
     if found := _CASE.search(text):
         facts.case, text = found[1], _without(text, found)
     if found := _PARAGRAPH.search(text):
@@ -131,7 +130,7 @@ def take_decision(facts: Facts, text: str) -> str:
 
 
 def take_period(facts: Facts, text: str) -> str:
-    """Note the period, one with days before one of bare years; return the rest of the text."""
+    """Store the period in ``facts``, preferring dates to years; return the remaining text."""
     periods = [
         one for one in times.PERIOD.finditer(text) if not re.search(r"\d och \d{4}$", one[0])
     ]
@@ -142,7 +141,7 @@ def take_period(facts: Facts, text: str) -> str:
 
 
 def take_day(facts: Facts, text: str) -> str:
-    """Note the day that follows a word about the decision, or the only one; return the rest."""
+    """Store the decision date (or the only date) in ``facts``; return the remaining text."""
     days = list(times.DAY.finditer(text))
     said = (one for one in days if _DECIDED.search(text[max(0, one.start() - 30) : one.start()]))
     if found := next(said, days[0] if len(days) == 1 else None):
@@ -151,7 +150,7 @@ def take_day(facts: Facts, text: str) -> str:
 
 
 def amounts_in(text: str, years: range, unit: str = "") -> list[Amount]:
-    """Return the amounts of a text without days, each with the year before or after it."""
+    """Parse the amounts in a text without dates, each with its adjacent year."""
     every = [one for one in _MONEY.finditer(text) if not _NOT_OURS.search(text[: one.start()])]
     parts = [
         one

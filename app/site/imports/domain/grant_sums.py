@@ -1,4 +1,4 @@
-"""Tells the sums in a list of initiatives from its items, by adding them up. Pure."""
+"""Distinguish total rows from item rows in a list of initiatives by adding up. Pure."""
 
 import re
 from collections import Counter

@@ -82,7 +82,7 @@ class _Sheet:
         return times.flat(self.head.text(line, name))
 
     def read_rows(self, *, is_alone: bool) -> Iterator[Facts]:
-        """Yield the initiatives. What is neither that, a heading nor a true sum stays unused."""
+        """Yield the initiatives; rows other than those, headings and totals stay unused."""
         sums = Sums(self.head, self.money)
         statuses = _Statuses(
             self.head, self.mapper, self.labels if self.money else [], is_alone=is_alone
@@ -154,7 +154,7 @@ class _Sheet:
         )
 
     def _read_decision(self, facts: Facts, line: SourceLine) -> str:
-        """Note day, § and case, and return the other words of those cells."""
+        """Store the decision's date, § and case in ``facts``; return the other words."""
         number = self.text(line, "paragraph")
         decided = str(times.or_text(day_of, self.text(line, "decided_on")))
         decided = re.sub(r", (\d{1,3})$", r" § \1", decided)

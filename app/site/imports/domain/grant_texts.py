@@ -74,7 +74,7 @@ def _lines(source: Source) -> Iterator[str]:
 
 
 def _of_table(table: SourceTable) -> Iterator[str]:
-    """Yield each row as a line, or each amount with the year that stands above it."""
+    """Yield each table row as a line, or each amount with the year of its column."""
     head, *below = table.lines
     years = [n for n, cell in enumerate(head.cells) if times.YEAR.fullmatch(cell.text)]
     if not years or not below or len(head.filled) > len(years) + 2:
@@ -89,7 +89,7 @@ def _of_table(table: SourceTable) -> Iterator[str]:
 
 
 def _label(line: str) -> tuple[str, str]:
-    """Return which fact a line such as "Ägare: Björkå kommun" gives, and the rest of it."""
+    """Split a line such as "Ägare: Björkå kommun" into the field name and its value."""
     found = _LABELLED.fullmatch(line)
     name = _LABELS.get(key(times.YEAR.sub("", found[1])), "") if found else ""
     return (name, found[2]) if found and name else ("", line)
@@ -138,7 +138,7 @@ def _facts(lines: list[str]) -> Facts:
 
 
 def _name(facts: Facts, text: str) -> None:
-    """Note name and owner: as the sentence calls them, or else what it begins with."""
+    """Store name and owner in ``facts``: as the sentence states them, else from its start."""
     lead = text[: grant_facts.first_fact(text)]
     parts = [one.strip('”" .:') for one in re.split(r"[,;()\t\n]|[.:] | - ", lead)]
     parts = [one for one in parts if one and not _GOES_ON.match(one) and key(one) not in _LABELS]

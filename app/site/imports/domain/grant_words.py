@@ -26,9 +26,9 @@ _NEUTRAL = re.compile(
 
 
 def suggest(text: str, known: Container[str] = ()) -> str:
-    """Return GRANTED when no word gives reason to doubt it, NOT_GRANTED, or "" when unsure.
+    """Classify a text as GRANTED or NOT_GRANTED by its words; "" when unsure.
 
-    ``known`` holds words that say nothing about it, such as the initiatives' own names.
+    ``neutral_words`` are ignored, such as the initiatives' own names.
     """
     words = [w for w in split_words(text) if w not in known and not _NEUTRAL.fullmatch(w)]
     if any(map(_GRANTED.fullmatch, words)):

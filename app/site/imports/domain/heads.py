@@ -1,4 +1,4 @@
-"""The row that names a table's columns, whatever an office calls them. Pure."""
+"""Find a table's header row, under the various names that offices use. Pure."""
 
 import re
 from collections.abc import Iterable, Mapping, Sequence
@@ -17,7 +17,7 @@ from app.site.imports.domain.source import (
 
 @dataclass(frozen=True, slots=True)
 class Head:
-    """The row that names a table's columns, what stands above it, and the rows below it."""
+    """A table's header row, with the title rows above it and the data rows below."""
 
     table: SourceTable
     line: SourceLine
@@ -31,7 +31,7 @@ class Head:
         return line.at(self.columns.get(name))
 
     def text(self, line: SourceLine, name: str) -> str:
-        """Return what that cell shows."""
+        """Return the text of a row's cell in a named column."""
         return self.cell(line, name).text
 
 
@@ -41,7 +41,7 @@ Synonyms = Mapping[str, Sequence[str]]
 
 
 def synonyms(**columns: str) -> dict[str, list[str]]:
-    """Return the names of columns, which are written with commas between."""
+    """Split each meaning's comma-separated column names into a list."""
     return {column: names.split(", ") for column, names in columns.items()}
 
 
@@ -56,7 +56,7 @@ _LONGEST_NAME = 50  # characters of a column's name
 
 
 def find_head(table: SourceTable, called: Synonyms, *, at_least: int = 2) -> Head | None:
-    """Return the first row that names the most columns; a head that comes again is left out."""
+    """Find the first row that names the most known columns; drop its repetitions."""
     named = [(_columns(line, called), line) for line in table.lines[:_TITLES]]
     columns, line = max(named, key=lambda one: len(one[0]), default=({}, None))
     if line is None or len(columns) < at_least:
@@ -67,7 +67,7 @@ def find_head(table: SourceTable, called: Synonyms, *, at_least: int = 2) -> Hea
 
 
 def _without_dittos(given: Iterable[SourceLine]) -> tuple[SourceLine, ...]:
-    """Write out what a ditto mark repeats."""
+    """Replace each ditto mark with the cell above it."""
     lines: list[SourceLine] = []
     for line in given:
         same = [bool(lines) and _DITTO.fullmatch(one.text) for one in line.cells]
@@ -80,7 +80,7 @@ def _without_dittos(given: Iterable[SourceLine]) -> tuple[SourceLine, ...]:
 
 
 def parted(table: SourceTable, called: Synonyms) -> list[SourceTable]:
-    """Return the lists that stand below each other, each with its own head and titles."""
+    """Split a table into the lists stacked in it, each with its own header and titles."""
     starts, last = [0], None
     for place, line in enumerate(table.lines):
         if len(line.filled) < _WIDE or re.search(r"@|\d[-/ ]\d", line.text):
@@ -141,7 +141,7 @@ def _bare(name: str) -> str:
 
 
 def upright(table: SourceTable, called: Synonyms, *, at_least: int = _WIDE) -> SourceTable:
-    """Return a table that has its head in the first column as one that has it in the first row."""
+    """Transpose a table whose header is in the first column instead of the first row."""
     lines = [line for line in table.lines[:_TITLES] if line.filled[1:]]
     side = SourceLine(0, tuple(line.cells[0] for line in lines))
     named = len(_columns(side, called))

@@ -1,4 +1,4 @@
-"""The days of a calendar file, in Swedish time and with each repetition by itself. Pure."""
+"""Parse an iCalendar file into entries in Swedish time, one per occurrence. Pure."""
 
 import re
 from collections.abc import Iterator
@@ -20,7 +20,7 @@ _OFTEN = {"SECONDLY", "MINUTELY", "HOURLY"}
 
 @dataclass(slots=True)
 class CalendarEntry:
-    """One day of a calendar or a list; a day or a clock that is text could not be read."""
+    """A day in a calendar or list; a date or time left as text could not be parsed."""
 
     day: date | str
     what: str = ""
@@ -40,12 +40,11 @@ class CalendarEntry:
 
 
 def is_one(text: str) -> bool:
-    """Say whether a text is a calendar file."""
     return text.lstrip().upper().startswith("BEGIN:VCALENDAR")
 
 
 def read(name: str, text: str) -> list[CalendarEntry]:
-    """Return every event; raises DomainError when the file is damaged."""
+    """Parse every event occurrence; raise DomainError if the file is damaged."""
     trimmed = re.sub(r"(?<! ) +\n(?![ \t])", "\n", text)  # but not where a line goes on below
     try:
         calendars = Calendar.from_ical(trimmed.strip().encode(), multiple=True)
@@ -73,7 +72,7 @@ def read(name: str, text: str) -> list[CalendarEntry]:
 
 
 def _which(event: Any) -> tuple[str, object]:
-    """Return what an event has in common with its earlier versions."""
+    """Return the key that an event shares with its earlier revisions."""
     return str(event.get("UID")), event["RECURRENCE-ID"].dt if "RECURRENCE-ID" in event else None
 
 

@@ -1,4 +1,4 @@
-"""Granted initiatives with kronor by year, as rows to look through. Pure."""
+"""Parse granted initiatives with yearly amounts into rows to review. Pure."""
 
 import re
 from collections import Counter
@@ -63,7 +63,7 @@ _OPTIONAL = ("starts_on", "ends_on", "decided_on", "paragraph")
 
 
 def read(source: Source, context: Context, mapper: Mapper) -> list[ImportRow]:
-    """Return each initiative once, however many rows and sheets it stands in."""
+    """Parse a source into one row per initiative, merging its rows and sheets."""
     tables = _with_money(grant_tables.read(source, context, mapper))
     if not tables and not (mapper.cells and source.form is SourceFormat.WORKBOOK):
         tables = [list(grant_texts.read(source, mapper))]
@@ -86,7 +86,7 @@ def _add_by_year(rows: Iterable[Facts]) -> Counter[int | None]:
 
 
 def _drop_repeated(facts: Facts, earlier: Mapping[int | None, int]) -> None:
-    """Another table may give a year again. Within one table, two rows add up."""
+    """Drop years that an earlier table already gave; rows within one table add up."""
     for year, ore in _add_by_year([facts]).items():
         if earlier.get(year, ore) != ore:
             facts.doubt = (
@@ -96,7 +96,7 @@ def _drop_repeated(facts: Facts, earlier: Mapping[int | None, int]) -> None:
 
 
 def _without_common_gaps(rows: list[ImportRow]) -> list[ImportRow]:
-    """A fact that the file gives for no initiative is no doubt about any of them."""
+    """Drop the doubts about a field that the file gives for no initiative."""
     absent = {name for name in _OPTIONAL if not any(row[name] for row in rows)}
     return [
         replace(row, doubts={name: text for name, text in row.doubts.items() if name not in absent})
@@ -169,7 +169,7 @@ def _doubts(facts: Facts) -> Iterator[tuple[str, str]]:
 
 
 def _amounts(facts: Facts) -> Iterator[ImportRow]:
-    """Yield a row for each amount; one for several years is never split by guessing."""
+    """Yield a row per amount; a multi-year amount is never split by guessing."""
     years = facts.years
     amounts: list[Amount] = facts.amounts or [(None, "")]
     for year, ore in amounts:
@@ -211,7 +211,7 @@ def total_by_year(rows: Sequence[ImportRow]) -> dict[int, int]:
 
 
 def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
-    """Return the initiatives with whole kronor as whole numbers."""
+    """Return the initiatives as JSON, with whole kronor as integers."""
     found = taken(rows, INITIATIVE.name)
     named = ("name", "owner", "decided_on", "paragraph", "case", "starts_on", "ends_on")
     listed = [
@@ -232,7 +232,7 @@ def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
 
 
 def grant_of(row: ImportRow, today: date) -> EarlierGrant:
-    """Return a settled row as a grant; raises DomainError for what cannot be one."""
+    """Convert a reviewed row to a grant; raise DomainError if it is invalid."""
     ore = _by_year(row)
     if not ore:
         raise DomainError("moving_in.no_amount", name=row["name"])

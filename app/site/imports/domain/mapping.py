@@ -1,4 +1,4 @@
-"""What a file's columns and statuses mean: the reader suggests, the person decides. Pure."""
+"""Map a file's columns and statuses to meanings: suggested, then user-confirmed. Pure."""
 
 import re
 import zlib
@@ -19,7 +19,7 @@ _SAMPLE_LENGTH = 60
 
 @dataclass(slots=True)
 class Choice:
-    """A column or a distinct status, and what it is taken to mean; "" while nobody knows."""
+    """A column or distinct status and its assigned meaning; "" while unknown."""
 
     id: str
     topic: str  # what sort of status it is, or the sheets that have the column
@@ -60,7 +60,7 @@ class Mapper(Usage):
         *,
         required: bool = False,
     ) -> str:
-        """Return what a status means, or "" when neither the person nor the reader has said."""
+        """Register a status as a choice and return its meaning, or "" if there is none yet."""
         choice_id = _make_id(topic, key(text))
         if choice_id not in self._choices:
             choice = Choice(
@@ -85,7 +85,7 @@ class Mapper(Usage):
         years: Mapping[str, str] | None = None,
         guesses: Container[int] = (),
     ) -> Head | None:
-        """Return the reader's head with the person's answers applied.
+        """Return the detected header with the user's column choices applied.
 
         A table in which the reader found no head is offered too, and gets one if it is answered.
         ``names`` replaces the names in the head's row, ``years`` adds options, and the
@@ -153,7 +153,7 @@ class Mapper(Usage):
         return choices
 
     def use_line(self, head: Head, line: SourceLine, without: Container[str] = ()) -> None:
-        """Note that a row's mapped columns have been read, except those named."""
+        """Mark a row's mapped columns as read, except those in ``without``."""
         columns = [n for meaning, n in head.columns.items() if meaning not in without]
         self.use_cells(map(line.at, [*columns, *head.years]))
 
@@ -189,7 +189,7 @@ def _blank(line: SourceLine, columns: set[int]) -> SourceLine:
 
 
 def _guess_head(table: SourceTable, called: Synonyms) -> Head | None:
-    """Take the first of the widest rows for the head, unless it looks like data."""
+    """Guess that the first of the widest rows is the header, unless it looks like data."""
     widest = max(table.lines, key=lambda line: len(line.filled), default=None)
     if widest is None or not widest.filled[1:]:
         return None

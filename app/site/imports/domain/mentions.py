@@ -1,4 +1,4 @@
-"""What a line about people mentions: names, roles, members, addresses and terms. Pure."""
+"""Find names, roles, members, e-mail addresses and terms in a line about people. Pure."""
 
 import re
 import unicodedata
@@ -15,7 +15,7 @@ from app.site.imports.domain.source import key
 
 
 class About(StrEnum):
-    """What a mention tells; most are called as the field that they fill."""
+    """The kind of a mention; most are named after the field that they fill."""
 
     NAME = "name"
     EMAIL = "email"
@@ -31,7 +31,7 @@ class About(StrEnum):
 
 
 class Mention(NamedTuple):
-    """A place in a line, and what it says."""
+    """A recognised span in a line, with its kind and value."""
 
     start: int
     end: int
@@ -93,7 +93,7 @@ _GONE = "\0"  # stands for what has been recognised
 
 
 def mentions(line: str, context: Context) -> list[Mention]:
-    """Return what a line mentions, in its order."""
+    """Find the names, roles, members, contact details and dates in a line, in order."""
     text = fold_for_search(line)
     found: list[Mention] = []
     for about, pattern, meaning in _patterns(context):
@@ -105,7 +105,7 @@ def mentions(line: str, context: Context) -> list[Mention]:
 
 
 def _patterns(context: Context) -> Iterator[tuple[About, str, str]]:
-    """Yield what is looked for; what is found is not there for the later ones."""
+    """Yield (kind, pattern, value) by priority; matched text is hidden from later ones."""
     yield About.EMAIL, r"[^\s,;:<>()\[\]\"]+@[^\s,;<>()\[\]\"]*\w", ""
     yield About.NOTHING, _DAY_OF_THE_LIST, ""
     yield About.TO, _LAST_DAY, ""
@@ -155,12 +155,12 @@ def _is_one_word(name: str) -> bool:
 
 
 def role_letter(text: str) -> str:
-    """Return the role that a column of single letters means: O or E."""
+    """Return the role for a single-letter code such as O or E, else ""."""
     return _LETTERS.get(key(re.sub(r"\d", "", text)), "")
 
 
 def name_parts(name: str, email: str = "") -> tuple[str, str, bool]:
-    """Return given name, family name, and whether it is sure where they part."""
+    """Split a name into given name, family name, and whether the split is certain."""
     words = [_cased(word) for word in name.split()]
     family, comma, given = " ".join(words).partition(",")
     first, _, last = (_ascii(part) for part in email.partition("@")[0].partition("."))
@@ -194,7 +194,7 @@ def _stem(member: str) -> str:
 
 
 def member_named(text: str, context: Context) -> str:
-    """Return the member as the association writes it: "TALLVIK" is Tallviks kommun."""
+    """Resolve a text to the association's name for a member: "TALLVIK" is Tallviks kommun."""
     text = next((name for name, short in _STATE.items() if re.fullmatch(short, text)), text)
     same = [name for name in context.members if key(name) == key(text)]
     region = "region" in text.lower()
@@ -214,7 +214,7 @@ def member_named(text: str, context: Context) -> str:
 
 
 def body_named(text: str, context: Context) -> str:
-    """Return the body as the association writes it."""
+    """Resolve a text to the association's name for a body."""
     same = (name for name in context.bodies if key(name).startswith(key(text)))
     if "styrelse" in text.lower():
         return context.board
@@ -222,7 +222,7 @@ def body_named(text: str, context: Context) -> str:
 
 
 def gaps(line: str, found: Sequence[Mention]) -> list[str]:
-    """Return what stands before each mention, and last what follows them."""
+    """Return the text before each mention, and finally the text after the last."""
     text = fold_for_search(line)
     edges = [(0, 0), *((one.start, one.end) for one in found), (len(text), len(text))]
     return [text[before[1] : after[0]] for before, after in pairwise(edges)]

@@ -1,4 +1,4 @@
-"""One import from its draft until it is saved or taken back, and its rows while they wait. Pure."""
+"""An import's states, from draft to saved or undone, and its draft rows. Pure."""
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
@@ -32,7 +32,7 @@ _ON_A_PAGE = 150  # rows, children counted
 
 
 def stored(groups: Mapping[str, Group], row: ImportRow) -> dict[str, Any]:
-    """Return a settled row as a draft keeps it: every value as the text of its field."""
+    """Serialize a validated row for a draft, with every value as text."""
     return {
         "group": row.group,
         "values": texts(groups[row.group], row),
@@ -51,14 +51,14 @@ def _unsettled(data: Mapping[str, Any]) -> ImportRow:
 
 
 def restored(groups: Mapping[str, Group], data: Mapping[str, Any]) -> ImportRow:
-    """Return a row of a draft, with what it was refused for when it was last to be saved."""
+    """Load and validate a draft's row, adding the errors from the last attempt to save it."""
     row = settled(groups, _unsettled(data))
     return replace(row, faults={**row.faults, **data.get("refused", {})})
 
 
 @dataclass(frozen=True, slots=True)
 class RowCorrection:
-    """What stood in a row's fields when the page was sent."""
+    """A row's field values as submitted from the review page."""
 
     values: Mapping[str, str]
     left_out: bool | None  # None: as the page showed it
@@ -71,7 +71,7 @@ def corrected(
     place: str,
     given: Mapping[str, RowCorrection],
 ) -> dict[str, Any]:
-    """Return a row of a draft with its corrections; a field that is changed is in doubt no more."""
+    """Apply corrections to a draft's row, clearing the doubts about changed fields."""
 
     def one(row: ImportRow, at: str) -> ImportRow:
         if at not in given:
@@ -135,7 +135,7 @@ def list_orphans(
 
 
 def _identify(rows: Sequence[Mapping[str, Any]]) -> Iterator[tuple[object, ...]]:
-    """Yield what tells each row from the others, whatever the mapping."""
+    """Yield a unique key for each row that does not depend on the column mapping."""
     seen: Counter[tuple[object, ...]] = Counter()
     for row in rows:
         identity = row["group"], row["where"] or row["read"] or row["values"].get("ore")
@@ -144,7 +144,7 @@ def _identify(rows: Sequence[Mapping[str, Any]]) -> Iterator[tuple[object, ...]]
 
 
 def asked_of_all(group: Group, row: ImportRow) -> set[str]:
-    """Return the fields that a row is asked about, and that are as a rule the same in all rows.
+    """Return the row's flagged fields that usually have the same value in all rows.
 
     A row may name more such fields in ``extra["shared"]``. Its answers then stay within the rows
     that have the same ``extra["list"]``.
@@ -157,7 +157,7 @@ def asked_of_all(group: Group, row: ImportRow) -> set[str]:
 def filled_in(
     groups: Mapping[str, Group], rows: Sequence[Mapping[str, Any]], model: Mapping[str, Any]
 ) -> list[dict[str, Any]]:
-    """Return the rows of a draft with the model's answers, wherever they are asked the same."""
+    """Copy one row's answers to the draft rows that have the same open questions."""
     found = []
     for data in rows:
         names = asked_of_all(groups[data["group"]], restored(groups, data))
@@ -175,7 +175,7 @@ def to_save(groups: Mapping[str, Group], row: ImportRow) -> bool:
 
 
 def faults(groups: Mapping[str, Group], row: ImportRow) -> Iterator[tuple[int | None, str, str]]:
-    """Yield what stops a row from being saved: which child if any, the field, and the sentence."""
+    """Yield the errors that block saving a row: (child index or None, field, message)."""
     if to_save(groups, row):
         for child, one in ((None, row), *enumerate(row.children)):
             if to_save(groups, one):
@@ -183,7 +183,6 @@ def faults(groups: Mapping[str, Group], row: ImportRow) -> Iterator[tuple[int | 
 
 
 def title(group: Group, row: ImportRow) -> str:
-    """Return what a row is called."""
     shown = texts(group, row)
     fields = {one.name: one for one in group.fields}
     words = "".join(_in_a_title(fields[name], shown[name]) for name in group.title if shown[name])
@@ -198,7 +197,7 @@ def _in_a_title(one: Field, text: str) -> str:
 
 
 def page_numbers(sizes: Sequence[int]) -> list[int]:
-    """Return the page, from 1, that each row stands on; a row stays with its children."""
+    """Return each row's page number, from 1; a row stays with its children."""
     numbers, page, room = [], 1, _ON_A_PAGE
     for size in sizes:
         if size > room < _ON_A_PAGE:
@@ -214,7 +213,7 @@ def marked(row: ImportRow) -> bool:
 
 
 def outcome(saved: int, known: int) -> str:
-    """Return what came of one file."""
+    """Describe in Swedish how many rows were new and how many already existed."""
     new = {0: "Inget nytt", 1: "1 ny"}.get(saved, f"{saved} nya")
     return f"{new}, {known} fanns redan." if known else f"{new}."
 

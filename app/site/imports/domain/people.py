@@ -1,6 +1,6 @@
-"""People and their seats as rows to look through, with what the list leaves out. Pure.
+"""Parse people and their seats into rows to review, flagging missing facts. Pure.
 
-A person's own facts go before those of the heading above, and those before what the file says once.
+A person's own facts override those of the heading above, which override the file's defaults.
 """
 
 import re
@@ -172,7 +172,7 @@ def _board_term(year: int, end: str, context: Context) -> tuple[dict[About, str]
 
 
 def _lacking(values: dict[str, Any], context: Context) -> Iterator[tuple[str, str]]:
-    """Say what the file leaves out, and what follows from it."""
+    """Yield a warning for each field that the file lacks, with the consequence."""
     body, member = values["body"], values["member_organisation"]
     if not values["email"]:
         yield "email", "Står inte i filen. Utan adress går det inte att kalla personen med e-post."
@@ -200,7 +200,7 @@ def _lacking(values: dict[str, Any], context: Context) -> Iterator[tuple[str, st
 
 
 def party_type(member: str) -> PartyType | None:
-    """Return what a member is, as far as its name tells."""
+    """Guess a member's party type from its name."""
     words = {
         "arbetsförmedling": PartyType.STATE_AF,
         "försäkringskassa": PartyType.STATE_FK,
@@ -211,7 +211,7 @@ def party_type(member: str) -> PartyType | None:
 
 
 def body_kind(body: str) -> BodyKind:
-    """Return what a body other than the board is, as far as its name tells."""
+    """Guess the kind of a body other than the board from its name."""
     words = {"presidi": BodyKind.PRESIDIUM, "utskott": BodyKind.COMMITTEE}
     return next(
         (kind for word, kind in words.items() if word in body.lower()), BodyKind.PREPARATORY

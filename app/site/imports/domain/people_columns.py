@@ -1,4 +1,4 @@
-"""The head of a list of people, and what its columns are usually called. Pure."""
+"""Find the header of a list of people by its usual column names. Pure."""
 
 import re
 from dataclasses import replace
@@ -50,7 +50,7 @@ _NAMING = ("name", "family", *SIDES)
 
 
 def turn_upright(table: SourceTable) -> SourceTable:
-    """Turn a table that has a column for each person, or for each member."""
+    """Transpose a table that has a column for each person or member."""
     members = any(sum(map(bool, map(A_PARTY.fullmatch, line.filled))) > 1 for line in table.lines)
     if members:
         return upright(table, COLUMNS, at_least=2)
@@ -58,7 +58,7 @@ def turn_upright(table: SourceTable) -> SourceTable:
 
 
 def suggest_head(table: SourceTable) -> Head | None:
-    """Return the head of a table that has a column of names."""
+    """Find the header of a table that has a column of names."""
     head = find_head(table, COLUMNS)
     if head is None or not head.columns.keys() & set(_NAMING):
         return None

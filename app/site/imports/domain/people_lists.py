@@ -1,4 +1,4 @@
-"""Whom a list names, and what it says: by columns, side by side, or in running text. Pure."""
+"""Extract people from columns, side-by-side lists or running text. Pure."""
 
 import re
 from collections.abc import Iterable, Sequence
@@ -61,7 +61,7 @@ Facts = dict[str, str]
 
 @dataclass(slots=True)
 class Mentioned:
-    """Somebody who is mentioned, with what is said of this one and what is said above."""
+    """A person in the list, with their own facts and those from the headings above."""
 
     own: Facts
     above: Facts
@@ -70,7 +70,7 @@ class Mentioned:
     doubts: dict[str, str] = field(default_factory=dict)
 
     def learn(self, found: Iterable[Mention]) -> None:
-        """Keep what is mentioned, unless it has been said already."""
+        """Store each mention, unless a value of its kind is already known."""
         for one in found:
             if one.about is About.ROLE and self.own.get(one.about) == Role.REGULAR:
                 del self.own[one.about]  # "ledamot och ordförande"
@@ -114,7 +114,7 @@ class _Reader:
             self.above |= {"former" if meaning else "unsure": text} if meaning != "seated" else {}
 
     def table(self, table: SourceTable, *, aside: bool = False, loose: bool = False) -> None:
-        """Read a table by its columns, or else each row by what stands in it.
+        """Read a table by its columns, or else row by row as text.
 
         A ``loose`` one is made with tabs, where an empty cell leaves no trace.
         """
@@ -202,7 +202,7 @@ class _Reader:
                 entry.doubts[About.MEMBER] = "Rutan är tom. Medlemmen är hämtad från raden ovanför."
 
     def _adds(self, head: Head, line: SourceLine) -> bool:
-        """Take a row of addresses or numbers as more about those above it, if it is one."""
+        """Add a row of only contact details to the people above; return whether it was one."""
         found = mentions("\t".join(line.filled), self.context)
         reaches = {one.about for one in found} & _REACHES
         if self.sides and reaches and not self._names(line.text):
@@ -216,7 +216,7 @@ class _Reader:
         return False
 
     def _number(self, head: Head, line: SourceLine, entry: Mentioned) -> None:
-        """Take numbers that only substitutes have for their order, and say so."""
+        """Use a row number that only substitutes have as their order of call, with a doubt."""
         unnamed = "" if head.line.at(0).text else line.at(0).text
         theirs = self.above.get(About.ROLE) == Role.SUBSTITUTE or (
             entry.own.get(About.ROLE) == Role.SUBSTITUTE and not head.text(head.below[0], "number")
@@ -228,7 +228,7 @@ class _Reader:
             entry.doubts[About.ORDER] = "Det är radens nummer i listan. Är det också ordningen?"
 
     def _columns(self, head: Head, line: SourceLine) -> tuple[Facts, list[SourceCell], str]:
-        """Return what the columns say but for the name, the cells that say it, and any doubt."""
+        """Return a row's facts other than the name, the cells used, and any doubt."""
         said, cells = Mentioned({}, {}, []), {name: line.at(n) for name, n in head.columns.items()}
         earlier = re.search(r"20\d\d", head.text(head.line, "title"))  # "Roll 2024", of two
         for column in ("role", "title", "term", "note"):
@@ -268,7 +268,7 @@ class _Reader:
         return said.own, [*cells.values(), *used], doubt
 
     def _ask_status(self, head: Head, line: SourceLine, own: Facts) -> str:
-        """Note that somebody has left; return a doubt about a remark that nobody has mapped."""
+        """Mark a person who has left; return a doubt about any remark that is not mapped."""
         doubt = ""
         if line.struck_or_hidden:
             own["former"] = "Struken eller dold rad"
@@ -307,7 +307,7 @@ class _Reader:
         return " ".join(re.findall(r"(?i:\bf\.? ?d\b\.?)|\b[a-zåäö]{5,}", rest))
 
     def _unnamed(self, head: Head, line: SourceLine) -> Iterable[tuple[SourceCell, Mention]]:
-        """Yield what columns of unknown names say unmistakably."""
+        """Yield the unambiguous mentions in columns with unknown names."""
         sides = Role.SUBSTITUTE in head.columns and not head.columns.keys() & {"name", "family"}
         shared = line.cells[: head.columns.get(Role.REGULAR)] if sides else line.cells
         for column, cell in enumerate(shared):
@@ -342,7 +342,7 @@ class _Reader:
             self.entries.append(entry)
 
     def _side(self, head: Head, line: SourceLine, role: Role, shared: Facts) -> None:
-        """Read the column of the ordinary or of the substitutes, with the addresses beside it."""
+        """Read the regular members' or substitutes' column, with adjacent contact details."""
         start = head.columns.get(role)
         if start is None:
             return
@@ -414,7 +414,7 @@ class _Reader:
         return bool(marked or plural or _NO_SEATS.match(text) or again or About.BODY in abouts)
 
     def _people(self, text: str, found: list[Mention], where: str) -> Mentioned | None:
-        """Part a line among those who are named in it; return the last of them."""
+        """Create an entry for each person named in a line; return the last one."""
         gaps = told.gaps(text, found)
         ahead, made = dict(self.above), list[Mentioned]()
         self.above.pop(About.ORDER, None)
@@ -439,7 +439,7 @@ class _Reader:
 
 
 def _leads(found: Sequence[Mention], gaps: Sequence[str]) -> bool:
-    """Say whether it belongs to the next name: "…, ersättare Björn", not "… som ersättare"."""
+    """Say whether a mention belongs to the next name, as in "…, ersättare Björn"."""
     at = next((n for n, one in enumerate(found) if one.about is About.NAME), None)
     if at is None or found[0].about not in {*_SHARED, About.ORDER}:
         return False
@@ -448,7 +448,7 @@ def _leads(found: Sequence[Mention], gaps: Sequence[str]) -> bool:
 
 
 def entries(source: Source, context: Context, mapper: Mapper) -> tuple[list[Mentioned], Facts]:
-    """Return everybody who is named, and what is said once for all of them."""
+    """Return every person in the source, and the facts stated once for all of them."""
     reader, source = (
         _Reader(context, mapper),
         flow.flowed(flow.unwrapped(_rejoined(source)), _another),
@@ -477,7 +477,7 @@ def entries(source: Source, context: Context, mapper: Mapper) -> tuple[list[Ment
 
 
 def _in_the_board(entries: list[Mentioned]) -> list[Mentioned]:
-    """Take "Presidium" for a part of the board where substitutes stand below it too."""
+    """Treat "Presidium" as part of the board if substitutes are listed under it too."""
     under = [one for one in entries if "presidi" in one.above.get(About.BODY, "").lower()]
     if any((one.above | one.own).get(About.ROLE) == Role.SUBSTITUTE for one in under):
         for one in under:
@@ -486,7 +486,7 @@ def _in_the_board(entries: list[Mentioned]) -> list[Mentioned]:
 
 
 def _rejoined(source: Source) -> Source:
-    """Give an address back the last letters, which a narrow column has put on the next line."""
+    """Rejoin e-mail addresses that a narrow PDF column has broken across lines."""
     blocks: list[SourceParagraph | SourceTable] = []
     for one in source.blocks:
         above = blocks[-1] if blocks else None
@@ -508,13 +508,13 @@ def _another(line: str, following: str) -> bool:
 
 
 def _presides(entry: Mentioned) -> bool:
-    """Say whether running text only tells of somebody that she is the chair or the vice chair."""
+    """Say whether the entry is only a mention in running text as chair or vice chair."""
     role = entry.own.get(About.ROLE)
     return role in {Role.CHAIR, Role.VICE_CHAIR} and not (entry.where or About.BODY in entry.own)
 
 
 def _joined(entries: Sequence[Mentioned]) -> list[Mentioned]:
-    """Make one of a person who is named twice, once without a role: in a mail's head and text."""
+    """Merge a person named twice, once without a role, as in an e-mail's header and body."""
     found: list[Mentioned] = []
     by_name: dict[frozenset[str], Mentioned] = {}
     for entry in entries:

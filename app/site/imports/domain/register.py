@@ -1,4 +1,4 @@
-"""An office's own register: cases with their records, a row for each record. Pure."""
+"""Parse an office's own case register into cases with their records. Pure."""
 
 import re
 from collections import Counter
@@ -160,7 +160,7 @@ def _is_register(head: Head) -> bool:
 
 
 def _numbered(head: Head) -> Head:
-    """Find the numbers by their looks, where their column is only called "Ärende"."""
+    """Detect the case number column by its content when it is only called "Ärende"."""
     for column, cell in enumerate(head.line.cells):
         texts = [text for line in head.below if (text := line.at(column).text)]
         unnamed = "number" not in head.columns and key(cell.text) == "ärende"
@@ -171,7 +171,7 @@ def _numbered(head: Head) -> Head:
 
 
 def _mended(head: Head, source: Source) -> Head:
-    """Give days and serials the year of the title, and numbers the noughts that Excel has lost."""
+    """Add the title's year to yearless dates, and restore zeros that Excel dropped."""
     titles = [one.text for one in head.above] + [one.text for one in source.paragraphs[:2]]
     year = None if source.separated else times.year_in(head.table.name, *titles)
     days = {head.columns.get(name) for name in ("dated", "opened_on", "closed_on", *_DIRECTIONS)}
@@ -195,7 +195,7 @@ def _mended(head: Head, source: Source) -> Head:
 
 
 def _directed(head: Head) -> Head:
-    """Find the directions by their looks, where no column has a usual name for them."""
+    """Detect the direction column by its content when it has no usual name."""
     others = {name: n for name, n in head.columns.items() if name != "in"}  # "In/Ut/Intern"
     for column in range(len(head.line.cells)):
         words = {key(line.at(column).text) for line in head.below} - {""}
@@ -210,7 +210,7 @@ def _directed(head: Head) -> Head:
 
 
 def read(source: Source, _context: Context, mapper: Mapper) -> Iterator[ImportRow]:
-    """Yield each case with its records, wherever in the file they stand."""
+    """Parse a register into a row per case, with its records as children."""
     cases: dict[str, list[tuple[Head, SourceLine]]] = {}
     for head in _heads(source, mapper):
         number = ""
@@ -240,7 +240,7 @@ def _has_text(head: Head, line: SourceLine) -> bool:
 
 
 def _after(before: ImportRow, row: ImportRow) -> ImportRow:
-    """Ask about a leap in the numbers: the series will go on after it."""
+    """Flag a large gap from the previous case number, since numbering continues after it."""
     last, own = _read(before), _read(row)
     if not (last and own and own.year == last.year and own.serial - last.serial > _LEAP):
         return row
@@ -249,14 +249,14 @@ def _after(before: ImportRow, row: ImportRow) -> ImportRow:
 
 
 def _odd_ones_marked(rows: Sequence[ImportRow]) -> list[ImportRow]:
-    """Ask about a number that has no year and serial, where the others have."""
+    """Flag case numbers without year and serial when the others have them."""
     usual = next((one["number"] for one in rows if _read(one)), None)
     doubt = {"number": f"Numret liknar inte de andra, som {usual}. Har Excel ändrat det?"}
     return [one.doubted(doubt) if usual and not _read(one) else one for one in rows]
 
 
 def _number(head: Head, line: SourceLine) -> str:
-    """Return the case's number as the office wrote it, before Excel made a day of it."""
+    """Return the case number as the office wrote it, before Excel made it a date."""
     cell = head.cell(line, "number" if "number" in head.columns else "serial")
     text = case_number_in(cell)
     if text.isdecimal() and len(text) < len("2025"):
@@ -272,7 +272,7 @@ def _number(head: Head, line: SourceLine) -> str:
 
 
 def _counts_on(head: Head, number: int) -> bool:
-    """Say whether the next or the last number is there too: then it is no day of Excel's."""
+    """Say whether an adjacent number exists too, so that this is not an Excel date."""
     near = {str(number - 1), str(number + 1)}
     return is_a_lost_day(str(number)) and any(head.text(n, "number") in near for n in head.below)
 
@@ -367,7 +367,7 @@ def _closing(state: str, doubts: dict[str, str], mapper: Mapper) -> tuple[bool, 
 
 
 def _speaks_of_secrecy(lines: Sequence[tuple[Head, SourceLine]]) -> str:
-    """Return a remark or a title that does, where no column is meant for it (rule O3)."""
+    """Find a cell or sheet name that mentions secrecy outside its column (rule O3)."""
     cells = (
         clean_line(cell.text)
         for head, line in lines
@@ -450,7 +450,7 @@ def _is_another(party: str) -> bool:
 
 
 def opened_on(row: ImportRow) -> date | None:
-    """Return the day that a case was opened: as it is said, or that of its first record."""
+    """Return a case's stated opening date, or else the date of its first record."""
     days = [row["opened_on"]], [one["dated"] for one in row.of("record")], [row["closed_on"]]
     known = ([day for day in some if isinstance(day, date)] for some in days)
     return next((min(some) for some in known if some), None)
@@ -462,7 +462,7 @@ def _read(row: ImportRow) -> OthersNumber | None:
 
 
 def _pattern(rows: Sequence[ImportRow]) -> str:
-    """Return how the latest year's numbers are written; "2025-07" tells more than "2025-13"."""
+    """Infer the number pattern from the latest year; "2025-07" says more than "2025-13"."""
     numbers = list(filter(None, map(_read, rows)))
     year = max((one.year for one in numbers), default=0)
     latest = [one for one in numbers if one.year == year]
@@ -485,7 +485,7 @@ def _next_number(cases: Sequence[ImportRow]) -> str | None:
 
 
 def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
-    """Return the cases of one file, and the number that follows them."""
+    """Return one file's cases and the next case number as JSON."""
     cases = taken(rows, "case")
     told = ("number", "heading", "counterpart", "closed_on", "confidential")
     return {

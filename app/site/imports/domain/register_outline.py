@@ -1,4 +1,4 @@
-"""A register that has a heading for each case, with its records in lines or a table below. Pure."""
+"""Parse a register with a heading per case and its records listed below. Pure."""
 
 import re
 from collections.abc import Iterator
@@ -38,7 +38,7 @@ _OF_A_CASE = {"number", "heading", "counterpart", "closed_on", "opened_on", "sta
 
 
 def head_of(source: Source, columns: Synonyms, mapper: Mapper) -> Head | None:
-    """Return the cases and records as the table that they would be, a row for each."""
+    """Convert a register in outline form to a table with a row per case and record."""
     labels = {key(word): name for name in _OF_A_CASE for word in columns[name]}
     rows: list[Told] = []
     case: Told = {}
@@ -125,13 +125,13 @@ def _heading(text: str) -> Told:
 
 
 def without_secrecy(heading: str) -> tuple[str, str]:
-    """Part "Klagomål (sekretess)" into the heading and the mark."""
+    """Split "Klagomål (sekretess)" into the heading and the secrecy mark."""
     found = _SECRET.search(heading)
     return (heading[: found.start()], found[1]) if found else (heading, "")
 
 
 def _record(line: str) -> Told | None:
-    """Return a line that begins with a day; what it does not say is left to be filled in."""
+    """Parse a line that starts with a date into a record's fields; None otherwise."""
     text = _BEFORE.sub("", line, 1)
     day = times.DAY.match(times.flat(text))
     if day is None:

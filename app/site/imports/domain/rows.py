@@ -1,4 +1,4 @@
-"""What was understood of a source: rows of typed fields, each beside its text. Pure."""
+"""Parsed import rows: typed fields, each kept with its source text. Pure."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from app.site.imports.domain.source import key
 
 
 class Type(StrEnum):
-    """What a field holds; a settled row has the value that is named, or None when it is empty."""
+    """A field's type; a validated row has the value noted here, or None when empty."""
 
     TEXT = "text"  # str, "" when empty
     LONG = "long"  # str of several lines, "" when empty
@@ -47,7 +47,7 @@ class Field:
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """What the stored data makes a row ask in its ANSWER field; ``fault`` until it is answered."""
+    """A question that existing data raises in an ANSWER field; ``fault`` until answered."""
 
     field: str
     choices: Mapping[str, str]
@@ -56,7 +56,7 @@ class Question:
 
 @dataclass(frozen=True, slots=True)
 class Group:
-    """One sort of row. Rows that are not ``saved`` are only shown, with the ``note`` that says why.
+    """A kind of row. Kinds that are not ``saved`` are only shown, with ``note`` as why.
 
     ``title`` names the fields that tell one row from another.
     """
@@ -75,7 +75,7 @@ class Group:
 
 @dataclass(frozen=True, slots=True)
 class Context:
-    """What the association has already; empty before it is set up."""
+    """The association's existing data; empty before it is set up."""
 
     association: str = ""
     board: str = "Styrelsen"
@@ -89,11 +89,11 @@ class Context:
 
 @dataclass(frozen=True, slots=True)
 class ImportRow:
-    """One thing that was understood.
+    """One parsed row of an import.
 
-    A reader gives each value typed or as the text that it found. ``settled`` makes all of them
-    typed; text that cannot be read goes to ``unread``, and why to ``faults``. A doubt marks a field
-    ("" the whole row) and stops nothing. ``extra`` is JSON that comes along without being shown.
+    A reader gives each value typed or as raw text. ``validate_row`` types all of them; text that
+    cannot be parsed goes to ``unread``, and the error to ``faults``. A doubt flags a field ("" the
+    whole row) and blocks nothing. ``extra`` is JSON that is carried along but not shown.
     """
 
     group: str
@@ -115,11 +115,11 @@ class ImportRow:
         return taken(self.children, group)
 
     def doubted(self, doubts: Mapping[str, str]) -> ImportRow:
-        """Return it with more doubts."""
+        """Return a copy with the doubts added."""
         return replace(self, doubts={**self.doubts, **doubts})
 
     def as_json(self, *names: str) -> dict[str, Any]:
-        """Return some of its values, or else all, as JSON has them."""
+        """Return the named values, or all of them, as JSON."""
         return {name: plain(self[name]) for name in names or self.values}
 
     def family(self) -> Iterator[ImportRow]:
@@ -129,12 +129,12 @@ class ImportRow:
 
 
 def taken(rows: Sequence[ImportRow], group: str) -> list[ImportRow]:
-    """Return the rows of one sort that are not left out."""
+    """Return the rows of one group that are not left out."""
     return [row for row in rows if row.group == group and not row.left_out]
 
 
 def plain(value: Any) -> Any:
-    """Return a value as JSON has it: 2025-02-14, 09:00, a list."""
+    """Convert a value for JSON: 2025-02-14, 09:00, a list."""
     if isinstance(value, time):
         return f"{value:%H:%M}"
     if isinstance(value, date):
@@ -143,7 +143,7 @@ def plain(value: Any) -> Any:
 
 
 def written(one: Field, value: Any) -> str:
-    """Return a value as it stands in a field of the page."""
+    """Format a value as the text of its form field."""
     if value is None or isinstance(value, str):
         return value or ""
     if one.type is Type.YES:
@@ -154,7 +154,7 @@ def written(one: Field, value: Any) -> str:
 
 
 def texts(group: Group, row: ImportRow) -> dict[str, str]:
-    """Return every field of a row as it stands on the page."""
+    """Return the form text of every field of a row, by field name."""
     return {
         one.name: row.unread.get(one.name) or written(one, row.values.get(one.name))
         for one in group.fields
@@ -162,7 +162,7 @@ def texts(group: Group, row: ImportRow) -> dict[str, str]:
 
 
 def day_of(text: str) -> date:
-    """Read a day, also the number that Excel shows for one when it has lost its format."""
+    """Parse a date, including an unformatted Excel serial number."""
     if re.fullmatch(r"[3-5]\d{4}", text):
         return date(1899, 12, 30) + timedelta(days=int(text))
     if re.fullmatch(r"år \d{4}", text):
@@ -203,7 +203,7 @@ def _typed(one: Field, text: str) -> Any:
 
 
 def settled(groups: Mapping[str, Group], row: ImportRow) -> ImportRow:
-    """Return a row with typed values, its faults named and no personnummer left (rule GDPR)."""
+    """Return the row with typed values, errors and personnummer masked (rule GDPR)."""
     group = groups[row.group]
     values, unread, faults, telephones = {}, {}, {}, []
     doubts = dict(row.doubts)

@@ -24,7 +24,7 @@ SECRECY = re.compile(
 
 
 class SourceFormat(StrEnum):
-    """What a source came as."""
+    """The file format of a source."""
 
     WORKBOOK = "workbook"
     WORD = "word"
@@ -103,7 +103,7 @@ class SourceLine:
 
     @property
     def text(self) -> str:
-        """Return the row as people are shown what was read."""
+        """Return the row's cell texts joined for display."""
         return " | ".join(self.filled)
 
 
@@ -116,13 +116,13 @@ class SourceTable:
     hidden: bool = False
 
     def where(self, line: SourceLine) -> str:
-        """Return how people find a row: "Blad1, rad 7"."""
+        """Describe a row's location for the user: "Blad1, rad 7"."""
         return f"{self.name}, rad {line.number}" if self.name else f"Rad {line.number}"
 
 
 @dataclass(frozen=True, slots=True)
 class Source:
-    """One file or one paste; no personnummer stands in its texts.
+    """One parsed file or paste, with personnummer masked.
 
     ``blocks`` are in the order of reading. Plain text is there line by line, and once more as a
     table in ``separated`` when it has separators. A scanned PDF has no blocks.
@@ -139,7 +139,7 @@ class Source:
 
     @property
     def paragraphs(self) -> list[SourceParagraph]:
-        """Return what stands outside tables."""
+        """Return the paragraphs outside tables."""
         return [block for block in self.blocks if isinstance(block, SourceParagraph)]
 
     @property
@@ -179,7 +179,7 @@ _HARD_SPACES = str.maketrans("\u00a0\u2007\u202f", "   ")
 
 
 def kept(text: str) -> str:
-    """Return text as a source has it: clean, and without personnummer (rule GDPR).
+    """Clean a text and mask its personnummer (rule GDPR).
 
     One mobile number in ten passes for a personnummer when it is written in one piece. Those stay
     until it is known which field they belong to.
@@ -195,7 +195,7 @@ def kept(text: str) -> str:
 def table_of(
     rows: Iterable[Iterable[SourceCell | str]], name: str = "", *, hidden: bool = False
 ) -> SourceTable:
-    """Return rows as a table; a column of personnummer is masked however they are written."""
+    """Build a table from rows, masking any personnummer column whatever its format."""
     lines: list[SourceLine] = []
     masked: set[int] = set()
     for number, row in enumerate(rows, start=1):
@@ -209,7 +209,7 @@ def table_of(
 
 
 def _days_in_order(lines: Sequence[SourceLine]) -> tuple[SourceLine, ...]:
-    """Put the year first where some days can only be month first, and none only day first."""
+    """Rewrite dates year first if some can only be month first and none only day first."""
     days = [found for line in lines for one in line.cells if (found := _SLASHED.match(one.text))]
     first, second = (max((int(one[n]) for one in days), default=0) for n in (1, 2))
     if not first <= _MONTHS < second:
@@ -233,5 +233,5 @@ def _kept_cell(given: SourceCell | str, *, masked: bool) -> SourceCell:
 
 
 def key(text: str) -> str:
-    """Return a name as names are compared: "Fr.o.m." and "FR O M" are both "from"."""
+    """Normalize a name for comparison: "Fr.o.m." and "FR O M" both give "from"."""
     return re.sub(r"[^\w§]|_", "", fold_for_search(text).casefold())

@@ -17,7 +17,7 @@ _Block = SourceParagraph | SourceTable
 
 
 def dump_source(source: Source) -> dict[str, Any]:
-    """Return what the readers of lists use of a source."""
+    """Serialize the parts of a source that the list readers use."""
     return {
         "name": source.name,
         "form": source.form.value,

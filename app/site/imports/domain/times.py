@@ -1,6 +1,6 @@
-"""Days, periods and hours where they stand in running text. Pure.
+"""Find dates, periods and times in running text. Pure.
 
-The patterns are for text that has been through :func:`flat`; ``parsing`` reads their matches.
+The patterns expect text from :func:`normalize_text`; ``parsing`` parses their matches.
 """
 
 import re
@@ -50,12 +50,12 @@ _NOON = 12
 
 
 def flat(text: str) -> str:
-    """Return text with one sort of dash and of space; tabs and line breaks are kept."""
+    """Normalize dashes and spaces, keeping tabs and line breaks."""
     return re.sub(r"[^\S\t\n]+", " ", fold_for_search(text)).strip()
 
 
 def or_text(read: Callable[[str], T], text: str) -> T | str:
-    """Return what a reader makes of a text, or the text, whose fault the page will name."""
+    """Parse a text, or return it unchanged so that the page can report the error."""
     try:
         return read(text)
     except parsing.ParseError:
@@ -63,19 +63,19 @@ def or_text(read: Callable[[str], T], text: str) -> T | str:
 
 
 def year_in(*texts: str) -> int | None:
-    """Return the year that the first text to name just one names."""
+    """Return the year from the first text that names exactly one."""
     named = (set(YEAR.findall(text.replace("_", " "))) for text in texts)
     return next((int(*years) for years in named if len(years) == 1), None)
 
 
 def day(text: str, year: int | None = None) -> date | str:
-    """Return the day that a text is, in ``year`` when it names none."""
+    """Parse a date, in ``year`` if it names none; return the text if that fails."""
     whole = f"20{text}" if re.fullmatch(r"[12]\d-\d\d-\d\d", text) else text  # as Excel shows it
     return or_text(lambda typed: parsing.parse_date(typed, year=year), whole)
 
 
 def bound(text: str, *, last: bool, year: int | None = None) -> date | str:
-    """Return a day, or the first or the ``last`` day of a month or a year."""
+    """Parse a date, or the first or ``last`` day of a month or year."""
     if re.fullmatch(_YEAR, text):
         return date(int(text), 12, 31) if last else date(int(text), 1, 1)
     in_digits = re.fullmatch(rf"{_YEAR}-\d\d", text)
@@ -88,14 +88,14 @@ def bound(text: str, *, last: bool, year: int | None = None) -> date | str:
 
 
 def period(found: re.Match[str]) -> tuple[date | str, date | str]:
-    """Return the first and the last day of what PERIOD has found; one year may stand for both."""
+    """Return the first and last day of a PERIOD match; one year may apply to both."""
     ends_on = bound(found[2], last=True, year=year_in(found[1]))
     year = ends_on.year if isinstance(ends_on, date) else None
     return bound(found[1], last=False, year=year), ends_on
 
 
 def clock(text: str) -> time | str:
-    """Return the time of day that a text is, also as Outlook in English writes it."""
+    """Parse a time of day, also with am/pm; return the text if that fails."""
     typed, half = re.subn(r" ?[ap]m$", "", text.lower())
     read = or_text(parsing.parse_time, typed)
     if half and isinstance(read, time):
@@ -104,7 +104,7 @@ def clock(text: str) -> time | str:
 
 
 def hours(text: str) -> tuple[time | str, time | str, str]:
-    """Return from when and to when a text says, "" for what it does not, and the rest of it."""
+    """Return a text's start time, end time ("" if missing) and the remaining text."""
     for found in _HOURS.finditer(text):
         if _BEFORE_IT.search(text[: found.start()]):
             continue

@@ -55,7 +55,7 @@ class Usage:
         self._count = 0
 
     def use_cells(self, cells: Iterable[SourceCell]) -> None:
-        """Note that cells have been read."""
+        """Mark cells as read."""
         self.cells.update(cell.origin for cell in cells)
 
     def use_text(self, text: str) -> None:
@@ -73,7 +73,7 @@ class Usage:
         return bool(self._count) or not _words(text)
 
     def list_unread(self, source: Source) -> list[Unread]:
-        """Return everything in a source that is neither used nor the title of what is."""
+        """List everything in a source that was neither read nor a title of what was read."""
         tables = [block for block in source.blocks if isinstance(block, SourceTable)]
         delimited = source.tables[len(tables) :]
         if any(self.is_used(line) for table in delimited for line in table.lines):
@@ -82,7 +82,7 @@ class Usage:
         return list(self._in_blocks(blocks))
 
     def _in_blocks(self, blocks: Sequence[SourceParagraph | SourceTable]) -> Iterator[Unread]:
-        """Titles open the file. A later one may repeat their words with another number."""
+        """Yield unread blocks, skipping opening titles and later repeats of their words."""
         is_opening, title_words = bool(self.cells or self._count), set[str]()
         tables = 0
         for index, block in enumerate(blocks):

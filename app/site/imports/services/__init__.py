@@ -1,4 +1,4 @@
-"""Everything that can be done with an import, and the kinds that there are."""
+"""Import services, and the registry of import kinds."""
 
 from app.site.imports.services import calendar, initiatives, minutes, people, register
 from app.site.imports.services.kind import Kind

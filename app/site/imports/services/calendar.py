@@ -1,4 +1,4 @@
-"""The year's meetings go into the year's plan; they take no case number until it is adopted."""
+"""Import meetings into the annual plan; they get no case number until it is adopted."""
 
 from collections.abc import Iterator
 

@@ -21,7 +21,7 @@ from app.site.imports.services.reading import Reading, read_source
 
 
 def draft(session: Session, move_id: int) -> Move:
-    """Return an import that may still be changed; raises DomainError for any other."""
+    """Lock a draft import and mark it as changed; raise DomainError if not a draft."""
     move = queries.move(session, move_id, locked=True)
     if move.state is not moves.MoveState.DRAFT:
         raise DomainError("moving_in.no_draft")
@@ -36,7 +36,7 @@ def add(
     readings: Iterable[Reading],
     move_id: int | None = None,
 ) -> Move:
-    """Put what files gave into a draft, a new one unless it is named."""
+    """Add parsed files to a draft import, creating one unless ``move_id`` is given."""
     if move_id is None:
         move = Move(user_id=actor.user_id if actor else None, changed_at=clock.now())
         session.add(move)
@@ -61,7 +61,7 @@ def add(
 
 
 def in_order(move: Move) -> list[tuple[MovePart, Kind]]:
-    """Return the parts that were read, in the order in which they are saved."""
+    """List an import's readable files with their kinds, in the order they are saved."""
     return [
         (part, kind) for kind in KINDS.values() for part in move.parts if part.kind == kind.name
     ]
@@ -74,7 +74,7 @@ def correct(
     given: Mapping[str, moves.RowCorrection],
     without: int | None = None,
 ) -> None:
-    """Keep corrections, each by its row's place ("12-0", a child "12-0-3"); drop one part."""
+    """Store corrections by row place ("12-0", a child "12-0-3"), and drop one part."""
     move = draft(session, move_id)
     touched = {place.partition("-")[0] for place in given}
     for part, kind in in_order(move):
@@ -117,7 +117,7 @@ def total_by_year(move: Move) -> dict[int, int]:
 
 
 def check_answered(session: Session, *, move_id: int, confirmed_totals: str) -> None:
-    """Raise DomainError unless every status has a meaning and these very totals are confirmed."""
+    """Require that every status is mapped and that exactly these totals are confirmed."""
     move = draft(session, move_id)
     for part in move.parts:
         choices = part.mapping.get("choices", ())
@@ -128,7 +128,7 @@ def check_answered(session: Session, *, move_id: int, confirmed_totals: str) -> 
 
 
 def add_child(session: Session, *, move_id: int, place: str, group: str) -> str:
-    """Give the row at a place an empty child, for what the reader has missed; return its place."""
+    """Add an empty child to a row, for something the parser missed; return its place."""
     for part, kind in in_order(draft(session, move_id)):
         for n, row in enumerate(part.rows):
             if f"{part.id}-{n}" == place and group in kind.by_name[row["group"]].adds:
@@ -140,7 +140,7 @@ def add_child(session: Session, *, move_id: int, place: str, group: str) -> str:
 
 
 def fill_in_the_rest(session: Session, *, move_id: int, place: str) -> None:
-    """Give a file's other rows what this one has, in the fields that they too are asked about."""
+    """Copy a row's values to the same file's rows that have the same open questions."""
     part_id, _, number = place.partition("-")
     for part, kind in in_order(draft(session, move_id)):
         if str(part.id) == part_id and number.isdecimal() and int(number) < len(part.rows):
@@ -148,7 +148,7 @@ def fill_in_the_rest(session: Session, *, move_id: int, place: str) -> None:
 
 
 def turn(session: Session, *, move_id: int, place: str) -> None:
-    """Make the row at a place the other thing that it may be."""
+    """Convert a row to its alternative type, such as another day into a meeting."""
     for part, _ in in_order(draft(session, move_id)):
         part.rows = [
             {**row, **row["extra"].get("rather", {})} if f"{part.id}-{n}" == place else row
@@ -157,11 +157,10 @@ def turn(session: Session, *, move_id: int, place: str) -> None:
 
 
 def discard(session: Session, *, move_id: int) -> None:
-    """Throw a draft away."""
     session.delete(draft(session, move_id))
 
 
 def discard_forgotten(session: Session) -> None:
-    """Throw away drafts that have been left: they hold names and addresses (rule GDPR)."""
+    """Delete abandoned drafts, since they hold names and addresses (rule GDPR)."""
     for move in queries.drafts_before(session, clock.now() - timedelta(days=moves.DRAFT_DAYS)):
         session.delete(move)

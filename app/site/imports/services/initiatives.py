@@ -1,4 +1,4 @@
-"""Granted initiatives become initiatives like any other, each in its case."""
+"""Import granted initiatives as ordinary initiatives, each with its own case."""
 
 from itertools import count
 
@@ -23,7 +23,7 @@ MADE_UP = "Medfinansiering av "  # the heading of a case that no register has br
 
 
 def _known(saving: Saving, row: ImportRow) -> str:
-    """Know one by its name and its first owner, unless their periods lie apart."""
+    """Describe an initiative with the same name and first owner and overlapping period."""
     for one in initiatives_queries.every(saving.session):
         same = (source.key(one.name), source.key(one.application.organisation)) == (
             source.key(row["name"]),
@@ -45,9 +45,9 @@ def _save(saving: Saving, row: ImportRow) -> None:
 
 
 def _case(saving: Saving, grant: EarlierGrant, number: str) -> int:
-    """Return the case with the number, opened if need be; each initiative needs one of its own.
+    """Return the id of the numbered case, opening one if needed; one per initiative.
 
-    One without a number of its own takes none from the series, which the old register may hold.
+    An initiative without a number takes none from the series, which the old register may use.
     """
     session = saving.session
     if not register.find_case(session, number):

@@ -1,4 +1,4 @@
-"""What one kind of thing to move in consists of. Page, command and taking back are common."""
+"""The definition of an import kind. The pages, command and undo are shared by all kinds."""
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
@@ -17,7 +17,7 @@ Made = Mapping[str, Sequence[int]]
 
 @dataclass(frozen=True, slots=True)
 class Saving:
-    """With whom and from where a row is saved; ``content`` is the file, if the kind keeps it."""
+    """The session, actor and file that a row is saved with; ``content`` if the kind keeps it."""
 
     session: Session
     actor: Actor | None
@@ -27,7 +27,7 @@ class Saving:
 
 @dataclass(frozen=True, slots=True)
 class Kind:
-    """People, minutes, the register, initiatives or the calendar.
+    """An import kind: people, minutes, the register, initiatives or the calendar.
 
     Attributes:
         name: the word after ``klubba import``.
@@ -74,6 +74,6 @@ class Kind:
     def rows(
         self, source: Source, context: Context, mapper: Mapper | None = None
     ) -> list[ImportRow]:
-        """Return what a source gives, settled."""
+        """Parse a source into validated rows."""
         groups = self.by_name
         return [settled(groups, row) for row in self.read(source, context, mapper or Mapper())]

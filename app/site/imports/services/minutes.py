@@ -1,4 +1,4 @@
-"""Earlier minutes: the file goes into the register, and the series of §§ goes on after it."""
+"""Import old minutes: the file is registered, and the § numbering continues after it."""
 
 from functools import partial
 
@@ -44,7 +44,8 @@ def _save(saving: Saving, row: ImportRow) -> None:
         raise DomainError("moving_in.minutes_unconfirmed")
     body_id, year = _body_id(session, row), facts.held_on.year
     series = counter_name(series_of(body_id, year))
-    counters.lock(session, series)  # no § is given between the question and the answer
+    # No § number may be allocated between the check and the save
+    counters.lock(session, series)
     numbers = {one.number for one in facts.paragraphs}
     if given := numbers & minutes_queries.numbers_in(session, body_id, year):
         raise DomainError(

@@ -1,4 +1,4 @@
-"""People and seats: saved through the same services as when they are typed one by one."""
+"""Import people and seats through the same services as manual entry."""
 
 from collections.abc import Iterator
 
@@ -37,9 +37,9 @@ def _match(session: Session, row: ImportRow) -> matching.Match:
 
 
 def _known(saving: Saving, row: ImportRow) -> str:
-    """Say that the person is there, with a seat in the same body on some of the same days.
+    """Describe the existing person or overlapping seat that the row duplicates, else "".
 
-    A namesake in that seat is enough, since a row that is skipped gives nobody anything.
+    A namesake in that seat is enough, since a skipped row grants nothing to anyone.
     """
     session, match = saving.session, _match(saving.session, row)
     if not row["role"]:

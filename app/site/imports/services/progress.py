@@ -1,4 +1,4 @@
-"""How far the saving of an import has come: a note in the storage, as its transaction is open."""
+"""Track an import's saving progress in file storage, as its transaction is still open."""
 
 import time
 from contextlib import suppress
@@ -47,7 +47,7 @@ def count_done(move_id: int) -> int:
 
 
 def describe_running() -> str:
-    """Name the import that is being saved, if any. Anybody may read it, so no file is named."""
+    """Describe the import being saved, if any. It is public, so it names no file."""
     with suppress(*_STORAGE_ERRORS):
         for name in get_storage().list_notes(_PREFIX):
             with suppress(OSError, ValueError):

@@ -17,7 +17,7 @@ from app.site.imports.services.kind import Kind
 
 @dataclass(frozen=True, slots=True)
 class Reading:
-    """What one file gave, or the sentence that says why it gave nothing."""
+    """The result of parsing one file, or the error message if it gave nothing."""
 
     name: str
     kind: Kind | None = None
@@ -31,11 +31,11 @@ class Reading:
 
     @property
     def remarks(self) -> Sequence[str]:
-        """Return what is said of hidden and struck parts of the file."""
+        """Return the warnings about hidden and struck-through parts of the file."""
         return self.source.remarks if self.source else ()
 
     def dump_mapping(self) -> dict[str, Any]:
-        """Return what a draft keeps beside the rows."""
+        """Serialize the answers, choices and unread parts that a draft stores with the rows."""
         return {
             "answers": dict(self.answers),
             "choices": list(map(asdict, self.choices)),
@@ -68,7 +68,7 @@ def read_file(
 def read_source(
     source: Source, context: Context, kind: Kind, answers: Mapping[str, str]
 ) -> Reading:
-    """Read a source with the person's answers, and account for what is left."""
+    """Parse a source with the user's mapping answers, and list what was left unread."""
     mapper = Mapper(answers)
     rows = kind.rows(source, context, mapper)
     choices = mapper.list_choices()
@@ -80,12 +80,12 @@ def read_source(
 
 
 def explain_no_rows(name: str, kind: Kind) -> str:
-    """Return the sentence for a file in which nothing of a kind was found."""
+    """Return the error message for a file with no rows of the chosen kind."""
     error = DomainError("moving_in.no_rows", name=name, what=kind.label.lower(), hint=kind.hint)
     return format_error(error)
 
 
 def refuse_too_large(filename: str, size: int) -> Reading:
-    """Return the refusal of a file that was never sent."""
+    """Build the failed result for a file that was too large to upload."""
     name = mask_personal_numbers(clean_filename(filename))
     return Reading(name, refusal=format_error(documents.too_large(name, size)))

@@ -1,4 +1,4 @@
-"""An office's own register: its cases keep their numbers, and new ones follow them."""
+"""Import an office's register: cases keep their numbers, and new ones continue them."""
 
 from __future__ import annotations
 
@@ -75,7 +75,7 @@ def _same_case(session: Session, row: ImportRow) -> Case | None:
 
 
 def _is_made_up(session: Session, case: Case) -> bool:
-    """Say whether a case came with an initiative, and has the heading that it got then."""
+    """Say whether a case was imported with an initiative and still has its generated heading."""
     return case.heading.startswith(MADE_UP) and bool(initiatives.moved_in_with(session, case.id))
 
 
@@ -170,7 +170,7 @@ class NewCases:
         self._waiting: list[EarlierCase] = []
 
     def take(self, row: ImportRow) -> bool:
-        """Return False for a row that must be saved by itself; the rows before it are then saved.
+        """Queue a plainly new case and return True; otherwise flush the batch and return False.
 
         Raises:
             DomainError: the row cannot be saved.
@@ -196,7 +196,7 @@ class NewCases:
 
 
 def _take_back(session: Session, actor: Actor | None, made: Made) -> None:
-    if "setting" in made:  # by the service, so that the log tells it
+    if "setting" in made:  # Through the service, so that it is logged
         charter = replace(organisation.charter(session), case_pattern=Charter().case_pattern)
         organisation_services.change_settings(session, actor=actor, charter=charter)
 

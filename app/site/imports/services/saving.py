@@ -1,4 +1,4 @@
-"""Saving an import, all or nothing, with a note of every row that it adds."""
+"""Save an import atomically, recording every row that it creates."""
 
 import logging
 from collections import Counter
@@ -40,7 +40,7 @@ class RowsRefusedError(DomainError):
 
 @contextmanager
 def noting(session: Session) -> Iterator[dict[str, list[Any]]]:
-    """Give the keys, by table, of the rows that are added inside the block."""
+    """Collect the keys, by table, of the rows that are inserted inside the block."""
     made: dict[str, list[Any]] = {}
 
     def notice(_session: Session, _context: object) -> None:
@@ -81,7 +81,7 @@ def blocks_others(move: Move) -> bool:
 
 
 def ask(session: Session, *, actor: Actor, move_id: int) -> None:
-    """Save a draft at once, or leave a long one to the worker.
+    """Save a draft at once, or queue a large one for the worker.
 
     Raises:
         DomainError: it is no draft, or has nothing to save.
@@ -102,7 +102,7 @@ def save(
     move: Move,
     advanced: Callable[[int], None] = lambda _done: None,
 ) -> None:
-    """Save every row that is not left out or there already; ``advanced`` hears of each."""
+    """Save every included row that does not already exist, reporting progress per row."""
     queries.move(session, move.id, locked=True)
     refusals: dict[tuple[int, int], Mapping[str, str]] = {}
     counter, shares = Progress(session, move.id, size(move)), {}
@@ -128,7 +128,7 @@ def save(
 def _save_part(
     session: Session, actor: Actor | None, part: MovePart, kind: Kind, advance: Callable[[], None]
 ) -> Refusals:
-    """Save a file's rows; all are tried, so that every refusal is told at once."""
+    """Save a file's rows; all are tried, so that every error is reported at once."""
     saving, groups = Saving(session, actor, part.name, part.content), kind.by_name
     refusals: dict[tuple[int, int], Mapping[str, str]] = {}
     saved = known = 0  # not on the part: each change would write its whole file of rows again
@@ -158,7 +158,7 @@ def _save_part(
 
 
 def brought(move: Move) -> str:
-    """Return what an import held, for the log; a file's name may tell too much."""
+    """Describe an import's contents for the log, without revealing file names."""
     rows: Counter[str] = Counter()
     for part, kind in in_order(move):
         rows[kind.label.lower()] += part.saved
@@ -168,7 +168,7 @@ def brought(move: Move) -> str:
 
 
 def keep_refusals(session: Session, *, move_id: int, error: DomainError) -> None:
-    """Make it a draft again that shows why it was not saved."""
+    """Return the import to draft, with the errors that prevented saving it."""
     move = queries.move(session, move_id, locked=True)
     if move.state not in {moves.MoveState.DRAFT, moves.MoveState.SAVING}:
         return
@@ -181,7 +181,7 @@ def keep_refusals(session: Session, *, move_id: int, error: DomainError) -> None
 
 
 def save_next() -> None:
-    """Save the import that has waited longest. A worker that is killed has saved none of it."""
+    """Save the oldest queued import. If the worker is killed, none of it is saved."""
     with db.new_session(read_only=True) as session:
         waiting = [one.id for one in queries.moves(session, moves.MoveState.SAVING)]
     if not waiting:

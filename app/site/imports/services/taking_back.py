@@ -1,4 +1,4 @@
-"""Taking a mistaken import back, as long as nothing builds on it."""
+"""Undo a mistaken import, as long as nothing depends on it."""
 
 from collections.abc import Iterator
 from typing import Any
@@ -45,7 +45,7 @@ def _tables(move: Move) -> list[Table]:
 
 
 def in_the_way(session: Session, move: Move) -> list[str]:
-    """Return a sentence for each thing that builds on a saved import."""
+    """List a Swedish message for each thing that depends on a saved import."""
     found = [said for kind in _kinds(move) for said in kind.in_the_way(session, move.made)]
     return list(dict.fromkeys([*found, *_built_on(session, move)]))
 
@@ -91,7 +91,7 @@ def _called(row: Any) -> str:
 
 
 def take_back(session: Session, *, actor: Actor | None, move_id: int) -> None:
-    """Remove what an import added; what may never be removed is struck in the register.
+    """Delete what an import created; rows that may never be deleted are voided instead.
 
     Raises:
         DomainError: it is not saved, or something builds on it.
@@ -118,7 +118,7 @@ def take_back(session: Session, *, actor: Actor | None, move_id: int) -> None:
 
 
 def take_back_file(session: Session, *, actor: Actor | None, move_id: int, part_id: int) -> None:
-    """Take back one file; it becomes an import of its own, and the others stand.
+    """Undo one file by splitting it into an import of its own; the other files remain.
 
     Raises:
         DomainError: it is not saved, or something builds on it, another of the files too.
@@ -140,7 +140,7 @@ def take_back_file(session: Session, *, actor: Actor | None, move_id: int, part_
 
 
 def _remove(session: Session, actor: Actor | None, table: Table, keys: list[Any]) -> None:
-    """Remove the rows, but for those that something which stands for ever refers to."""
+    """Delete the rows, except those that a permanent row refers to."""
     session.flush()
     session.expire_all()
     held = {

@@ -1,4 +1,4 @@
-"""What the board has decided, for everybody: the start page, year by year, one by one."""
+"""Public pages of the board's decisions: the start page, by year, and singly."""
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import date, datetime, timedelta
@@ -37,7 +37,7 @@ _YEAR = "int(fixed_digits=4)"
 @front.get("/")
 @requires(PUBLIC)
 def start() -> ViewResponse:
-    """Show the association and its latest decisions; who is signed in goes on to the overview."""
+    """Show the association's latest decisions; redirect signed-in users to the overview."""
     if current_actor() is not None:
         return redirect(_OVERVIEW, 303)  # type: ignore[return-value]
     session, today = db.session(), clock.today()
@@ -77,7 +77,7 @@ def _years(session: Session, today: date) -> list[int]:
 def _year(
     session: Session, today: date, among: Sequence[int], years: Sequence[int]
 ) -> ViewResponse:
-    """Show the first of some years that has anything: in January, December can be appealed."""
+    """Render the first of the years that has decisions: in January, December's are appealable."""
     for year in among:
         minutes = public_minutes.newest(session, today, year=year)
         awards = queries.awards(session, since=date(year, 1, 1), until=date(year, 12, 31))
@@ -93,7 +93,7 @@ def _year(
 
 
 def _beside(session: Session, today: date) -> dict[str, Any]:
-    """Return what stands beside the decisions: the board's notices, who may appeal, by mail."""
+    """Build the sidebar: current notices, meetings, who may appeal, and subscription."""
     members = organisation.members(session, today)
     return {
         "notices": [
@@ -116,7 +116,7 @@ def _beside(session: Session, today: date) -> dict[str, Any]:
 @pages.get("/<day:day>/<place>")
 @requires(PUBLIC)
 def show(day: date, place: str) -> ViewResponse:
-    """Show one decision: what, who got it, until when and how it can be appealed."""
+    """Show one public decision with its awards and how and until when to appeal."""
     session, today = db.session(), clock.today()
     rows = queries.awards(session, since=day, until=day)
     minutes = next(
@@ -128,7 +128,7 @@ def show(day: date, place: str) -> ViewResponse:
     for row in announced(rows, ends_of(session, {row.meeting_id for row in rows})):
         if (row.meeting_on, domain.place_of(row.label)) == (day, place):
             return _page(row, row.label, row.immediate, [row.award])
-    # Taken away: the minutes' own page says since when.
+    # Unpublished: the minutes' own page says since when.
     if public_minutes.published_on_day(session, day):
         return redirect(url_for("published.newest", year=day.year, day=day), 303)  # type: ignore[return-value]
     raise NotFound
@@ -186,7 +186,7 @@ def _page(
 
 
 def read_at(session: Session, postings: Collection[int]) -> dict[int, PanelLink]:
-    """Return where everybody reads what notices are about: a §, or the whole minutes."""
+    """Map each posting to the public link for its § or its whole minutes."""
     rows = queries.noticed(session, postings, clock.today())
     unpublished = [row.meeting_on for row in rows if row.immediate and not row.published]
     granted = queries.awards(session, since=min(unpublished)) if unpublished else []
@@ -227,20 +227,20 @@ def decided_in(session: Session, minutes: NewestRow) -> tuple[DecisionLine, ...]
 def _lines_of(
     session: Session, meeting_id: int, day: date, minutes: Sequence[NewestRow]
 ) -> list[DecisionLine]:
-    """Return the lines of one meeting, and of none that was held the same day."""
+    """Build the decision lines of one meeting, excluding others held the same day."""
     awards = queries.awards(session, since=day, until=day)
     own = [one for one in awards if one.meeting_id == meeting_id]
     return lines(session, clock.today(), minutes, own)
 
 
 def announced_grants(session: Session) -> list[DecisionLine]:
-    """Return the last year's grants that no published minutes tell of."""
+    """List the last year's grants that are announced but not in published minutes."""
     today = clock.today()
     return lines(session, today, (), queries.awards(session, since=today - timedelta(days=366)))
 
 
 def granted_pages(session: Session, cited: Collection[DecisionCited]) -> dict[DecisionCited, str]:
-    """Return where everybody reads of grants whose minutes are not published yet."""
+    """Map cited grants whose minutes are not yet published to their public URLs."""
     rows = queries.awards(session, records={one.record_id for one in cited}) if cited else []
     ends = ends_of(session, {row.meeting_id for row in rows})
     return {
@@ -254,13 +254,13 @@ Ends = Mapping[tuple[int, int | None], AppealPeriod]
 
 
 def ends_of(session: Session, meetings: Collection[int]) -> Ends:
-    """Return the appeal period by meeting, and by the number of a § attested at once."""
+    """Map (meeting id, number of an immediately attested § or None) to its appeal period."""
     rows = notice_board.public_appeal_periods(session, meetings)
     return {(row.meeting_id, row.number): row.period for row in rows}
 
 
 def period_of(ends: Ends, meeting_id: int, number: int | None) -> AppealPeriod | None:
-    """Return the appeal period of a §: its own notice goes before that of the minutes."""
+    """Find a §'s appeal period; its own notice takes precedence over that of the minutes."""
     return ends.get((meeting_id, number), ends.get((meeting_id, None)))
 
 
@@ -319,7 +319,7 @@ def _line(
 def awards_in(
     meeting_id: int, paragraph: dict[str, Any], rows: Iterable[queries.AwardRow]
 ) -> list[domain.Award]:
-    """Return what a published § made of applications, as far as it tells of them itself."""
+    """List the awards of a published §, limited to what the § itself discloses."""
     here = (meeting_id, paragraph["nummer"])
     return domain.awards_in(
         paragraph, [row.award for row in rows if (row.meeting_id, row.label) == here]
@@ -343,5 +343,4 @@ def _when(day: date, label: str, today: date) -> str:
 
 
 def address_of(day: date, label: str) -> str:
-    """Return the address of one decision."""
     return url_for("decisions.show", day=day, place=domain.place_of(label))

@@ -1,4 +1,4 @@
-"""New decisions by mail: one asks, confirms by the letter's link, and leaves by the same link."""
+"""Subscribe to new decisions by e-mail; one link both confirms and unsubscribes."""
 
 from collections.abc import Callable
 from http import HTTPStatus
@@ -16,7 +16,7 @@ from app.site.public import queries, routes, services
 
 
 class AskForm(Form):
-    """Where the letters should go."""
+    """The e-mail address to subscribe."""
 
     email = EmailField("Din e-postadress", "Skriv din e-postadress.")
 
@@ -24,7 +24,7 @@ class AskForm(Form):
 @routes.pages.route("/med-e-post", methods=GET_POST)
 @requires(PUBLIC)
 def ask() -> ViewResponse:
-    """Take an address; the answer is the same whoever has asked before."""
+    """Take a subscription request; the response never reveals an existing subscription."""
     if not organisation.charter(db.session()).decisions_by_mail:
         raise NotFound
     form = AskForm()
@@ -42,14 +42,14 @@ def ask() -> ViewResponse:
 @routes.pages.get("/med-e-post/brevet")
 @requires(PUBLIC)
 def asked() -> ViewResponse:
-    """Say that a letter is on its way."""
+    """Tell the visitor that a confirmation e-mail is on its way."""
     return render_template("site/public/asked.html")
 
 
 @routes.pages.get("/med-e-post/<key>")
 @requires(PUBLIC)
 def answer(key: str) -> ViewResponse:
-    """Ask before anything happens: mail scanners open the link too."""
+    """Show the confirm or unsubscribe button; mail scanners open the link too."""
     found = queries.subscription(db.session(), key)
     page = render_template("site/public/answer.html", found=found, key=key, form=Form())
     return page, HTTPStatus.OK if found else HTTPStatus.GONE
@@ -58,7 +58,7 @@ def answer(key: str) -> ViewResponse:
 @routes.pages.post("/med-e-post/<key>/bekrafta")
 @requires(PUBLIC)
 def confirm(key: str) -> ViewResponse:
-    """Begin to send the letters."""
+    """Confirm an e-mail subscription."""
     return _does(
         services.confirm,
         key,
@@ -69,12 +69,12 @@ def confirm(key: str) -> ViewResponse:
 @routes.pages.post("/med-e-post/<key>/sluta")
 @requires(PUBLIC)
 def leave(key: str) -> ViewResponse:
-    """Forget the address."""
+    """Unsubscribe and delete the e-mail address."""
     return _does(services.leave, key, "Du får inga fler meddelanden, och din adress är borttagen.")
 
 
 def _does(act: Callable[..., None], key: str, told: str) -> ViewResponse:
-    """Do what the button says; a link that has been used up says so itself."""
+    """Run the service for a subscription, or show the link's page if it is used up."""
     if not Form().validate_on_submit() or queries.subscription(db.session(), key) is None:
         return answer(key)
     with db.transaction() as session:

@@ -36,7 +36,7 @@ def list_files(record: Record) -> list[FileVersion]:
 
 
 def list_findings(record: Record) -> list[SensitiveFinding]:
-    """Return a record's secrecy marks, and what its files hold that may have to stay inside."""
+    """List a record's secrecy marks and the sensitive content found in its files."""
     # Imported late: it loads the PDF libraries, which a web process seldom needs.
     from app.documents.screening.services.scanning import scan_stored_file  # noqa: PLC0415
 
@@ -131,7 +131,7 @@ def _check_attachments(given: Sequence[Record], uploads: Sequence[Upload]) -> No
 def _scan_email(
     request: RecordRequest, answer: Answer, given: Sequence[Record], uploads: Sequence[Upload]
 ) -> Iterator[SensitiveFinding]:
-    """Yield findings whose approval holds for this request and this address only."""
+    """Scan the answer for sensitive content; an approval holds for this request and address."""
     from app.documents.screening.services.scanning import scan_file  # noqa: PLC0415 -- as above
 
     findings = [finding for record in given for finding in list_findings(record)]

@@ -53,7 +53,7 @@ def check_term(key: Disposable, term: Term, *, today: date) -> None:
 
 
 def first_kept_day(years: int, today: date) -> date:
-    """Whatever is older has been kept for ``years`` whole calendar years after its own."""
+    """Return the cutoff: anything older has been kept ``years`` full calendar years."""
     return date(today.year - years, 1, 1)
 
 
@@ -66,7 +66,7 @@ def find_term(kind: RecordKind, terms: Terms) -> Term | None:
 
 
 def word_term(kind: RecordKind, terms: Terms) -> str:
-    """Return what holds now. A proposal never does."""
+    """Describe the retention term in force for a kind; a proposed term is not in force."""
     term = find_term(kind, terms)
     return word_years(kind.disposal, term.years) if kind.disposal and term else kind.fixed_term
 

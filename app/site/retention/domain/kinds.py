@@ -8,7 +8,7 @@ from enum import StrEnum
 
 
 class Disposable(StrEnum):
-    """The kinds that the office can give a term. The values are stored, and stand in addresses."""
+    """The record kinds that can be given a term. The values are stored and used in URLs."""
 
     SUMMONSES = "kallelser"
     PAYMENTS = "rekvisitioner"
@@ -31,7 +31,7 @@ class Disposal:
 
 @dataclass(frozen=True, slots=True)
 class RecordKind:
-    """``fixed_term`` is what holds while the office has entered no term."""
+    """A kind of record that Klubba keeps; ``fixed_term`` applies until a term is entered."""
 
     name: str
     purpose: str

@@ -1,4 +1,4 @@
-"""What has outlived its term. A kind is told by the rows that refer to it, never by its words."""
+"""Find what is past its retention term, classified by referring rows, never by text."""
 
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
@@ -32,7 +32,7 @@ _IS_UNFINISHED = PaymentRequest.state.in_(
 
 
 def list_due(session: Session, key: Disposable, term: Term) -> list[DueItem]:
-    """Return the oldest that are due, at most ``MAX_ITEMS``."""
+    """List the oldest items that are due for disposal, at most ``MAX_ITEMS``."""
     before = first_kept_day(term.years, clock.today())
     return list(islice(_FINDERS[key](session, before), MAX_ITEMS))
 
@@ -106,7 +106,7 @@ def _has_ended(before: date) -> ColumnElement[bool]:
 
 
 def _find_other_cases(session: Session, before: date) -> Iterator[DueItem]:
-    """A case that anything points at belongs to a meeting, a decision, a grant or the like."""
+    """Yield due records of closed cases that no meeting, decision, grant or similar uses."""
     unreferenced = [
         Case.id.not_in(select(column).where(column.is_not(None)))
         for column in list_referring_columns(Case)
@@ -141,7 +141,7 @@ def _find_emails(session: Session, before: date) -> Iterator[DueItem]:
 
 
 def _find_drafts(session: Session, before: date) -> Iterator[DueItem]:
-    """The office may not read drafts, so they are named by number."""
+    """Yield idle application drafts, named by number since the office may not read them."""
     for draft in list_idle_drafts(session, _to_moment(before)):
         begun = clock.local_date(draft.created_at).isoformat()
         yield DueItem(draft.id, f"Utkast nr {draft.id}", f"Påbörjat {begun}")

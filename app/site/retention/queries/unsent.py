@@ -97,7 +97,7 @@ def _is_empty(session: Session, draft: Application, person_id: int) -> bool:
 
 
 def list_unused_logins(session: Session, before: datetime) -> list[UnusedLogin]:
-    """List the self-made logins that have rested since a time and have only empty drafts."""
+    """List self-registered logins unused since ``before`` that have only empty drafts."""
     is_recent = AuditEntry.user_id.is_not(None) & (AuditEntry.at >= before)
     statement = (
         select(User)
@@ -123,7 +123,7 @@ def list_unused_logins(session: Session, before: datetime) -> list[UnusedLogin]:
 
 
 def _has_acted_elsewhere(session: Session, user: User, draft_ids: Collection[int]) -> bool:
-    """Somebody who has left an application is still a part of its history."""
+    """Say whether the user is in the log of a case or of any other application."""
     others = select(Application.id).where(Application.id.not_in(draft_ids))
     is_application = AuditEntry.subject_type == Application.__tablename__
     elsewhere = or_(

@@ -23,7 +23,7 @@ from app.site.retention.services.unsent import delete_draft
 
 
 def hash_items(key: Disposable, items: Sequence[DueItem]) -> str:
-    """Return what a passkey confirms: the list that the page showed."""
+    """Hash the displayed list of items, for a passkey to confirm."""
     return hashlib.sha256(f"gallra {key} {[item.id for item in items]}".encode()).hexdigest()
 
 
@@ -35,7 +35,7 @@ def dispose(
     item_ids: Collection[int],
     credentials: Mapping[str, str],
 ) -> list[Erasure]:
-    """Erase the chosen items on the ground of their term (rule O7), and tell the chair."""
+    """Erase the chosen items under their retention term (rule O7), and notify the chair."""
     term = queries.get_terms(session).get(key)
     if term is None:
         raise DomainError("retention.no_term")
@@ -63,7 +63,7 @@ def _erase_record(session: Session, actor: Actor, record_id: int, ground: Ground
 
 
 def _erase_summons(session: Session, actor: Actor, record_id: int, ground: Ground) -> Erasure:
-    """The record also holds the annexes, which are what the board decided on. They stay."""
+    """Erase only the summons file; the annexes, which the board decided on, stay."""
     file_id = due.get_summons_file_id(session, record_id)
     return erasure.erase_file(
         session, actor=actor, record_id=record_id, file_version_id=file_id, ground=ground

@@ -28,7 +28,7 @@ _ALL_ENTRIES = 100_000
 
 
 def delete_unused_logins(session: Session) -> None:
-    """Delete self-made logins that have rested and written nothing. The worker calls it."""
+    """Delete idle self-registered logins that have written nothing. Run by the worker."""
     for user, drafts in queries.list_unused_logins(session, clock.now() - _UNUSED_FOR):
         ground = Ground(GroundKind.NEVER_SENT, "")
         act = erasure_services.record_act(session, None, f"oanvänt konto nr {user.id}", ground)

@@ -1,4 +1,4 @@
-"""Looking for things: every word must be there, and the person may read what is found."""
+"""Search queries: a hit contains every word and is readable by the user."""
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -45,12 +45,12 @@ class Found(NamedTuple):
 
 
 def wanted(session: Session, text: str) -> list[WordToken]:
-    """Return the words that are looked for; a case number as the register writes it."""
+    """Split a search text into words, normalizing a case number to the register's form."""
     return list(islice(tokenize(register.sought(session, text)), _MOST_WORDS))
 
 
 def list_stale(session: Session) -> list[tuple[Kind, int]]:
-    """Return the things that have been saved since their words were indexed."""
+    """List the (kind, id) of entries that have been saved since they were indexed."""
     stale = select(SearchEntry.kind, SearchEntry.subject_id)
     rows = session.execute(stale.where(SearchEntry.stale_since.is_not(None)))
     return [(row.kind, row.subject_id) for row in rows]
@@ -64,10 +64,9 @@ def find(
     *,
     page: int = 1,
 ) -> Found:
-    """Return a page of what somebody may read that holds every word, the most exact first.
+    """Return a page of readable hits that contain every word, best match first.
 
-    Those that are alike come with the latest day first. ``kinds`` narrows the hits and not their
-    numbers.
+    Equal matches are ordered by latest date. ``kinds`` narrows the hits but not the counts.
     """
     if not words:
         return Found([], Counter())
@@ -113,7 +112,7 @@ def _mask_calls(
 
 
 class _Way(Enum):
-    """How a word is looked for."""
+    """How a word is matched."""
 
     SAME = auto()  # in any of its forms
     BEGINS = auto()  # and in what begins with it, as all of its forms do
@@ -128,7 +127,7 @@ def _way(word: WordToken) -> _Way:
 
 
 def _values(place: int, word: WordToken) -> Iterator[tuple[str, Any]]:
-    """Yield the values of a word by the names that the statement has for them."""
+    """Yield the statement's bind parameters for a search word."""
     first = word.keys[0]
     yield f"keys_{place}", word.keys
     yield f"any_shared_{place}", tuple(range(max(map(len, word.keys))))
@@ -147,7 +146,7 @@ def _kinds_found(
     today: date,
     **said: Any,
 ) -> Statement:
-    """Ask for the kind of every hit in one text: to count by GROUP BY would sort them all."""
+    """Select the kind of every hit as one string; GROUP BY would sort them all."""
     kinds = select(func.aggregate_strings(SearchEntry.kind, " "))
     return kinds.where(*_contains_all(ways, said), _may_read(actor, bodies, today))
 
@@ -163,10 +162,10 @@ def _hits(
     most: int,
     **said: Any,
 ) -> Statement:
-    """Ask for the best hits.
+    """Select the best hits.
 
-    What holds a lone word in several forms comes once for each: to make them one here would sort
-    all that is found, which takes longer than the rest of the search.
+    An entry with a single search word in several forms comes once per form: deduplicating here
+    would sort all matches, which takes longer than the rest of the search.
     """
     entry = SearchEntry
     statement = select(entry.kind, entry.subject_id).where(_may_read(actor, bodies, today, kinds))
@@ -197,7 +196,7 @@ def _may_read(
 
 
 class _Forms(NamedTuple):
-    """The stretches of the index that hold a word, and how much a row there tells."""
+    """The index ranges that match a word, and the rank of a row in them."""
 
     stretches: list[ColumnElement[bool]]
     rank: ColumnElement[int]
@@ -234,7 +233,7 @@ def _contains_all(ways: Iterable[_Way], said: Mapping[str, Any]) -> Iterator[Col
 
 
 def _best(forms: _Forms) -> ColumnElement[int]:
-    """Ask for the best form in a thing that is found: looking it up costs less than grouping."""
+    """Select a word's best rank within an entry; a lookup is cheaper than grouping."""
     own = SearchWord.entry_id == SearchEntry.id
     best = select(func.max(forms.rank)).where(own, or_(*forms.stretches)).scalar_subquery()
     return case((SearchEntry.kind == Kind.FILE, _FILE_RANK), else_=best)
@@ -268,7 +267,7 @@ def _summaries(
 
 
 def _patterns(word: WordToken) -> list[str]:
-    """Return what a passage's ``words`` contain, any one of them, when it holds a word."""
+    """List the substrings of a passage's ``words``, any of which matches the word."""
     first = word.keys[0]
     if _way(word) is _Way.SAME:
         return [f" {key} " for key in word.keys]
@@ -276,7 +275,7 @@ def _patterns(word: WordToken) -> list[str]:
 
 
 def spans(text: str, words: Sequence[WordToken]) -> list[Span]:
-    """Return where a text holds any of the words."""
+    """Return the spans of a text that match any of the words."""
     keys = {key for word in words for key in word.keys}
     beginnings = tuple(
         word.keys[0] for word in words if word.begins and len(word.keys[0]) >= _SHORTEST_BEGINNING
@@ -289,6 +288,6 @@ def spans(text: str, words: Sequence[WordToken]) -> list[Span]:
 
 
 def whole(session: Session) -> bool:
-    """Say whether everything that was there before the index has come into it."""
+    """Say whether all rows that predate the index have been indexed."""
     done = select(func.count()).select_from(SearchFilling).where(SearchFilling.whole)
     return session.scalar(done) == len(sources.SOURCES)

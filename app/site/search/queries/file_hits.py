@@ -26,7 +26,10 @@ from app.site.search.models import SearchPassage
 def describe_files(
     session: Session, actor: Actor, ids: Collection[int], patterns: Sequence[Sequence[str]]
 ) -> dict[int, Told]:
-    """Describe files that the actor may find. ``patterns`` has each word's parts of ``words``."""
+    """Build a hit for each file that the actor may find, with its best matching passage.
+
+    ``patterns`` has, for each search word, the substrings to look for in ``words``.
+    """
     hits: dict[int, Told] = {}
     for list_holders in (_list_records, _list_earlier_minutes, _list_annexes):
         if remaining := set(ids) - hits.keys():
@@ -91,7 +94,7 @@ def _list_earlier_minutes(session: Session, actor: Actor, ids: Collection[int]) 
 
 
 def _list_annexes(session: Session, actor: Actor, ids: Collection[int]) -> Iterator[Told]:
-    """An annex has the number that its reader knows, which may be the one in the summons."""
+    """Yield hits for annexes, numbered as the reader sees them, possibly in the summons."""
     holding = select(Annex.meeting_id).where(Annex.file_version_id.in_(ids))
     meetings = select(Meeting).where(Meeting.id.in_(holding)).order_by(Meeting.id.desc())
     for meeting in session.scalars(meetings).all():

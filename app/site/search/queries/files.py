@@ -33,7 +33,7 @@ class Progress(NamedTuple):
 
 
 def select_registered() -> Select[int]:
-    """Earlier minutes keep their files as records too."""
+    """Select the files of records that are not voided, including imported minutes."""
     struck = select(Record.id).where(Record.struck_at.is_not(None))
     return select(RecordFile.file_version_id).where(RecordFile.record_id.not_in(struck))
 
@@ -51,7 +51,7 @@ def _select_untouched() -> CompoundSelect[int]:
 
 
 def find_due_file(session: Session, state: FileState) -> int | None:
-    """Return the newest file in a state that no worker has."""
+    """Find the newest file in a state that no worker has leased."""
     due = SearchFile.state == state, SearchFile.due_at <= clock.now()
     file_id = session.scalar(select(func.max(SearchFile.id)).where(*due))
     if file_id is None and state is FileState.WAITING:

@@ -1,7 +1,7 @@
-"""Who may find what: the same conditions and policies as the pages have, asked at each search.
+"""Search permissions: the pages' own conditions and policies, applied at each search.
 
-A policy that looks at few facts of a row (its body, its state) is itself asked once for every such
-fact, and the answers become the condition: what it says is written nowhere else.
+A policy that depends on few facts of a row (its body, its state) is evaluated once for each
+combination, and the results become the SQL condition, so the policy is not duplicated.
 """
 
 from collections import defaultdict
@@ -50,7 +50,7 @@ Ids = Select[int]
 
 
 def readable(actor: Actor | None, bodies: tuple[int, ...], today: date) -> dict[Kind, Ids | None]:
-    """Return what asks for the ids that somebody may find, by kind; no actor is the public.
+    """Map each kind to a select of the ids that the actor may find; None is the public.
 
     None instead of ids means all of a kind whose rows the database lets nobody remove, so that
     their thousands are not read at each search. ``bodies`` are all that the association has and
@@ -100,10 +100,10 @@ def readable(actor: Actor | None, bodies: tuple[int, ...], today: date) -> dict[
 
 
 def _agendas(actor: Actor, agenda: ColumnElement[bool], read: Ids) -> dict[Kind, Ids]:
-    """Return the items as they are written, and agendas as they were sent: one reads either.
+    """Select the agenda items as written or the agendas as sent, whichever the actor reads.
 
-    It is as ``agenda.queries.sent.papers`` gives them. What has become a § that one reads is found
-    there.
+    This mirrors ``agenda.queries.sent.papers``. An item that has become a readable § is found there
+    instead.
     """
     unsent = and_(Meeting.state.in_(UNSENT), Meeting.calendar_sequence == 0)
     writes = PLAN_MEETINGS.allows(actor)
@@ -159,7 +159,7 @@ def _files(actor: Actor, bodies: tuple[int, ...]) -> Ids:
 
 
 def _is_sent() -> ColumnElement[bool]:
-    """Hold for an annex that others than the office open, as ``annex_read`` gives them."""
+    """Build the condition that an annex is open to others than the office (``annex_read``)."""
     newest = (
         select(Summons.file_version_id)
         .where(Summons.meeting_id == Meeting.id, Summons.file_version_id.is_not(None))
@@ -181,7 +181,7 @@ def _is_sent() -> ColumnElement[bool]:
 
 
 def _closed_files() -> Ids:
-    """Ask for the files whose bytes are marked as an annex, by an item or in the register.
+    """Select the files whose bytes are marked confidential as annex, item or record.
 
     Attested minutes and groups' reports take their marks from many cases, so they always count.
     """
@@ -219,7 +219,7 @@ def _initiatives(actor: Actor) -> ColumnElement[bool]:
 
 
 def _of_initiatives(actor: Actor) -> dict[Kind, Ids]:
-    """Return sent reports and requests; marked ones to the register's readers and the writers."""
+    """Select sent reports and payment requests; marked ones for register readers and writers."""
     opens = (
         true()
         if READ_REGISTER.allows(actor)
@@ -244,7 +244,7 @@ def _per_capsulam(actor: Actor) -> ColumnElement[bool]:
 
 
 def _meetings(needed: Permission, actor: Actor, bodies: tuple[int, ...]) -> ColumnElement[bool]:
-    """Hold for the meetings that a policy lets somebody read, by body, state and summons."""
+    """Build the condition for meetings that a permission allows, by body, state and summons."""
     ways: list[ColumnElement[bool]] = [false()]
     for (states, called), held_by in _allowed(needed, actor, bodies).items():
         way: list[Any] = [Meeting.state.in_(states)]

@@ -1,4 +1,4 @@
-"""What each thing says: the index is made from it, and hits are shown by it."""
+"""Load the searchable text of each kind, both to index it and to show hits."""
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterator, Mapping
@@ -42,7 +42,7 @@ _CONTACTS = "contacts"
 
 
 class Source(NamedTuple):
-    """A kind of things: their table, what they say, and which rows' changes change that.
+    """A searchable kind: its table, its loader, and the rows whose changes affect it.
 
     ``parts`` are {model: (its attribute, the column on this side that has the same value)}.
     """
@@ -53,7 +53,7 @@ class Source(NamedTuple):
 
 
 def read(session: Session, kind: Kind, ids: Ids) -> dict[int, Told]:
-    """Return what the things of a kind say, by id; what there is no longer says nothing."""
+    """Load the search documents of a kind by id, omitting rows that no longer exist."""
     return {one.id: one for one in SOURCES[kind].told(session, ids)} if ids else {}
 
 
@@ -205,7 +205,7 @@ def _records(session: Session, ids: Ids) -> Iterator[Told]:
 
 
 def _applications(session: Session, ids: Ids) -> Iterator[Told]:
-    """Say what has been sent; what is being written is nobody else's yet."""
+    """Yield applications with their submitted answers only; drafts are private."""
     newest = (
         select(func.max(Submission.id))
         .where(Submission.application_id.in_(ids))
@@ -239,7 +239,7 @@ def _initiatives(session: Session, ids: Ids) -> Iterator[Told]:
 
 
 def _reports(session: Session, ids: Ids) -> Iterator[Told]:
-    """Say what the version that was sent last has in words."""
+    """Yield progress reports with the free text of their last submitted version."""
     rows = select(ProgressReport, Initiative).join(Initiative).where(ProgressReport.id.in_(ids))
     for one, found in session.execute(rows):
         sent = select(ReportVersion).filter_by(report_id=one.id).order_by(ReportVersion.id.desc())
@@ -251,7 +251,7 @@ def _reports(session: Session, ids: Ids) -> Iterator[Told]:
 
 
 def _requisitions(session: Session, ids: Ids) -> Iterator[Told]:
-    """Say what was sent; one that is returned may have been written in since."""
+    """Yield payment requests as submitted; a returned one may have been edited since."""
     rows = select(PaymentRequest).where(PaymentRequest.id.in_(ids))
     for one in session.scalars(rows.where(PaymentRequest.sent_on.is_not(None))):
         sent, place = one.frozen, (one.initiative_id, one.number)

@@ -1,4 +1,4 @@
-"""Keeping the index: what changes is found by its new words in the same transaction.
+"""Maintain the search index: changed rows are reindexed in the same transaction.
 
 A § that is being typed is only marked as stale, and indexed by the worker or before a search.
 """
@@ -22,7 +22,8 @@ from app.site.search.models import SearchEntry, SearchFilling, SearchWord
 from app.site.search.queries import sources
 
 _AT_ONCE, _IN_A_ROUND = 200, 2000  # things
-_PAUSE = 0.15  # seconds; who waits for SQLite looks ten times a second, and has no place in a queue
+# Seconds; a writer waiting for SQLite polls ten times a second and is not queued
+_PAUSE = 0.15
 _LINE = 100  # characters
 _TOUCHED, _POSTPONED = "search.touched", "search.postponed"
 _MARK_STALE = update(SearchEntry).where(
@@ -48,7 +49,7 @@ def _select_words(*, entry_ids: list[int]) -> db.Statement:
 
 
 def index(session: Session, kind: Kind, ids: Collection[int]) -> None:
-    """Let things of a kind be found by what they say now, and what is gone by nothing."""
+    """Update the index entries of these rows, and remove those of deleted rows."""
     # Locked before anything is read: of two that change the same thing, the later one sees both.
     locked = db.execute(session, _lock_entries(kind, ids=list(ids))).scalars()
     entries = {entry.subject_id: entry for entry in locked}
@@ -68,7 +69,7 @@ def index(session: Session, kind: Kind, ids: Collection[int]) -> None:
 
 
 def words_of(one: Told) -> dict[str, int]:
-    """Return the words that a thing is found by, and how much each tells of it."""
+    """Map each word that a document is found by to its weight."""
     found: dict[str, int] = {}
     texts = ((one.text, Weight.TEXT), (one.note, Weight.TEXT), (one.heading, Weight.HEADING))
     day = one.day.isoformat() if one.day else ""
@@ -86,12 +87,12 @@ def words_of(one: Told) -> dict[str, int]:
 
 @lru_cache(maxsize=1024)
 def _tokenize_line(text: str) -> tuple[lemmas.WordToken, ...]:
-    """Days, senders and headings come again and again in a long import."""
+    """Tokenize a short text, cached since dates, senders and headings recur in imports."""
     return tuple(lemmas.tokenize(text))
 
 
 def _write(session: Session, wanted: dict[int, dict[str, int]]) -> None:
-    """Write what is not as wanted: of a text that is being written, some words."""
+    """Write only the words that differ from those stored for each entry."""
     before = {tuple(row) for row in db.execute(session, _select_words(entry_ids=list(wanted)))}
     after = {(key, word, weight) for key, words in wanted.items() for word, weight in words.items()}
     old, new = sorted(before - after), sorted(after - before)
@@ -106,9 +107,9 @@ def _write(session: Session, wanted: dict[int, dict[str, int]]) -> None:
 
 
 def fill(*, most: int | None = None) -> int:
-    """Take in what was there before the index, a little at a time; return how many things.
+    """Index rows that predate the index, in batches; return how many.
 
-    Each time is a transaction of its own: nobody waits, and it goes on where it was stopped.
+    Each batch is its own transaction, so nobody waits long and it resumes where it stopped.
     """
     number = 0
     with db.new_session(read_only=True) as session:
@@ -126,7 +127,7 @@ def fill(*, most: int | None = None) -> int:
 
 
 def fill_some() -> None:
-    """Take in what is stale and some more things; the worker asks again (``worker.long_jobs``)."""
+    """Reindex stale entries and backfill some more; repeated by ``worker.long_jobs``."""
     refresh_stale()
     fill(most=_IN_A_ROUND)
 
@@ -219,6 +220,6 @@ def _meant() -> dict[type[Base], list[tuple[Kind, str, Any]]]:
 
 
 _MEANT = _meant()
-# Whoever writes: a service, a command, what is brought in from a file.
+# On every session, so that services, commands and imports are all covered.
 event.listen(Session, "after_flush", _notice)
 event.listen(Session, "before_commit", _index_touched)

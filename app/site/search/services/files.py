@@ -48,7 +48,7 @@ def prepare_text(pages: Iterable[tuple[str, str]], filename: str = "") -> Indexe
 
 
 def add_text(session: Session, file_id: int, indexed: IndexedText) -> None:
-    """Let a file be found by some more of its text."""
+    """Add passages and words to a file's search entry, creating it if needed."""
     if not indexed.words:
         return
     entry = session.scalar(select(SearchEntry).filter_by(kind=Kind.FILE, subject_id=file_id))

@@ -1,4 +1,4 @@
-"""An office that keeps the register, a person in it, and somebody with a login and a passkey."""
+"""Fixtures: a signed-in office user, a registered person, and a user with a passkey."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def bo(db_session: Session, office: Actor) -> Person:
 
 @pytest.fixture
 def asa(db_session: Session, clock: Clock) -> User:
-    """Somebody with a login."""
+    """A user with a login."""
     factory.create_association(db_session)
     person = factory.create_person(db_session, email="asa@alvbygden.example")
     return factory.create_login(db_session, person)
@@ -39,13 +39,13 @@ def asa(db_session: Session, clock: Clock) -> User:
 
 @pytest.fixture
 def actor(asa: User) -> Actor:
-    """The same, as the one who acts."""
+    """The user ``asa`` as an actor."""
     return factory.actor_for(asa)
 
 
 @pytest.fixture
 def passkey(db_session: Session, actor: Actor) -> Authenticator:
-    """A passkey of hers, added at the address of the application."""
+    """A passkey registered to ``asa`` for the application's origin."""
     made = Authenticator("http://127.0.0.1:8000", "127.0.0.1")
     add(db_session, actor, made)
     return made

@@ -1,4 +1,4 @@
-"""Binding an outside identity with a link or from one's account, and ending the binding."""
+"""Linking an external identity by invitation or from the account page, and unlinking."""
 
 from types import SimpleNamespace
 from urllib.parse import urlsplit

@@ -1,4 +1,4 @@
-"""The installation tells when the key that authenticator apps are kept with is another."""
+"""The health check reports when authenticator secrets were encrypted with another key."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A forgotten password is mended by oneself, and nobody learns who has a login."""
+"""Self-service password reset, which does not reveal who has a login."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Logins by one-time link: given, used once, closed, and rescued from the command line."""
+"""One-time invitation links: issuing, using, closing logins, and the CLI command."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Wrong passwords from elsewhere keep nobody out of the own browser, or from signing."""
+"""Failed logins elsewhere do not lock a user out of a known browser or of signing."""
 
 from __future__ import annotations
 

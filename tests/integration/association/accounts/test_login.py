@@ -1,4 +1,4 @@
-"""Logging in and out, guessing, lapsing, logging in again in the middle of writing."""
+"""Login, logout, rate limits, session expiry and logging in again without losing text."""
 
 from __future__ import annotations
 

@@ -30,7 +30,7 @@ OID = "7d1f0c9e-5b2a-4c3d-9e8f-a1b2c3d4e5f6"
 STAFF = {"sub": "another-for-each-registration", "claims": {"oid": OID}}
 WITH_MFA = STAFF | {"token": {"amr": ["pwd", "mfa"]}}
 DISCOVERY = "/.well-known/openid-configuration"
-NOON = 1487156400  # where the clock stands
+NOON = 1487156400  # The time of the test clock.
 
 
 @pytest.fixture(autouse=True)

@@ -1,4 +1,4 @@
-"""The file that KLUBBA_LOGIN names is judged at start, and nothing changes without it."""
+"""The KLUBBA_LOGIN file is validated at startup; without it nothing changes."""
 
 import json
 import subprocess

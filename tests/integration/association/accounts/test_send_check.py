@@ -1,4 +1,4 @@
-"""The check before sending names those whom an e-mail does not help."""
+"""The check before sending lists recipients who lack an e-mail address or a login."""
 
 from dataclasses import replace
 

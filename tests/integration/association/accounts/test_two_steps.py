@@ -355,7 +355,7 @@ def test_old_questions_and_waiting_logins_are_tidied_away(
     with db.committing(db_session):
         sessions.tidy(db_session)
     left = db_session.scalars(select(PasskeyChallenge.purpose)).all()
-    assert left == [Purpose.REGISTER]  # what was answered stays
+    assert left == [Purpose.REGISTER]  # Answered challenges are kept.
 
 
 def test_who_has_lost_everything_and_has_nobody_to_ask_is_helped_at_the_command_line(

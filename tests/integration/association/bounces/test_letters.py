@@ -1,4 +1,4 @@
-"""A letter that did not arrive is sent again from one place, to the corrected address."""
+"""Undelivered e-mails are resent from one page, to the corrected address."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def person_at(session, email):
 
 @pytest.fixture
 def refused(db_session, clock):
-    """``refused(address)`` queues a letter that the receiver's server does not take."""
+    """Return a function that queues an e-mail which the recipient's server has rejected."""
 
     def make(address=WRONG, why="Mottagarens server känner inte adressen.", **values):
         facts = {"heading": "Kallelse", "body": "Hej", "subject_type": "x", "subject_id": 1}
@@ -60,7 +60,7 @@ def test_the_address_is_corrected_in_the_register_and_the_letter_follows(
         f"/forbundet/personer/{siv.id}/andra", data={**form, "email": RIGHT}, follow_redirects=True
     )
     assert "E-post som inte kom fram kan skickas igen från Översikt." in saved.words
-    assert letter.failed_at  # nothing leaves by itself
+    assert letter.failed_at  # Nothing is resent automatically.
     assert RIGHT in office.get("/brev").words
     sent = office.post(f"/brev/{letter.id}/igen", follow_redirects=True)
 
@@ -94,7 +94,7 @@ def test_what_is_not_needed_leaves_the_list_and_so_does_what_is_old(
     office, db_session, refused, clock
 ):
     letter = refused()
-    for _ in range(2):  # twice is once
+    for _ in range(2):  # Dismissing is idempotent.
         office.post(f"/brev/{letter.id}/behovs-inte")
     assert len(audit_log.list_entries(db_session, letter)) == 1
     assert "Alla meddelanden har kommit så långt som de ska" in office.get("/brev").words

@@ -1,4 +1,4 @@
-"""What was entered by mistake can be taken away; what something follows from stays."""
+"""People and seats entered by mistake can be removed unless they have been used."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a person's seats of today make of her: the kind of body decides what a chair is."""
+"""The roles that a person's current seats give, which depend on the kind of body."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Finding cases: by text in any case of letters, by year and state, a page at a time."""
+"""Finding cases: case-insensitive text search, year and state filters, and paging."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Cases and records: numbers, facts, marks, the log, and what comes back from a decision."""
+"""Cases and records: numbers, details, secrecy marks, the log and registered decisions."""
 
 from __future__ import annotations
 

@@ -70,7 +70,7 @@ def given(db_session, world):
 
 @pytest.fixture
 def later(clock):
-    """Let it be the last day of the commission, a while after the meeting."""
+    """Return a function that sets the clock, by default to the commission's due day."""
 
     def go(day: str = "2017-01-31T12:00"):
         clock.stop(day)

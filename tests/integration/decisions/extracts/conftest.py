@@ -1,4 +1,4 @@
-"""A meeting whose §§ go to somebody."""
+"""Fixtures for a meeting whose §§ have extract recipients."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def world(db_session, clock):
 
 @kept
 def going(session, world, places):
-    """Freeze minutes whose §§ go to somebody; ``places`` says which: {5: lines}."""
+    """Freeze minutes with extract recipients; ``places`` maps § to lines: {5: lines}."""
     meeting = cycle.drafted(session, world)
     for one in cycle.facts(session, meeting).paragraphs:
         if one.place in places:

@@ -1,4 +1,4 @@
-"""The pages of what is sent out: whom, which way, how it went; and what is left to do."""
+"""The pages and tasks for dispatching extracts."""
 
 from __future__ import annotations
 

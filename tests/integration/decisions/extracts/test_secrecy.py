@@ -1,4 +1,4 @@
-"""What may be secret goes out by plain mail only when somebody has said so (rule O3)."""
+"""Possibly secret content is e-mailed only after explicit approval (rule O3)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Extracts go out once, registered and as they were made, to those whom a § concerns (A5, O1)."""
+"""Extracts are sent once, unchanged and registered, to each §'s recipients (A5, O1)."""
 
 from __future__ import annotations
 

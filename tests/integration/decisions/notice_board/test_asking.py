@@ -1,4 +1,4 @@
-"""Whether a notice was shown is asked of the office, and only a person's word breaks it (K20)."""
+"""The office is asked about display gaps, and only a person can mark a notice broken (K20)."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ ASKED = "Visades anslaget under den tiden?"
 
 @pytest.fixture(autouse=True)
 def nobody_has_looked(app):
-    """What other tests have read of the board is forgotten, as by a server that starts."""
+    """Reset the board's monitoring state left by other tests, as a server start does."""
     public.init_app(app)
 
 

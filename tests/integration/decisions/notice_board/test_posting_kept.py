@@ -1,4 +1,4 @@
-"""Notices as the database keeps them, as the worker sees to them, as the office is told (K19)."""
+"""Database constraints, worker rounds and office tasks for notices (K19)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The web's watch over the notice board: what the public could read is noted (rule K20)."""
+"""Monitoring of the notice board: what the public could read is recorded (rule K20)."""
 
 from __future__ import annotations
 

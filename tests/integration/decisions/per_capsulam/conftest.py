@@ -54,7 +54,7 @@ def asked(db_session, director, draft):
 
 @pytest.fixture
 def say(db_session):
-    """``say(user, question)`` answers yes to both; ``form=`` and ``matter=`` say something else."""
+    """``submit_answer(user, question)`` answers yes to both, unless ``form=`` or ``matter=``."""
 
     def do(user, found, form=FormAnswer.YES, matter=MatterAnswer.YES, **values):
         given = {"password": PASSWORD, "code": code_for(db_session, user)} | values

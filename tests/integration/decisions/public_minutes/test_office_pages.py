@@ -1,4 +1,4 @@
-"""The office decides, previews, publishes and takes away (rules GDPR, O5)."""
+"""The office masks, previews, publishes and unpublishes minutes (rules GDPR, O5)."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def actions(page):
 
 
 def first(page, part):
-    """The first form's address that holds a word, and what the page put into it."""
+    """Return the first form action on the page that contains a word."""
     return next(action for action in actions(page) if action and part in action)
 
 

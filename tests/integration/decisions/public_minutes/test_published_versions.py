@@ -1,4 +1,4 @@
-"""Published versions: which stay, which are taken away and when, and what verifies them."""
+"""Published versions: which stay, which are unpublished and when, and their verification."""
 
 from __future__ import annotations
 

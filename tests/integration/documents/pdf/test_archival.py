@@ -207,6 +207,7 @@ def test_a_word_file_with_broken_xml_is_refused(app):
 
 
 def _without(name: str, content: bytes, instead: bytes | None = None) -> bytes:
+    """Return the zip with one entry replaced, or removed if there is no replacement."""
     stream = BytesIO()
     with zipfile.ZipFile(BytesIO(content)) as whole, zipfile.ZipFile(stream, "w") as made:
         for entry in whole.namelist():

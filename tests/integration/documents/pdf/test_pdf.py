@@ -110,7 +110,7 @@ def test_a_file_that_takes_too_long_is_stopped(app):
 
 @pytest.fixture
 def program(tmp_path, monkeypatch):
-    """``program(script)`` puts a program of one's own in the place of LibreOffice."""
+    """Return a function that replaces LibreOffice with a shell script."""
 
     def put(script: str) -> None:
         file = tmp_path / "bin" / "soffice"
@@ -165,7 +165,7 @@ def temporary(tmp_path, monkeypatch):
 
 
 def at_work_in(place: Path) -> bool:
-    """Say whether any program was started with a file there."""
+    """Return whether any process has this folder in its command line."""
     for entry in Path("/proc").glob("[0-9]*/cmdline"):
         with suppress(OSError):
             if os.fsencode(place) in entry.read_bytes():

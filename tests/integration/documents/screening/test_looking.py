@@ -1,4 +1,4 @@
-"""The worker looks through new annexes, each file once."""
+"""The worker scans each new annex once."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The key that seals: from a file, or made here; what is told when it cannot be used."""
+"""The seal key, from a file or self-issued, and the errors when it is unusable."""
 
 from __future__ import annotations
 

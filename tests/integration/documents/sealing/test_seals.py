@@ -1,4 +1,4 @@
-"""The seal: who made it, what it covers, what is told when something is wrong."""
+"""The seal: its signer, what it covers, and the errors reported."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The books as the office reads them in, and as the board and the auditor see them."""
+"""The bookkeeping pages: imported by the office, read by the board and the auditor."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ NEXT = """
 
 
 class Office:
-    """The office's browser, and short ways through the steps."""
+    """The office's browser, with shortcuts for the steps of importing books."""
 
     def __init__(self, session, client, sign_in):
         self.session, self.client = session, client
@@ -52,12 +52,14 @@ class Office:
         self.actor = sign_in(client, self.world.administrator)
 
     def bring(self, content, name="bok.se"):
+        """Upload a bookkeeping file and return the resulting page."""
         # Put together here: for a large file the client would leave a temporary one open.
         boundary, body = encode_multipart({"file": FileStorage(io.BytesIO(content), name)})
         kind = f"multipart/form-data; boundary={boundary}"
         return self.client.post("/bokforing", data=body, content_type=kind, follow_redirects=True)
 
     def send(self, page, action=None, **typed):
+        """Post the page's form; ``rad_x`` and ``insats_x`` stand for ``rad-x`` and ``insats-x``."""
         data = page.form(action) | {
             re.sub("^(rad|insats)_", r"\1-", name): one for name, one in typed.items()
         }
@@ -71,6 +73,7 @@ class Office:
         return self.send(self.client.get(place), f"{place}/{act}")
 
     def use(self, content, ends_on=None, **places):
+        """Upload a file, confirm its period, place its accounts and put it in use."""
         page = self.send(self.bring(content), **({"ends_on": ends_on} if ends_on else {}))
         if page.request.path.endswith("/konton"):
             page = self.send(page, **places)
@@ -272,7 +275,7 @@ def test_comparison_figures_never_displace_the_years_own_books(office):
 
 
 def booked_to(office, year):
-    """Return how far a year is booked, on which Året and the årsredovisning must agree."""
+    """Return the date a year is booked to, asserting that Året and the annual report agree."""
     office.session.commit()
     day = year_end.of_year(office.session, year).facts.booked_to
     books = statements.of_money(office.session, PaperKind.ANNUAL, year, signed=())

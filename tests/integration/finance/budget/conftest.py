@@ -12,7 +12,7 @@ from tests.factories.people import create_world
 
 
 class Desk:
-    """A browser for the office, and short ways to send what its pages hold."""
+    """The office's browser, with shortcuts for posting the budget forms."""
 
     def __init__(self, session, client, sign_in):
         self.session, self.client, self.world = session, client, create_world(session)
@@ -28,6 +28,7 @@ class Desk:
         return self.send(address, self.client.get(address).form() | dict(more) | typed)
 
     def share(self, year=2018, total="8 000 000", keys=("90", "10"), **typed):
+        """Post the total contribution and the key that splits it between members."""
         named = {f"key-{one}": key for one, key in zip(self.ids[3:], keys, strict=True)}
         return self.fill(f"/bidrag/{year}/nyckel", named, total=total, **typed)
 
@@ -37,6 +38,7 @@ class Desk:
         return self.fill(page.request.path, {"individual-0": frame, **typed})
 
     def enter(self, year=2018, number=1, day="2017-02-10", reference="4"):
+        """Record the board's decision to adopt a budget version."""
         return self.fill(f"/budget/{year}/{number}/beslut", day=day, reference=reference)
 
     def press(self, act, year=2018, number=1):

@@ -183,7 +183,7 @@ def test_every_place_shows_the_ledger_across_new_year(db_session, clock, new_cli
 
 
 def check_earlier_days(story):
-    """Earlier days stand as they stood, and a document takes nothing from after its period."""
+    """Assert that past amounts are unchanged and a document ignores later periods."""
     db_session = story.session
     assert story.amounts(2018, date(2018, 1, 31))[1] == 150
     assert story.amounts(2017, date(2017, 8, 31))[:7] == (150, 150, 0, 100, 100, 40, 60)

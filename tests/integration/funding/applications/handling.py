@@ -1,4 +1,4 @@
-"""What the office does with an application, and the applicant's answers to it."""
+"""Shared constants and helpers for tests of how the office handles an application."""
 
 from __future__ import annotations
 
@@ -9,10 +9,9 @@ POINTS = [("target_group", "Antalet män saknas."), ("budget", "Ange kostnaden f
 
 
 def page_of(application) -> str:
-    """Return the address of an application's page."""
     return f"/ansokningar/{application.id}"
 
 
 def code(refusal) -> str:
-    """Return what a refusal is called."""
+    """Return the code of the DomainError caught by ``pytest.raises``."""
     return refusal.value.code

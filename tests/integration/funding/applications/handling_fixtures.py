@@ -1,4 +1,4 @@
-"""An applicant's application at the office: made, asked about, changed."""
+"""Fixtures that create an application, request its completion and answer the request."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def _asked(session, **given):
 
 @pytest.fixture
 def office_actor(world):
-    """The administrator as the one who acts."""
+    """The administrator as an actor for service calls."""
     return world.actor(world.administrator, Role.ADMINISTRATOR)
 
 
@@ -53,13 +53,13 @@ def fatima(db_session, world):
 
 @pytest.fixture
 def applicant_actor(world, fatima):
-    """The applicant as the one who acts."""
+    """The applicant as an actor for service calls."""
     return world.actor(fatima, Role.APPLICANT)
 
 
 @pytest.fixture
 def make(db_session, fatima):
-    """``make(state)`` makes Fatima's application."""
+    """``make(state)`` creates an application with Fatima as the applicant."""
 
     def one(state=ApplicationState.SUBMITTED, **values):
         return _made(db_session, applicant=fatima.person, state=state, **values)
@@ -80,7 +80,7 @@ def ask(db_session, office_actor):
 
 @pytest.fixture
 def change(db_session):
-    """``change(application, key, **values)`` writes new answers, as the applicant does."""
+    """``change(application, key, **values)`` overwrites answers in one form section."""
 
     def one(application, key="target_group", **values):
         row = queries.section_row(db_session, application.id, key)

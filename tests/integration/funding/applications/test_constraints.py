@@ -1,4 +1,4 @@
-"""What the database refuses even when somebody goes around the services."""
+"""Database constraints on applications, which hold even when services are bypassed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A number that looks like a personnummer and is none: refused until somebody says what it is."""
+"""A number that only looks like a personnummer is refused until it is explained."""
 
 from __future__ import annotations
 

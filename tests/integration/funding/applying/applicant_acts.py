@@ -1,4 +1,4 @@
-"""What tests about applicants prepare."""
+"""Setup helpers for tests about applicants."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""When an application's only contact has left, the office lets somebody else answer for it."""
+"""The office replaces an application's contact when the only one has left."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Writing an application: drafts, pages of the form, two people at once, what lists ask for."""
+"""Writing an application: drafts, form sections, concurrent edits and summary columns."""
 
 from __future__ import annotations
 

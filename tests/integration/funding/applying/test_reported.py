@@ -1,4 +1,4 @@
-"""The initiatives of two annual reports are stored whole through the services, and add up."""
+"""The initiatives of two annual reports are stored in full, and their amounts add up."""
 
 from __future__ import annotations
 

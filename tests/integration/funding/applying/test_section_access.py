@@ -1,4 +1,4 @@
-"""Who may write which part when: completion, paper, a login that lapsed, questions asked."""
+"""Who may edit which section and when: completion, paper, expired login, query counts."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def writer(client, sign_in):
 
 @pytest.fixture
 def asked(db_session, writer):
-    """An application that is being prepared, with a request to complete the need and the files."""
+    """A registered application with an open request to complete the need and the files."""
     made = create_application(db_session, state=ApplicationState.REGISTERED, actor=writer)
     db_session.add(
         Collaborator(

@@ -1,4 +1,4 @@
-"""The pages on which an application is written: every part, rows, errors, two people, remarks."""
+"""The section pages of the form: rows, errors, autosave and concurrent edits."""
 
 from __future__ import annotations
 

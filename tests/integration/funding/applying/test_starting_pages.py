@@ -1,4 +1,4 @@
-"""Beginning an application, and those who write it together."""
+"""Starting an application and managing its collaborators."""
 
 from __future__ import annotations
 

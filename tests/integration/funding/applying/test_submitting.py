@@ -1,4 +1,4 @@
-"""Sending, freezing, opening again and taking back, through the services and the database."""
+"""Submitting and freezing an application, and registering one that came on paper."""
 
 from __future__ import annotations
 
@@ -64,7 +64,6 @@ def in_call(session, closes_on):
 
 
 def planned(session, world, *days):
-    """Plan these meetings of the board."""
     for day in days:
         create_meeting(session, world, held_on=day)
 

@@ -1,4 +1,4 @@
-"""Checking, looking through, sending and taking back, in the browser."""
+"""The pages for checking, previewing, submitting and withdrawing an application."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Opening a draft again after the last day, and taking an application back."""
+"""Reopening a draft after the deadline, and withdrawing an application."""
 
 from __future__ import annotations
 

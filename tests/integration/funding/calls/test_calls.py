@@ -1,4 +1,4 @@
-"""Calls as the office keeps them: written, published, people invited, drafts opened again."""
+"""Managing calls: creating, publishing, inviting applicants and reopening drafts."""
 
 from __future__ import annotations
 

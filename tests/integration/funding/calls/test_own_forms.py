@@ -30,7 +30,7 @@ ALL = "/ansokningar/utlysningar"
 
 
 def change(browser, address, action=None, **values):
-    """Change some fields of a form on a page, and keep the others as they are shown."""
+    """Post a page's form with some fields changed and the rest as displayed."""
     page = browser.get(address)
     answer = browser.post(action or address, data={**page.form(action), **values})
     assert answer.status_code == 303, answer.words
@@ -38,7 +38,7 @@ def change(browser, address, action=None, **values):
 
 
 def written(office, db_session, start: str, **values) -> Call:
-    """Write a call in the pages."""
+    """Create and publish a call through the office's pages."""
     change(
         office,
         f"{ALL}/ny",
@@ -61,7 +61,7 @@ def begun(client, db_session, call: Call) -> Application:
 
 
 def answer(session, application: Application, **own) -> None:
-    """Answer pages as the service keeps them, with the whole form's sample where they have it."""
+    """Save sample answers in every section of the form, with per-section overrides."""
     sample = full_answers()
     for page in sections(application.form):
         given = {one.name: sample.get(page.key, {}).get(one.name) for one in page.fields}

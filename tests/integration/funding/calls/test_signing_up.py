@@ -1,4 +1,4 @@
-"""Beginning an application from the public pages: a one-time link, limits, nothing given away."""
+"""Public sign-up for a call: a one-time link, rate limits, no account disclosure."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The questions before an account, and the Word form on its way out and back."""
+"""The public list of questions, and downloading and uploading the Word form."""
 
 from __future__ import annotations
 

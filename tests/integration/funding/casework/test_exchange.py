@@ -51,7 +51,7 @@ def applicant(db_session):
 
 
 def whole_story(session, applicant: Person):
-    """Make an application to which everything has happened."""
+    """Create a decided application with files, comments, preparation and agreement."""
     call = Call(title="Medel 2017", opens_on=date(2016, 12, 1), open_to_all=True)
     session.add(call)
     session.flush()
@@ -102,7 +102,7 @@ def whole_story(session, applicant: Person):
 
 
 def prepare(session, application_id: int, file_id: int, now: datetime) -> None:
-    """Let a group have had it."""
+    """Add a closed preparation round with one opinion and one recusal."""
     body = session.scalar(select(Body).where(Body.kind != "board"))
     if body is None:
         body = Body(name="LSG", kind="preparatory")
@@ -145,7 +145,7 @@ def prepare(session, application_id: int, file_id: int, now: datetime) -> None:
 
 
 def agree(session, application_id: int, file_id: int) -> None:
-    """Let the board's decision have become a letter and a signed agreement."""
+    """Add a decision letter and a signed agreement for the board's decision."""
     decision = session.scalar(
         select(ApplicationDecision).where(ApplicationDecision.record_id.is_not(None))
     )

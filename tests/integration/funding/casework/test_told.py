@@ -1,4 +1,4 @@
-"""What the applicant is told after the board: the letter, the agreement, what to do."""
+"""What the applicant sees after the board: decision letter, agreement and next steps."""
 
 from __future__ import annotations
 

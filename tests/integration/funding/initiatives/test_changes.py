@@ -1,4 +1,4 @@
-"""Each kind of change, from the owner's pages through § and agreement to what then holds."""
+"""Each kind of change to an initiative, from request through decision to agreement."""
 
 from __future__ import annotations
 

@@ -256,7 +256,7 @@ def test_an_extension_shows_what_was_granted_before(
 
 
 def _seat_the_board_on(session, world) -> None:
-    """Let the terms go on: those of the factory end in March 2019."""
+    """Make all seats open-ended; the factory's terms end in March 2019."""
     session.execute(text("UPDATE seat SET valid_to = NULL"))
     session.expire_all()
     assert world.chair
@@ -409,7 +409,7 @@ def test_an_owner_is_led_to_no_page_that_refuses_her(
 
 
 def _leads_to(page, text: str, beginning: str = "/") -> str:
-    """Return where the first link with a text leads, without the place on the page."""
+    """Return the URL, without fragment, of the first link with this text and prefix."""
     found = [
         a.get("href") for a in page.tree.find(".//main").iter("a") if "".join(a.itertext()) == text
     ]

@@ -1,4 +1,4 @@
-"""An initiative's money as its owner, the office and the chair meet it in the pages."""
+"""The ``desk`` fixture: an initiative's payment pages as owner, office and chair."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from tests.support.second_factor import strong
 
 
 class Desk:
-    """Browsers for everybody, and short ways to send what their pages hold."""
+    """A signed-in browser for each role, with shortcuts for posting the payment forms."""
 
     def __init__(self, session, clock, new_client, sign_in):
         self.session, self.clock, self.sign_in = session, clock, sign_in
@@ -27,11 +27,13 @@ class Desk:
         self.on("2017-04-03")
 
     def on(self, day):
+        """Set the clock to noon on ``day`` and sign everybody in again."""
         self.clock.stop(f"{day}T12:00")
         self.actors = {client: self.sign_in(client, user) for client, user in self.users.items()}
 
     @property
     def row(self):
+        """The initiative's first listed payment request, freshly loaded."""
         self.session.expire_all()
         return queries.requests(self.session, self.found)[0]
 
@@ -42,7 +44,7 @@ class Desk:
 
     @property
     def frame(self) -> int:
-        """Kronor of the frame for 2017 that are spoken for."""
+        """Kronor of the 2017 frame that are committed by decisions."""
         return frame_queries.frame_facts(self.session).decided[2017] // KR
 
     def fill(self, client, address, staff=None, rent=None, **typed):
@@ -52,14 +54,17 @@ class Desk:
         return client.post(address, data=self.sent, follow_redirects=True)
 
     def write(self, client=None, **typed):
+        """Fill in and post the payment request form, as the owner by default."""
         typed.setdefault("purpose", "Löner och hyra")
         return self.fill(client or self.owner, f"{self.home}/rekvirera", **typed)
 
     def enter(self, page, **typed) -> str:
+        """Post one of the money forms as the clerk and return the page text."""
         typed.setdefault("note", "Enligt samtal")
         return self.fill(self.clerk, f"{self.home}/pengar/{page}", **typed).words
 
     def step(self, client, event, **typed):
+        """Post a workflow event for the current payment request."""
         row = self.row
         data = {"version": row.version_id, "assured": "y", "note": "Fel period", **typed}
         if event == "approve":
@@ -84,6 +89,7 @@ class Desk:
         self.does(requesting.approve, self.director, self.checked(**values))
 
     def does(self, act, client, row):
+        """Call a payment request service as the browser's user and commit."""
         act(self.session, actor=self.actors[client], row=row, version=row.version_id)
         self.session.commit()
 

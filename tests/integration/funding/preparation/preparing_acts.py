@@ -1,4 +1,4 @@
-"""What the tests of the preparation do over and over."""
+"""Shared helpers for tests of the preparation."""
 
 from __future__ import annotations
 
@@ -18,7 +18,6 @@ from tests.support.kept import kept
 
 
 def office(world: World) -> Actor:
-    """Return the director."""
     return world.actor(world.director, Role.DIRECTOR)
 
 
@@ -29,7 +28,7 @@ def member(world: World, index: int) -> Actor:
 
 @kept
 def in_preparation(session: Session, world: World, **values: Any) -> Application:
-    """Make an application that the group has been asked about."""
+    """Create an application and assign it to the preparation group."""
     made = create_application(session, state=ApplicationState.REGISTERED)
     rounds.assign(
         session, actor=office(world), application_id=made.id, body_id=world.group.id, **values
@@ -39,7 +38,7 @@ def in_preparation(session: Session, world: World, **values: Any) -> Application
 
 
 def standing(session: Session, application: Application) -> Preparation:
-    """Return the latest round."""
+    """Reload and return the application's latest preparation round."""
     session.flush()
     session.expire_all()  # a browser may have written
     found = queries.standing(session, application.id)
@@ -48,7 +47,7 @@ def standing(session: Session, application: Application) -> Preparation:
 
 
 def opinion_of(session: Session, application: Application, index: int) -> SimpleNamespace:
-    """Return the opinion of one of the member organisations as it stands now, and stays."""
+    """Return a detached copy of one member organisation's current opinion."""
     found = standing(session, application).opinions[index]
     return SimpleNamespace(**vars(found), organisation=found.organisation)
 

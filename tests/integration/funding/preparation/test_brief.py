@@ -1,4 +1,4 @@
-"""The brief to the board: what it holds, and when it is made anew."""
+"""The brief to the board: its content, and when a new version is generated."""
 
 from __future__ import annotations
 
@@ -110,7 +110,7 @@ def test_rule_frame_the_brief_shows_the_room_and_the_proposal(db_session, world)
 
 
 def test_rule_frame_all_columns_of_the_brief_have_one_basis(db_session, world):
-    """What others on the agenda take is counted off before the application as well as after it."""
+    """Other applications on the agenda are deducted both before and after this one."""
     db_session.add(FundFrame(year=2017, ore=500_000_000, source="Budget 2017"))
     other = board.ready(db_session, world)
     board.propose(db_session, world, other, DecisionKind.GRANT_IN_PART, amounts={(2017, 0): 700_00})

@@ -1,4 +1,4 @@
-"""Reports as owner, office, board and public meet them."""
+"""The report pages as seen by the owner, the office, the board and the public."""
 
 from __future__ import annotations
 

@@ -41,7 +41,7 @@ Y2021 = {
 
 
 def invented_genders(women, reasons):
-    """The print has no gender for those who ended: women end first."""
+    """Invent genders for those who ended, women first; the printed report has none."""
     found = {"ended-women": 0, "ended-men": 0}
     for key, number in reasons.items():
         hers = min(number, women - found["ended-women"])
@@ -112,7 +112,7 @@ def enter(db_session, office, clock):
 
 
 def nothing_more(session, office, found):
-    """Do without the final report, which is about the year after."""
+    """Waive the final report, which covers the following year."""
     services.waive(session, actor=office, initiative=found, number=2, reason="Provtext")
 
 

@@ -1,4 +1,4 @@
-"""The corners of the board's services: what is refused, and what changes nothing."""
+"""Edge cases of the board's services: refusals and no-ops."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The chain of seals names what was changed past the triggers (rule O4)."""
+"""The audit chain reports changes that bypassed the triggers (rule O4)."""
 
 from __future__ import annotations
 
@@ -249,7 +249,7 @@ def test_a_finding_of_the_night_is_kept_with_its_place(db_session, entries, cloc
 
 @pytest.fixture
 def subscribed():
-    """Subscribers of the test's own, taken away afterwards."""
+    """Subscribe verifiers for the duration of one test."""
     before = list(audit_chain.verifications)
     yield audit_chain.verifications.subscribe
     audit_chain.verifications._subscribers[:] = before

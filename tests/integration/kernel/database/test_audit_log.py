@@ -1,4 +1,4 @@
-"""What was done is written down once, in the same transaction, and never changed (rule O4)."""
+"""Actions are logged once, in the same transaction, and never changed (rule O4)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What opens something, and what people write, is in no copy of the database and in no log."""
+"""Secret links stay out of the database, and user text stays out of error messages."""
 
 from __future__ import annotations
 

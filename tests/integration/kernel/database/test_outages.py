@@ -1,4 +1,4 @@
-"""What stops a request is told as it is: on a real disk and in real databases."""
+"""Outages of real disks and databases get an accurate explanation."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def small(make_app):
 
 
 def refuse_with(monkeypatch, number):
-    """Let the disk refuse to take the bytes of a file, as the system would say it."""
+    """Make ``os.fsync`` fail with this errno."""
 
     def refuse(_handle):
         raise OSError(number, os.strerror(number))
@@ -100,7 +100,7 @@ def test_a_program_that_asks_wrongly_is_our_own_fault(small):
 
 @pytest.fixture
 def unserved(make_app):
-    """An application whose database nobody serves."""
+    """Yield an app whose database port has no listener."""
     with socket.socket() as held:
         held.bind(("127.0.0.1", 0))  # ours, and nobody listens
         port = held.getsockname()[1]
@@ -128,7 +128,7 @@ def test_the_worker_says_once_in_a_line_what_every_round_meets(unserved, caplog)
 
 @pytest.mark.postgres
 def test_a_server_that_lets_nobody_in_is_not_called_silent(make_app):
-    """Without a code: while connecting, PostgreSQL tells only in words."""
+    """PostgreSQL gives no error code while connecting, only a message."""
     answer = make_app(database_url=postgres.url("finns_inte")).test_client().get("/")
 
     assert answer.status_code == 503

@@ -1,4 +1,4 @@
-"""``flask check`` says how the installation is, whatever is wrong with it."""
+"""``flask check`` reports the installation's health, whatever is broken."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from tests.support.rights import closed
 
 @pytest.fixture
 def only(monkeypatch):
-    """Ask no other parts than these."""
+    """Return a function that limits the health checks to the given ones."""
     return partial(ask_only, monkeypatch)
 
 
@@ -78,7 +78,7 @@ def test_a_part_that_hangs_or_breaks_hides_no_other(db_session, only):
 
 @pytest.fixture
 def here(only):
-    """The parts that ask no other machine."""
+    """Run only the checks that contact no other machine."""
     only(
         checks.check_database,
         checks.check_files,

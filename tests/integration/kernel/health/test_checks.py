@@ -1,4 +1,4 @@
-"""What is told of the machine, the net and the mail server, against real ones."""
+"""Health checks of the machine, the network and the mail server, against real ones."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ OK = {"/halsa": (200, b"ok\n", BEHIND)}
 
 @pytest.fixture
 def ask(tmp_path):
-    """Ask one part of an installation with these settings; returns its lines."""
+    """Return a function that runs one check with the given settings."""
 
     def asked(part, **values):
         app = Flask("klubba")

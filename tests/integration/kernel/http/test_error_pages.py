@@ -1,4 +1,4 @@
-"""The pages that say that something is wrong show even when nearly everything is."""
+"""Error pages render even when almost everything else is broken."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The six doors: who sees which, and what stands behind them."""
+"""The six menu sections: who sees which, and what each contains."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tests.factories.people import create_world
 
 
 def links(page, name):
-    """The links of one navigation, with those that are marked as present."""
+    """Map each link text in a navigation element to its ``aria-current`` value."""
     (found,) = page.tree.xpath(f"//nav[@aria-label='{name}']") or [None]
     if found is None:
         return {}

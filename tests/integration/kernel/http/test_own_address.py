@@ -1,4 +1,4 @@
-"""An installation that was never told its address finds it out from the office's own browsers."""
+"""Without KLUBBA_URL, the base URL is learned from the office's browsers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The worker leaves signs of life, and its silence is told."""
+"""The worker records heartbeats, and missing ones are reported."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from app.kernel.mail.transport import create_mailer
 
 @pytest.fixture
 def work(app, db_session, monkeypatch):
-    """Let the worker do one round of nothing but living."""
+    """Return a function that runs a worker round with only the heartbeat task."""
     rounds = Hook()
     rounds.subscribe(heartbeat.record_worker_alive)
     monkeypatch.setattr(worker, "periodic_tasks", rounds)

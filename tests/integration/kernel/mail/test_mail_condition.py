@@ -1,4 +1,4 @@
-"""Whether letters can leave is asked of the server, and no letter is sent."""
+"""The mail health check asks the server without sending an e-mail."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from tests.support.smtp import settings_to
 
 @pytest.fixture
 def look(app, monkeypatch):
-    """Ask with some settings, and return the one line."""
+    """Return a function that runs the mail check with the given settings."""
 
     def ask(settings):
         with monkeypatch.context() as patch, app.app_context():

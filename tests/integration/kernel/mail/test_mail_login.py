@@ -20,7 +20,7 @@ MAILBOX = "klubba@klubba.se"
 
 @pytest.fixture
 def letter(db_session, clock):
-    """Queue one letter, and read how it is."""
+    """Queue one e-mail, and return a function that reloads it."""
     facts = {"heading": "Kallelse", "body": "Välkommen.", "subject_type": "x", "subject_id": 1}
     queue_mail(db_session, recipient="siv@example.se", **facts)
     db_session.commit()

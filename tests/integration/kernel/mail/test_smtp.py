@@ -1,4 +1,4 @@
-"""What servers answer is understood: sent is sent, wrong is told, and the rest waits."""
+"""SMTP replies are classified as sent, permanently failed or to be retried."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from tests.support.smtp import settings_to
 
 @pytest.fixture
 def letters(db_session):
-    """Queue letters to some addresses, and read how they are."""
+    """Return a helper that queues e-mails and iterates over their current rows."""
 
     class Letters:
         def queue(self, *recipients, **values):

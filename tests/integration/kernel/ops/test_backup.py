@@ -1,4 +1,4 @@
-"""A backup taken while people write is whole, and what is put back passes its own verification."""
+"""A backup taken during writes is complete, and its restore passes verification."""
 
 from __future__ import annotations
 

@@ -24,7 +24,7 @@ def address(app):
 
 @pytest.fixture
 def numbered(kept):
-    """The installation, with the number of its schema as migrating leaves it."""
+    """Return the app with its schema stamped at the latest migration."""
     command.stamp(alembic_config(address(kept)), "head")
     return kept
 

@@ -1,4 +1,4 @@
-"""Putting a backup back: only what is whole, only where there is nothing, and again if cut off."""
+"""Restore needs an intact backup and an empty target, and can be rerun if interrupted."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A database that does not fit the program is told of, by name, and nothing starts on it."""
+"""Schema mismatches are reported by name and prevent startup."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def change(url: str, *statements: str) -> None:
 
 
 def numbered(number: str) -> tuple[str, ...]:
-    """Let the database say that it has come to a migration."""
+    """Return SQL that stamps the database with a migration revision."""
     return (
         "CREATE TABLE IF NOT EXISTS alembic_version (version_num VARCHAR(32) NOT NULL PRIMARY KEY)",
         f"INSERT INTO alembic_version VALUES ('{number}')",
@@ -106,7 +106,7 @@ def test_nothing_starts_on_a_database_that_is_another(run, changes: list[str], s
 
 
 def said(app) -> list[tuple[HealthState, str]]:
-    """Return what the condition of the schema says."""
+    """Return the state and message of each schema health result."""
     with app.app_context():
         return [(found.state, found.sentence) for found in schema.check_health()]
 

@@ -1,4 +1,4 @@
-"""A new installation does not start with settings that will not do; one that has data does."""
+"""Bad settings stop a new installation, but only warn one that already has data."""
 
 from __future__ import annotations
 

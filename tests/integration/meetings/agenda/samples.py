@@ -1,4 +1,4 @@
-"""What the tests of the pages send and ask for."""
+"""Sample form data, URLs and helpers for the agenda page tests."""
 
 from __future__ import annotations
 
@@ -23,10 +23,10 @@ def item_id(db_session, meeting, label):
 
 
 def open_item(client, path):
-    """Follow an item's own address to the agenda with that item open."""
+    """Open the item's URL and follow the redirect to the agenda with the item expanded."""
     return client.get(path, follow_redirects=True)
 
 
 def item_form(client, path):
-    """Return what the open row would send to the item's address."""
+    """Return the fields of the item's edit form on the agenda page."""
     return open_item(client, path).form(f"{path}#arende-{path.rpartition('/')[2]}")

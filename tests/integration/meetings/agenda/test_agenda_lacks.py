@@ -1,4 +1,4 @@
-"""What the meeting's page says that an agenda lacks, with the fixed items of a new one."""
+"""Warnings on the meeting page about an incomplete or unsuitable agenda."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The pages where the agenda is written, without script."""
+"""The agenda editing pages, without JavaScript."""
 
 from __future__ import annotations
 
@@ -175,11 +175,12 @@ class TestAgenda:
         assert page.status_code == 409
         assert "Kollegans text" in page.words
         assert "Beräknad tid i minuter På din sida 10 Inga Stolt skrev 25" in page.words
-        assert page.words.count("På din sida") == 2  # that part, and what is said of it
+        # The conflicting field and its explanation.
+        assert page.words.count("På din sida") == 2
         office.post(path, data=page.form(path))
         item = agenda.agenda(db_session, seed.id)[5]
         assert item.background == "Min text"
-        assert item.clauses[0] == "avslå"  # which I did not touch
+        assert item.clauses[0] == "avslå"  # Only the colleague changed it.
         assert item.case_number == "2017/0003"
         events = open_item(office, path).words.rpartition("Händelser")[2]
         assert "Kollegans text" in events
@@ -283,7 +284,8 @@ class TestAnnexes:
         form = office.get(f"{DAY}/bilaga/1/andra").form()
         office.post(f"{DAY}/bilaga/1/andra", data=form | {"title": "Budgetförslag"})
         asked = office.get(f"{DAY}/bilaga/2/ta-bort").form()
-        for page, sent in (("2/andra", form), ("1/ta-bort", asked)):  # about what is not there now
+        # Each form belongs to the other annex.
+        for page, sent in (("2/andra", form), ("1/ta-bort", asked)):
             answer = office.post(f"{DAY}/bilaga/{page}", data=sent, follow_redirects=True)
             assert "Åtgärden utfördes inte" in answer.words
         office.post(f"{DAY}/bilaga/1/andra", data=form)

@@ -1,4 +1,4 @@
-"""Writing the agenda: places, numbers, conflicts, what the log keeps."""
+"""Agenda editing services: order, numbering, edit conflicts and the audit log."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Annexes: numbers, titles, and files that are not what they say."""
+"""Annexes: numbering, titles and invalid files."""
 
 from __future__ import annotations
 

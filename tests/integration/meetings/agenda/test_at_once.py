@@ -1,4 +1,4 @@
-"""Two people, or two clicks, at the same moment."""
+"""Concurrent requests: two users or a double click."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ pytestmark = pytest.mark.both_databases
 
 
 def at_once(app, act, times=3):
-    """Run ``act(session)`` in threads, each in a transaction of its own; return what was raised."""
+    """Run ``act(session)`` in threads with a transaction each and return the exceptions."""
     start, errors = threading.Barrier(times), []
 
     def run():

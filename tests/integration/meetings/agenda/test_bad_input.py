@@ -1,4 +1,4 @@
-"""Bad input: each a Swedish sentence, nothing typed is lost, nothing is half saved."""
+"""Invalid input gives a Swedish error message, keeps the input and saves nothing."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A board without logins reads by each one's own link, and can get the packet with the summons."""
+"""Personal links to the papers without a login, and the packet attached to the summons."""
 
 from __future__ import annotations
 
@@ -147,7 +147,7 @@ def test_the_reminder_has_the_link_which_leads_to_the_answer_and_tells_of_a_move
     clock.stop("2017-02-21T12:00")
     meeting.held_on, before = date(2017, 2, 23), len(outbox())
     summoning.remind_unopened(db_session)
-    assert len(outbox()) == before  # not of a day that no longer holds
+    assert len(outbox()) == before  # No reminder about an outdated date.
     meeting.held_on = date(2017, 2, 24)
     summoning.remind_unopened(db_session)
     assert "Du har inte öppnat den" in outbox()[-1].body
@@ -220,7 +220,7 @@ def test_a_guest_has_a_link_which_needs_a_login_while_the_setting_is_off(
 def test_the_review_counts_those_who_cannot_log_in(db_session, world, director, meeting, office):
     assert "kan inte logga in" not in office.get(SUMMONS).words
     for user in world.board_users[:3]:
-        user.password_hash = None  # invited, and never came
+        user.password_hash = None  # Invited, but never set a password.
     page = office.get(SUMMONS)
     warning = re.search("kan inte logga in(.*)kan inte logga in med länken", page.words)[1]
     assert {name.strip() for name in warning.split(",")} == {

@@ -1,4 +1,4 @@
-"""The calendar parts as another library reads them: update and cancel change the same event."""
+"""Calendar attachments parsed by another library: updates and cancellations match."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ STOCKHOLM = ZoneInfo("Europe/Stockholm")
 
 
 class Diary:
-    """What a calendar client keeps: one event for each UID, changed only by later sequences."""
+    """A fake calendar client: one event per UID, updated only by a higher sequence."""
 
     def __init__(self) -> None:
         self.events = {}
 
     def receive(self, mail: bytes) -> None:
-        """Do what RFC 5546 asks of one who gets the mail."""
+        """Apply the e-mail's calendar part as RFC 5546 requires of a recipient."""
         part = next(
             part
             for part in message_from_bytes(mail, policy=policy.default).walk()
@@ -48,7 +48,7 @@ class Diary:
 
 @pytest.fixture
 def letters(outbox, world):
-    """``letters()`` returns every mail to one member of the board, as bytes, oldest first."""
+    """Return a function listing one board member's e-mails as bytes, oldest first."""
     address = world.board_users[4].person.email
 
     def read() -> list[bytes]:
@@ -173,7 +173,7 @@ def test_a_later_version_comes_from_whom_the_calendars_know(
     db_session, world, director, seed, outbox
 ):
     make.send_summons(db_session, world, seed)
-    earlier = "helena.bergvall@medlem.example"  # older versions wrote who called
+    earlier = "helena.bergvall@medlem.example"  # Older versions used the convener.
     for message in outbox():
         message.calendar = message.calendar.replace(world.association.email, earlier)
     first = len(outbox())

@@ -1,4 +1,4 @@
-"""The link in a summons leads somewhere also when the receiver has no seat, or none any more."""
+"""The link in a summons also works for a recipient without a current seat."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The last meeting's whole agenda as a start for the next."""
+"""Copying the previous meeting's agenda to the next meeting."""
 
 from __future__ import annotations
 

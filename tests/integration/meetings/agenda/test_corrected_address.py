@@ -1,4 +1,4 @@
-"""The links in a summons belong to the address that they were sent to."""
+"""The links in a summons are tied to the e-mail address they were sent to."""
 
 import re
 

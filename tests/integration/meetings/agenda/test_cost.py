@@ -1,4 +1,4 @@
-"""What the pages cost in SQL, and that it does not grow with the rows."""
+"""SQL statement counts of the pages, which must not grow with the number of rows."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def statements(browser, counting, path):
 
 
 def large(db_session, director, meeting):
-    """Twenty items, a hundred att-satser, sixty annexes."""
+    """Grow the agenda to about twenty items, a hundred clauses and sixty annexes."""
     for number in range(14):
         item = agenda.add_item(
             db_session,

@@ -1,4 +1,4 @@
-"""The agenda names the meeting that really comes before, whatever becomes of the others."""
+"""The previous-minutes item follows when meetings are moved, added or cancelled."""
 
 from __future__ import annotations
 

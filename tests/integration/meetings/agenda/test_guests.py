@@ -1,4 +1,4 @@
-"""One more guest, or one less, is written to those whom it concerns (rule SUM)."""
+"""Adding or removing a guest notifies only the people concerned (rule SUM)."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def guest(db_session):
 
 @pytest.fixture
 def invite(db_session, director, seed):
-    """``invite(person)`` calls these people besides those who are called already."""
+    """Return a function that sets the guests invited besides the original invitees."""
     before = [(row.person_id, row.part) for row in sending.invitees(db_session, seed)]
 
     def do(*people):

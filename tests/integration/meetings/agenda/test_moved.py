@@ -1,4 +1,4 @@
-"""Links in letters lead to the meeting also after it has been moved."""
+"""Links in e-mails still lead to the meeting after it has been moved."""
 
 from __future__ import annotations
 

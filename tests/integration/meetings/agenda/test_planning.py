@@ -1,4 +1,4 @@
-"""Planning a meeting: what it opens, what is refused, who is called."""
+"""Planning a meeting: its case and fixed items, validation, and invitees."""
 
 from __future__ import annotations
 

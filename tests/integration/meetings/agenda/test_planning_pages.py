@@ -1,4 +1,4 @@
-"""The pages where meetings are planned and found, without script."""
+"""The pages for planning and listing meetings, without JavaScript."""
 
 from __future__ import annotations
 

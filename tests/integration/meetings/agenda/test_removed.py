@@ -1,4 +1,4 @@
-"""What is removed from an agenda or out of minutes can be read, and put back."""
+"""Removed agenda items and paragraphs can be viewed and restored."""
 
 from __future__ import annotations
 

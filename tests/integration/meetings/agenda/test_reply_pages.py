@@ -26,7 +26,7 @@ def summoned(office, meeting):
 
 @pytest.fixture
 def link(db_session, summoned):
-    """``link(user)`` gives the address in that person's letter."""
+    """Return a function that gives the reply URL in a user's e-mail."""
 
     def of(user):
         token = replying.token_for(summoned.id, user.person_id, summoned.held_on)
@@ -307,7 +307,7 @@ def test_revising_from_the_page_keeps_the_links(office, db_session, world, summo
 
 
 class TestWhoseSeatHasEnded:
-    """The letter has gone, and then the seat ends before the day of the meeting."""
+    """The seat ends after the summons is sent but before the day of the meeting."""
 
     @pytest.fixture
     def former(self, db_session, world, summoned):

@@ -1,4 +1,4 @@
-"""Answers to the summons: stored, passed on to substitutes, told by mail, foreseen."""
+"""Replies to the summons: storage, calling in substitutes, e-mails and the forecast."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Two meetings in a day are two everywhere, and letters lead to theirs for ever (fault W7)."""
+"""Two meetings on one day are kept apart, and e-mailed links stay valid (fault W7)."""
 
 from __future__ import annotations
 

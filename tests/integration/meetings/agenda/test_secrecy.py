@@ -1,4 +1,4 @@
-"""What may be secret does not leave by plain mail; it is read after logging in (rule O3)."""
+"""Possibly secret content is not e-mailed; it is read after logging in (rule O3)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Others read what was sent, while the office goes on writing (rule SUM)."""
+"""Readers see the sent summons while the office keeps editing (rule SUM)."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def item(db_session, seed, sent):
 
 
 def write_on(db_session, director, meeting, item):
-    """Change an item, add one, take one away, and change the place."""
+    """Change an item, add another and change the place."""
     agenda.edit_item(
         db_session,
         actor=director,

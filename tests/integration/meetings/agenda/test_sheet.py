@@ -1,4 +1,4 @@
-"""The one-page agenda without script: its new row, closed rows, and the open row's buttons."""
+"""The one-page agenda without JavaScript: the new row, collapsed rows and buttons."""
 
 from __future__ import annotations
 

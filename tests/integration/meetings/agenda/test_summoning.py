@@ -203,7 +203,7 @@ def test_the_summons_names_who_calls(db_session, world, meeting):
         return services.summons_data(db_session, meeting)["sammankallande"]
 
     assert convener(None) == "Samordningsförbundet Älvbygden"
-    world.chair.person.title = "kommunalråd"  # at home
+    world.chair.person.title = "kommunalråd"  # The title in the chair's own organisation.
     assert convener(world.chair.person_id) == "Bo Almqvist, ordförande"
     assert convener(make.create_guest(db_session).id) == "Gun Gäst"
 

@@ -16,7 +16,7 @@ from tests.integration.meetings.agenda.samples import DAY
 
 
 def tabs(page):
-    """Return the row of tabs: (words, address, whether one is there)."""
+    """Return the page's tabs as (label, URL, is current)."""
     (row,) = [
         nav for nav in page.tree.iter("nav") if nav.get("aria-label") == "Sammanträdets sidor"
     ]

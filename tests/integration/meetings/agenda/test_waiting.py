@@ -1,4 +1,4 @@
-"""What waits for a meeting: queued once, taken up, struck, and back again when an item leaves."""
+"""The queue of matters awaiting a meeting: adding, taking up, dropping, requeuing."""
 
 from __future__ import annotations
 

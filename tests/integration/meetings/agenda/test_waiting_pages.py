@@ -1,4 +1,4 @@
-"""The agenda page's queue: taking up, striking, wishing; copies and co-authors, without script."""
+"""The agenda page's queue, requested items, copying and co-authors, without JavaScript."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The pages of the year and of what it asks for."""
+"""The pages of the annual meeting plan and the year's duties."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A year's plan: proposed, changed, adopted, printed; what the year asks for."""
+"""The annual plan (proposing, editing, adopting, printing) and the year's duties."""
 
 from __future__ import annotations
 

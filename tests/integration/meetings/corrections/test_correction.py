@@ -1,4 +1,4 @@
-"""Rättelser of attested minutes (rule UNL, FL 36 §), in services and in the database itself."""
+"""Corrections (rättelser) of attested minutes: services and database (rule UNL, FL 36 §)."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ def correct(session, world, meeting, wanted=WANTED, **values):
 
 
 def refused(session, statement) -> bool:
-    """Run a statement around the services; the database may refuse it."""
+    """Return whether the database refuses a statement that bypasses the services."""
     point = session.begin_nested()
     try:
         session.execute(statement)

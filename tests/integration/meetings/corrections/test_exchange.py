@@ -1,4 +1,4 @@
-"""What came after the first version of the file: §§ attested at once, and rättelser."""
+"""Export and import of later format additions: immediate attestation and corrections."""
 
 from __future__ import annotations
 

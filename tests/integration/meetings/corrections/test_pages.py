@@ -24,7 +24,7 @@ TYPED = {
 
 
 def sign_page(session, world, browser, number):
-    """Write, review and sign a rättelse; return the answer."""
+    """Write, review and sign a correction, and return the response."""
     page = f"{DAY}/paragraf/{number}/ratta"
     shown = browser.post(page, data=TYPED)
     sha256 = re.search(r'name="sha256"[^>]* value="(\w+)"', shown.text)[1]

@@ -1,4 +1,4 @@
-"""What tests of motions, ballots and dissents do again and again."""
+"""Shared helpers for tests of motions, ballots and dissents."""
 
 from __future__ import annotations
 
@@ -38,14 +38,13 @@ def call(made: SeedMeeting, service: Any, number: int = AT, **values: Any) -> An
 
 
 def happened(made: SeedMeeting, number: int = AT) -> Deliberation:
-    """Return what has happened at a §."""
+    """Return the motions, ballots and dissents recorded at a §."""
     found = made.facts.paragraph(made.paragraph(number))
     assert found is not None
     return found.deliberation
 
 
 def motion(made: SeedMeeting, *movers: str, **values: Any) -> Any:
-    """Save a motion."""
     version = values.pop("version", 0)
     fact = MotionFacts(
         values.pop("id", 0),
@@ -62,7 +61,7 @@ def option_of(row: Any) -> Option:
 
 
 def ballot(made: SeedMeeting, choices: dict[str, Choice], **values: Any) -> Any:
-    """Save a ballot by the keys of the people."""
+    """Save a ballot whose votes are keyed by the seed's person keys."""
     version = values.pop("version", 0)
     votes = tuple((made.attendee(key), choice) for key, choice in choices.items())
     fact = BallotFacts(values.pop("id", 0), votes=votes, **{**SIDES, **values})
@@ -70,7 +69,6 @@ def ballot(made: SeedMeeting, choices: dict[str, Choice], **values: Any) -> Any:
 
 
 def dissent(made: SeedMeeting, key: str, at: time = time(10), **values: Any) -> Any:
-    """Save a dissent."""
     version = values.pop("version", 0)
     fact = DissentFacts(values.pop("id", 0), made.attendee(key), at, **values)
     return call(made, deliberating.save_dissent, dissent=fact, version=version)
@@ -83,12 +81,12 @@ def allow_qualified(made: SeedMeeting) -> None:
 
 
 def seen(made: SeedMeeting, part: ActKind, at: int = 0) -> int:
-    """Return the version of what is stored, as a form would have it."""
+    """Return the version of a stored motion, ballot or dissent, as a form would send it."""
     return editing.content_version(getattr(happened(made), part)[at])
 
 
 def ballot_values(made: SeedMeeting, **values: Any) -> dict[str, Any]:
-    """Return a row of a ballot, written beside the service."""
+    """Return column values for inserting a ballot without the service."""
     return {
         "paragraph_id": made.paragraph(AT),
         "position": 1,

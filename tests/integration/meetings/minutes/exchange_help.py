@@ -1,4 +1,4 @@
-"""Moving a meeting from one association's database to another, empty one."""
+"""Helpers for exporting a meeting and importing it into an empty database."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ Document = dict[str, Any]
 
 
 def emptied(app: Flask, session: Session, database: TestDatabase) -> Session:
-    """Empty the database and put back only the bodies and the members; returns the session."""
+    """Empty the database, recreate only the bodies and members, and return a session."""
     bodies = [(body.name, body.kind) for body in organisation.bodies(session)]
     members = [(m.name, m.party_type, m.position) for m in organisation.members(session)]
     session.close()
@@ -39,14 +39,14 @@ def emptied(app: Flask, session: Session, database: TestDatabase) -> Session:
 
 
 def changed(content: bytes, change: Callable[[Document], None]) -> bytes:
-    """Return the file with something changed in it."""
+    """Return the export file with ``change`` applied to its JSON."""
     document = json.loads(content)
     change(document)
     return json.dumps(document).encode()
 
 
 def problems(session: Session, content: bytes) -> list[str]:
-    """Try to import a file that should be refused; return what is said about it."""
+    """Try to import a file, roll back, and return the reasons it was refused."""
     try:
         exchange.import_meeting(session, actor=None, content=content)
     except ImportRefused as refused:
@@ -85,17 +85,17 @@ BALLOT: dict[str, Any] = {
 
 
 def happened(document: dict[str, Any]) -> dict[str, Any]:
-    """Return what happened at the first §."""
+    """Return the deliberation of the first §."""
     found: dict[str, Any] = document["paragraphs"][0]["deliberation"]
     return found
 
 
 def first(document: dict[str, Any]) -> dict[str, Any]:
-    """Name the first of the roster."""
+    """Return a reference to the first person on the attendance list."""
     return {"person": document["attendance"][0]["person"]}
 
 
 def stranger(document: dict[str, Any]) -> str:
-    """Add somebody who is not on the roster, and return the key."""
+    """Add a person who is not on the attendance list and return their key."""
     document["people"].append(document["people"][0] | {"key": "okand", "email": "okand@x.example"})
     return "okand"

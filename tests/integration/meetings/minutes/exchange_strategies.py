@@ -1,4 +1,4 @@
-"""Random meetings as files: every state, any texts, any rosters."""
+"""Hypothesis strategies for meeting export files in any state."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ entries = st.tuples(words, texts | st.integers(0, 9))
 
 
 def written(clock: time) -> str:
-    """Return a time of day as the file writes it: seconds only where there are any."""
+    """Format a time as the export file does, with seconds only when non-zero."""
     return clock.isoformat("auto" if clock.second or clock.microsecond else "minutes")
 
 
@@ -61,7 +61,7 @@ def lists(strategy: Any, most: int = 3) -> Any:
 
 @st.composite
 def version(draw: Draw, number: int) -> dict[str, Any]:
-    """A version of a text file."""
+    """Draw one version of a text file."""
     content = draw(st.text("abcåäö \n", min_size=1, max_size=20)).encode()
     return {
         "number": number,
@@ -78,14 +78,14 @@ def version(draw: Draw, number: int) -> dict[str, Any]:
 
 @st.composite
 def document(draw: Draw) -> dict[str, Any]:
-    """A document with one or two versions."""
+    """Draw a document with one or two versions."""
     numbers = set(draw(st.lists(st.integers(1, 9), min_size=1, max_size=2)))
     versions = [draw(version(number)) for number in sorted(numbers)]
     return {"kind": draw(words), "title": draw(texts), "versions": versions}
 
 
 class Writer:
-    """Draws the parts of one meeting, and keeps what they may name."""
+    """Draws the parts of one meeting and keeps the keys they may refer to."""
 
     def __init__(self, draw: Draw) -> None:
         self.draw = draw
@@ -107,7 +107,7 @@ class Writer:
         return self.draw(st.fixed_dictionaries(parts))
 
     def people(self) -> list[dict[str, Any]]:
-        """Draw people who can be told apart."""
+        """Draw people with distinct keys and e-mail addresses."""
         names = ("given_name", "family_name", "telephone", "title", "organisation")
         return [
             self._mapping(**dict.fromkeys(names, words)) | {"key": key, "email": f"{key}@x.example"}
@@ -166,7 +166,7 @@ class Writer:
         return [self._mapping(**facts) for _ in range(self.items)]
 
     def annexes(self) -> list[dict[str, Any]]:
-        """Draw annexes, so that every file is named by something."""
+        """Draw one annex per file, so that every file is referenced."""
         place = st.none() | st.integers(1, self.items) if self.items else st.none()
         return [
             {"number": number, "file": file} | self._mapping(title=texts, item=place)
@@ -174,7 +174,7 @@ class Writer:
         ]
 
     def summonses(self) -> list[dict[str, Any]]:
-        """Draw sendings."""
+        """Draw the sent summonses with their recipients."""
         people = st.lists(st.sampled_from(self.keys), unique=True)
         made = []
         for number in range(1, self.draw(st.integers(1, 3))):
@@ -296,7 +296,7 @@ class Writer:
         )
 
     def versions(self) -> list[dict[str, Any]]:
-        """Draw voided versions and, where the state wants one, the standing one."""
+        """Draw voided versions and, if the state requires it, the current one."""
         voided = [self._version(n, voided=True) for n in range(1, self.draw(st.integers(1, 3)))]
         if self.state in {MeetingState.IN_SESSION, MeetingState.MINUTES_DRAFTING}:
             return voided
@@ -338,7 +338,7 @@ class Writer:
 
 @st.composite
 def meetings(draw: Draw) -> dict[str, Any]:
-    """A whole meeting, in any state, as the file writes it (keys and order aside)."""
+    """Draw a whole meeting in any state, as exported (apart from keys and order)."""
     writer = Writer(draw)
     held = writer.state not in {
         MeetingState.PLANNED,

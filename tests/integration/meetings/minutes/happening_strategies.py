@@ -1,4 +1,4 @@
-"""Random things that happen at a §: motions, questions, ballots, dissents, statements."""
+"""Hypothesis strategies for a §'s motions, propositions, ballots, dissents and statements."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def members_of(kind: Any) -> Any:
 
 @st.composite
 def some(draw: Draw, roster: list[str], least: int = 0) -> list[str]:
-    """Some of the roster, each once, in its order."""
+    """Draw a subset of the roster, in roster order."""
     size = draw(st.integers(least, len(roster)))
     chosen = set(draw(st.permutations(roster))[:size])
     return [key for key in roster if key in chosen]
@@ -35,7 +35,7 @@ def some(draw: Draw, roster: list[str], least: int = 0) -> list[str]:
 
 @st.composite
 def ballot(draw: Draw, roster: list[str]) -> dict[str, Any]:
-    """A ballot that the database takes."""
+    """Draw a ballot that satisfies the database constraints."""
     kind, secret = draw(st.sampled_from(BallotKind)), draw(st.booleans())
     election = kind is BallotKind.ELECTION
     voters = [] if secret else draw(some(roster))
@@ -61,7 +61,7 @@ def ballot(draw: Draw, roster: list[str]) -> dict[str, Any]:
 
 @st.composite
 def motion(draw: Draw, roster: list[str]) -> dict[str, Any]:
-    """A motion of somebody or several."""
+    """Draw a motion with one or more movers."""
     return {
         "kind": draw(members_of(MotionKind)),
         "text": draw(texts),
@@ -72,7 +72,7 @@ def motion(draw: Draw, roster: list[str]) -> dict[str, Any]:
 
 @st.composite
 def deliberations(draw: Draw, roster: list[str]) -> dict[str, Any]:
-    """All that happened at one §; often nothing."""
+    """Draw the deliberation of one §, which is often empty."""
     if draw(st.booleans()):
         return {part: [] for part in _PARTS}
     motions = draw(st.lists(motion(roster), max_size=2))

@@ -1,4 +1,4 @@
-"""A meeting that is being held, and what can be done at its §§."""
+"""A test driver for acting on the §§ of a meeting with draft minutes."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from tests.factories import cycle
 
 
 class Held:
-    """A meeting that is being held, and what can be done with it."""
+    """A meeting with draft minutes, and helpers that act on it as the office."""
 
     def __init__(self, session, world, meeting: Meeting) -> None:
         self.session, self.world, self.meeting = session, world, meeting

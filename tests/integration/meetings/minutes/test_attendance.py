@@ -1,4 +1,4 @@
-"""The roster as a page and as a service: marks, exceptions, guests, duties."""
+"""Attendance services: marking presence, attendance changes, guests and duties."""
 
 from __future__ import annotations
 
@@ -128,7 +128,7 @@ def test_an_exception_can_be_removed_and_removing_it_twice_is_no_error(
 
 
 def guest(made: SeedMeeting, **values: Any) -> Any:
-    """Put somebody from outside on the roster."""
+    """Add a guest to the attendance list."""
     given = {"capacity": Capacity.GUEST, "family_name": "Ytterström", **values}
     return attendance.add_person(made.session, actor=made.actor, meeting=made.meeting, **given)
 
@@ -218,7 +218,7 @@ def test_a_guest_can_be_taken_off_but_not_the_secretary_or_a_regular(opened: See
 
 
 def duties(made: SeedMeeting, **values: Any) -> None:
-    """Give out the duties; Ingrid leads and Helena writes unless told otherwise."""
+    """Assign the duties; by default Ingrid chairs and Helena takes the minutes."""
     given = {
         "chair_id": made.attendee("ingrid"),
         "secretary_id": made.attendee("helena"),

@@ -1,4 +1,4 @@
-"""The pages of attendance: open, mark, exceptions, guests, duties, close."""
+"""Attendance pages: opening, presence, attendance changes, guests, duties and closing."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Autosave reads one § and leaves its words for later, and nobody can tell."""
+"""Autosave loads a single § and defers search indexing, with no visible difference."""
 
 from __future__ import annotations
 

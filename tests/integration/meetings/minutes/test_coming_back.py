@@ -1,4 +1,4 @@
-"""What was put off comes back to a meeting whole: its words, its papers, whom it elects."""
+"""A tabled matter returns to a later meeting with its text, papers and election details."""
 
 from __future__ import annotations
 

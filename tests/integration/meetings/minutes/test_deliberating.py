@@ -1,4 +1,4 @@
-"""Motions, questions, dissents and statements are written in, and what the database refuses."""
+"""Recording motions, propositions, dissents and statements, and the database constraints."""
 
 from __future__ import annotations
 
@@ -85,7 +85,7 @@ def test_two_who_change_the_same_motion_both_see_both_texts(opened: SeedMeeting)
     )
     with pytest.raises(EditConflict) as conflict:
         motion(opened, "goran", id=row.id, text="ärendet vilar ett år", version=version)
-    assert conflict.value.fields[0][0] == ""  # read, not written in
+    assert conflict.value.fields[0][0] == ""  # Shown for reading; it is not a form field.
     assert conflict.value.fields[0][2:] == (
         "Göran Lidgren yrkar avslag och att ärendet vilar ett år.",
         "Karin Wallmark yrkar avslag och att ärendet vilar ett år.",

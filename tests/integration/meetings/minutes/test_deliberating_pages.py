@@ -1,4 +1,4 @@
-"""The pages where motions, propositions, ballots, dissents and statements are written in."""
+"""The pages for recording motions, propositions, ballots, dissents and statements."""
 
 from __future__ import annotations
 
@@ -118,7 +118,7 @@ def test_a_motion_that_somebody_removed_while_it_was_changed_is_not_lost(
 
 
 def votes(made: SeedMeeting, **choices: str) -> dict[str, str]:
-    """Return the fields of the votes, by the order of those who serve."""
+    """Return the vote form fields, indexed in the order of the serving members."""
     keys = [service.person.id for service in _serving(made)]
     return {f"votes-{keys.index(made.attendee(key))}-choice": word for key, word in choices.items()}
 

@@ -1,4 +1,4 @@
-"""Who takes part from elsewhere, and what allows it (rule F16)."""
+"""Remote participation and the decision that permits it (rule F16)."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ PAGE = f"{DAY}/narvaro/distans"
 
 
 def prefix(form: dict[str, str], attendance_id: int) -> str:
-    """Return what the fields of one person begin with."""
+    """Return the name prefix of one attendee's form fields."""
     found = next(
         name
         for name, value in form.items()
@@ -29,7 +29,7 @@ def prefix(form: dict[str, str], attendance_id: int) -> str:
 
 
 def an_earlier_meeting(made: SeedMeeting) -> Minutes:
-    """Return the minutes of a meeting that the same body held before."""
+    """Create an earlier meeting of the same body and return its minutes."""
     now = made.meeting
     columns = {c.name for c in Meeting.__table__.columns} - {
         "id",

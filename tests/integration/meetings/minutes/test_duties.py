@@ -1,4 +1,4 @@
-"""Whoever led or wrote some §§ signs the frozen minutes, and the document says for which (ATT)."""
+"""A temporary chair or secretary signs the minutes for the §§ they handled (ATT)."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from tests.factories.minutes import (
 
 
 def played(session: Session) -> SeedMeeting:
-    """Return the closed meeting with another chair, another secretary, a trial and distance."""
+    """Seed a closed meeting with stand-in officers, a rejected recusal and remote attendance."""
     made = seed_minutes_closed(session)
     add_change(made, "karin", ChangeKind.CHAIRING, 66, last=66)
     add_change(made, "osten", ChangeKind.WRITING, 67, last=67)

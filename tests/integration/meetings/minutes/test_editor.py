@@ -1,4 +1,4 @@
-"""The minutes editor: save, autosave, conflicts, order, what nobody loses."""
+"""The minutes editor: saving, autosave, conflicts, ordering and keeping unsaved text."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ STATEMENTS = 21
 
 
 def held(session: Session) -> list[UnsavedText]:
-    """Return what editors hold that is not in the minutes."""
+    """Return the editors' texts that have not been saved into the minutes."""
     return list(session.scalars(select(UnsavedText)))
 
 

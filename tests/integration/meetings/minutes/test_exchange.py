@@ -1,4 +1,4 @@
-"""A meeting leaves one association as a file, arrives in another, and leaves it unchanged."""
+"""A meeting exported and imported into another association exports identically."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ SCHEMA = ROOT / "docs/reference/meeting.schema.json"
 
 
 def round_trip(app, session, database, day: date = HELD) -> tuple[bytes, bytes]:
-    """Return the file, and what becomes of it in another association."""
+    """Export a meeting, import it into an empty database, and return both exports."""
     session.commit()
     first = exchange.export_meeting(session, day)
     session = emptied(app, session, database)

@@ -15,7 +15,7 @@ from tests.integration.meetings.minutes.exchange_help import changed, emptied
 
 @pytest.fixture
 def run(app, db_session, clock):
-    """Run a command of the group."""
+    """Return a function that runs a ``flask meeting`` subcommand."""
     clock.stop(cycle.AFTERNOON)
     return lambda *words, **more: app.test_cli_runner().invoke(args=["meeting", *words], **more)
 

@@ -17,7 +17,7 @@ from tests.integration.meetings.minutes.exchange_strategies import MEMBERS, meet
 
 
 def moved(session: Session, content: bytes, day: date) -> bytes:
-    """Import a file, export it again, and take everything back."""
+    """Import a file, export it again, and roll back."""
     try:
         exchange.import_meeting(session, actor=None, content=content)
         return exchange.export_meeting(session, day)
@@ -30,7 +30,7 @@ def moved(session: Session, content: bytes, day: date) -> bytes:
 @settings(
     max_examples=15,
     deadline=None,
-    # Making a whole meeting smaller takes minutes and tells no more.
+    # Shrinking a whole meeting takes minutes and adds no information.
     phases=[Phase.explicit, Phase.reuse, Phase.generate],
     suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow],
 )
@@ -51,7 +51,7 @@ def test_any_meeting_survives_the_move(db_session, document: dict[str, Any]):
 
 
 def parts(document: dict[str, Any], like: dict[str, Any]) -> dict[str, Any]:
-    """Return what has to be the same: all but the names that the file itself chooses."""
+    """Return the parts that must match, leaving out the person keys chosen by the export."""
     same = ("agenda", "minutes")
     own = {"convener", "invitees"}
     emails = {person["key"]: person["email"] for person in document["people"]}
@@ -66,7 +66,7 @@ def parts(document: dict[str, Any], like: dict[str, Any]) -> dict[str, Any]:
 
 
 def _by_email(value: Any, emails: dict[str, str]) -> Any:
-    """Return the same with people called by their addresses."""
+    """Replace person keys with e-mail addresses, recursively."""
     if isinstance(value, list):
         return [_by_email(one, emails) for one in value]
     if isinstance(value, dict):
@@ -78,13 +78,12 @@ def _by_email(value: Any, emails: dict[str, str]) -> Any:
 
 
 def _named(document: dict[str, Any]) -> set[str]:
-    """Return the addresses of people whom the meeting names at all."""
+    """Return the e-mail addresses of the people the meeting refers to."""
     text = json.dumps({k: v for k, v in document.items() if k != "people"})
     return {p["email"] for p in document["people"] if f'"{p["key"]}"' in text}
 
 
 def empty(session: Session) -> None:
-    """Take away the body and the members again."""
     from app.association.organisation.models import Body, MemberOrganisation
 
     session.rollback()

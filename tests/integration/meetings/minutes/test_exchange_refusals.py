@@ -1,4 +1,4 @@
-"""A bad file gets the place in it and what was expected, and nothing of it is kept."""
+"""An invalid import file is refused with the location and expectation; nothing is stored."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ Document = dict[str, Any]
 
 @pytest.fixture(scope="module")
 def kept() -> dict[str, bytes]:
-    """The file of each database kind, made once."""
+    """A cache of the export file for each database kind."""
     return {}
 
 
@@ -53,7 +53,7 @@ def attested(app, db_session, shared_database, clock, kept) -> bytes:
 
 
 def at(*path: str | int, to: Any) -> Callable[[Document], None]:
-    """Return a change of one value in the file."""
+    """Return a function that sets the value at ``path`` in the file."""
 
     def change(document: Document) -> None:
         target: Any = document
@@ -65,7 +65,7 @@ def at(*path: str | int, to: Any) -> Callable[[Document], None]:
 
 
 def again(*path: str | int) -> Callable[[Document], None]:
-    """Return a change that puts the first of a list in it once more."""
+    """Return a function that appends a copy of the first entry of the list at ``path``."""
 
     def change(document: Document) -> None:
         target: Any = document
@@ -130,7 +130,7 @@ BAD: list[tuple[Callable[[Document], None], str]] = [
     (at("documents", 0, "versions", 0, "data", to=[]), "väntade ett objekt eller null, fann []."),
     (at("minutes", "place", to=["x" * 99]), '$.minutes.place: väntade text, fann ["xxx'),
     (at("attendance", 0, "present", to=1), "väntade true eller false, fann 1."),
-    # Names that lead nowhere, or twice to the same.
+    # Dangling or duplicate references.
     (again("people"), "].key: nyckeln finns redan i listan. Behåll en av dem."),
     (again("people"), "]: personen finns redan i listan."),
     (again("cases"), "$.cases[2].number: diarienumret finns redan i listan."),
@@ -262,7 +262,7 @@ BAD: list[tuple[Callable[[Document], None], str]] = [
     (at("versions", to=[]), "$.versions: väntade en gällande version med statusen attested."),
     (at("minutes", to=None), "$.minutes: väntade ett objekt, eftersom statusen är attested."),
     (at("paragraphs", 1, "number", to=None), "$.paragraphs[1].number: väntade ett nummer"),
-    # Files that are not what the file says.
+    # Embedded files that do not match their metadata.
     (
         at("documents", 0, "versions", 0, "sha256", to="0" * 64),
         ".sha256: väntade ",
@@ -276,7 +276,7 @@ BAD: list[tuple[Callable[[Document], None], str]] = [
     (at("documents", 0, "versions", 0, "filename", to="x.pdf"), "är inte en PDF-fil"),
     (at("documents", 0, "versions", 0, "media_type", to="text/html"), ".media_type: väntade app"),
     (again("documents", 0, "versions"), "$.documents[0].versions[1].number: versionen finns"),
-    # What is not here.
+    # References to what the importing association lacks.
     (
         at("meeting", "body", to="Beredningen"),
         "$.meeting.body: organet Beredningen finns inte här. Lägg till det under Förbundet.",

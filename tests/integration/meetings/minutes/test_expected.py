@@ -1,4 +1,4 @@
-"""The roster begins as people have answered the summons."""
+"""The initial attendance list follows the replies to the summons."""
 
 from __future__ import annotations
 

@@ -44,7 +44,7 @@ def attest(session, meeting, actor):
 
 
 def act_and_die(settings, meeting_id, words, act, *arguments):
-    """Do what a request does; be killed, by a signal that nobody catches, at a statement."""
+    """Run ``act`` like a request and SIGKILL the process at the matching SQL statement."""
     clock.start_from(cycle.AFTERNOON)
     app = create_app(settings)
 

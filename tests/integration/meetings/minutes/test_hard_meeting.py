@@ -1,4 +1,4 @@
-"""The meeting where everything happens: said right in Word, moved as a file, frozen and signed."""
+"""A meeting with every complication: Word output, export, freezing and signing."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def imported(app, db_session, shared_database, clock, file) -> tuple[Session, Mi
 
 
 def said(session: Any, facts: MinutesFacts) -> dict[str, list[str]]:
-    """Return everything that the minutes say about each §, by its heading, one line each."""
+    """Return each §'s lines of text in the minutes, keyed by its heading."""
     context = minutes_context(facts, organisation.get_association(session))
     return {str(one["rubrik"]): list(_lines(one)) for one in context["paragrafer"]}
 

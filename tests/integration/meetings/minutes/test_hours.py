@@ -27,7 +27,7 @@ def office(as_user, world, clock):
 
 @pytest.fixture
 def at(as_user, world, clock):
-    """``at("2017-02-24T11:30")`` lets it be that time and gives the director's browser then."""
+    """Return a function that sets the clock and gives the director's browser."""
 
     def go(moment):
         clock.stop(moment)
@@ -108,7 +108,7 @@ def test_a_meeting_of_two_days(office, db_session, world, at):
     assert b'"ends_on": "2017-02-25"' in written
     assert b'"closed_on": "2017-02-25"' in written
 
-    # Rule K7: the fortnight is counted from the last day, wherever it is told.
+    # Rule K7: the fortnight is counted from the last day, wherever it is shown.
     assert queries.attestation(db_session, meeting.id).last_day == date(2017, 3, 11)
     assert writing.unfinished(db_session) == {date(2017, 2, 24): date(2017, 2, 25)}
 

@@ -1,4 +1,4 @@
-"""A § that is frozen and attested by itself (rules IMM, ATT, UNL), in services and database."""
+"""Immediate attestation of a single § (rules IMM, ATT, UNL): services and database."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def records(session, beginning):
 
 
 def refused(session, statement) -> bool:
-    """Run a statement around the services; the database may refuse it."""
+    """Return whether the database refuses a statement that bypasses the services."""
     point = session.begin_nested()
     try:
         session.execute(statement)

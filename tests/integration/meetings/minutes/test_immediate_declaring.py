@@ -1,4 +1,4 @@
-"""A § that is attested at once gets its number at once; an item that is taken out of its order."""
+"""Declaring immediate attestation fixes the § number; items taken out of order."""
 
 from __future__ import annotations
 

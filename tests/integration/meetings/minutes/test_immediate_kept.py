@@ -1,4 +1,4 @@
-"""What keeps a § frozen by itself as it is, and unlocking it (rules IMM, UNL)."""
+"""A § frozen for immediate attestation cannot change until unlocked (rules IMM, UNL)."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def records(session, beginning):
 
 
 def refused(session, statement) -> bool:
-    """Run a statement around the services; the database may refuse it."""
+    """Return whether the database refuses a statement that bypasses the services."""
     point = session.begin_nested()
     try:
         session.execute(statement)
@@ -263,7 +263,7 @@ def test_rule_imm_the_database_keeps_one_holding_version_of_a_paragraph(db_sessi
 
 
 def _race(app, *acts):
-    """Do things at the same time, each in its own transaction; return what went wrong."""
+    """Run the actions concurrently, each in a transaction, and return the error codes."""
     faults = []
     gate = threading.Barrier(len(acts))
 

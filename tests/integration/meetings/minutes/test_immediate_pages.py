@@ -1,4 +1,4 @@
-"""The pages of a § attested at once, and of versions that no longer hold (rules IMM, UNL)."""
+"""The pages of immediate attestation and of voided versions (rules IMM, UNL)."""
 
 from __future__ import annotations
 

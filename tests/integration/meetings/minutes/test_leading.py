@@ -1,4 +1,4 @@
-"""The chair's page: the words to say, and what was found, seen at once on the wall."""
+"""The chair's page: the script to read, and findings shown at once on the big screen."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def chair(client, sign_in, opened):
 
 
 def press(browser, what):
-    """Press a button of the page, as it stands."""
+    """Press a button on the chair's page and return the reloaded page."""
     form = browser.get(PAGE).form(PAGE)
     done = browser.post(PAGE, data=form | {"do": what})
     assert done.location == PAGE

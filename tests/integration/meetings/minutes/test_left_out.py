@@ -1,4 +1,4 @@
-"""What a restyled template leaves out is asked about before the minutes are locked (rule K6)."""
+"""Text that a custom template omits must be confirmed before freezing (rule K6)."""
 
 from __future__ import annotations
 
@@ -20,14 +20,15 @@ DAY = "/sammantraden/2016-11-18"
 
 @pytest.fixture
 def written(db_session, clock, tmp_path, monkeypatch):
-    monkeypatch.setenv("KLUBBA_HOME", str(tmp_path))  # where the office's templates lie
+    # The office's templates are stored there.
+    monkeypatch.setenv("KLUBBA_HOME", str(tmp_path))
     clock.stop(cycle.AFTERNOON)
     world = create_world(db_session)
     return world, cycle.drafted(db_session, world)
 
 
 def leave_out(field):
-    """Restyle the template of the minutes, and lose the paragraphs that name a field."""
+    """Customise the minutes template by removing the paragraphs that use a field."""
     path = files.copy_template_to_folder(PROTOKOLL)
     file = docx.Document(BytesIO(path.read_bytes()))
     for paragraph in [one for one in file.paragraphs if field in one.text]:

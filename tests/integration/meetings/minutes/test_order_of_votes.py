@@ -1,4 +1,4 @@
-"""Propositions and ballots stand in the order in which they came (rule K3)."""
+"""Propositions and ballots are listed in the order they took place (rule K3)."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ TODAY, WHOLE = "återremiss mot avgörande i dag", "bifall respektive avslag"
 
 @pytest.fixture
 def opened(db_session: Session) -> SeedMeeting:
-    """Give a § where both a referral back and a rejection are moved."""
+    """A meeting with motions for both referral back and rejection at one §."""
     made = seed_minutes_opened(db_session)
     motion(made, "karin", kind=MotionKind.REFERRAL_BACK)
     motion(made, "goran")
@@ -38,14 +38,14 @@ def sides_of(made: SeedMeeting, asked: str) -> tuple[Option, Option]:
 
 
 def put(made: SeedMeeting, asked: str) -> int:
-    """Write in a question that the chair put."""
+    """Record a question that the chair put and return its id."""
     fact = PropositionFacts(0, "", "", *sides_of(made, asked))
     row = call(made, deliberating.save_proposition, proposition=fact)
     return int(row.id)
 
 
 def voted(made: SeedMeeting, asked: str) -> int:
-    """Write in a ballot where everybody says yes."""
+    """Record a ballot where everybody votes yes and return its id."""
     people = ("ingrid", "karin", "goran")
     yes, no = sides_of(made, asked)
     row = ballot(made, dict.fromkeys(people, Choice.YES), yes=yes, no=no)
@@ -53,7 +53,7 @@ def voted(made: SeedMeeting, asked: str) -> int:
 
 
 def order(made: SeedMeeting) -> list[str]:
-    """Return what was put and voted on as the editor shows it."""
+    """Return short labels of the propositions and ballots in the editor's order."""
     place = made.facts.paragraph(made.paragraph(AT)).place  # type: ignore[union-attr]
     shown = [
         act for act in acts(made.facts, place) if act.part in {ActKind.PROPOSITION, ActKind.BALLOT}
@@ -66,7 +66,7 @@ def _which(word: str, text: str) -> str:
 
 
 def printed(made: SeedMeeting) -> tuple[Sequence[str], list[dict[str, Any]]]:
-    """Return what pages and documents get."""
+    """Return the propositions and ballots as pages and documents receive them."""
     one = made.facts.paragraph(made.paragraph(AT))
     assert one is not None
     data = deliberation_data(made.facts, one)

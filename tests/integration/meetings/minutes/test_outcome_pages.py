@@ -1,4 +1,4 @@
-"""Pages of what happens at a §: outcome, adjournment, doors, attestation at once, election."""
+"""Pages for a §'s outcome, adjournment, closed doors, immediate attestation and election."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What becomes of a matter, and its way back to a meeting once the minutes are attested."""
+"""Outcomes of a §, and requeuing of postponed matters once the minutes are attested."""
 
 from __future__ import annotations
 

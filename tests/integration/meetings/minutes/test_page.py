@@ -1,4 +1,4 @@
-"""The minutes on one page: one press for each §, the attester in the att-sats, presence."""
+"""The one-page minutes editor: shortcut buttons, choosing the attester, and presence."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Everything that is missing leads to the place where it is mended (rule K6)."""
+"""Each problem in the minutes links to the place where it is fixed (rule K6)."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ FOCUSED = ("input", "select", "textarea", "button", "a")
 
 
 def takes_focus(page, anchor):
-    """Say whether what has this id on the page can have the focus."""
+    """Return whether the element with this id can receive focus."""
     found = re.search(rf'<(\w+)[^>]*\bid="{re.escape(anchor)}"[^>]*>', page.text)
     assert found, f"{anchor} is not on the page"
     return found[1] in FOCUSED or "tabindex" in found[0]
@@ -108,7 +108,7 @@ def test_an_earlier_meeting_that_was_never_held_is_pointed_out(db_session, world
 
 @kept
 def spoiled(db_session, world):
-    """Take away what the minutes need: attester, decision, place of attestation."""
+    """Draft minutes that lack an attester, a decision and a place of attestation."""
     meeting = cycle.drafted(db_session, world)
     db_session.execute(update(Attendance).values(attests=False))
     db_session.execute(update(Minutes).values(attestation_place=""))

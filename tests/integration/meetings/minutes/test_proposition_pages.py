@@ -1,4 +1,4 @@
-"""How the chair put the question: what is offered, and what a vote is about (rule K3)."""
+"""The proposition form: which findings are offered and what a vote is about (rule K3)."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from tests.support.html_client import HtmlClient
 
 
 def move_referral_and_rejection(office: HtmlClient, opened: SeedMeeting) -> str:
-    """Return the finding that the matter is decided today."""
+    """Enter both motions and return the finding "the matter is decided today"."""
     for kind in (MotionKind.REFERRAL_BACK, MotionKind.REJECTION):
         send(office, "yrkande", movers=[opened.attendee("karin")], kind=str(kind))
     return f"today-motion{happened(opened).motions[0].id}"

@@ -25,7 +25,7 @@ def opened(db_session: Session) -> SeedMeeting:
 
 
 def recused(made: SeedMeeting, **values: Any) -> dict[str, Any]:
-    """Return what the form of recusal sends for Göran in one question of § 64."""
+    """Return the form data that recuses Göran from one question of § 64."""
     return {
         "person": made.attendee("goran"),
         "from_paragraph": made.paragraph(64),
@@ -37,7 +37,7 @@ def recused(made: SeedMeeting, **values: Any) -> dict[str, Any]:
 
 
 def names(made: SeedMeeting, question: str = "") -> set[str]:
-    """Return who serves at § 64, or in a question there."""
+    """Return the names of the members serving at § 64, or in one question of it."""
     return {one.person.name for one in made.facts.table.serving(AT, question)}
 
 

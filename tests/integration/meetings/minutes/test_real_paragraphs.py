@@ -87,7 +87,7 @@ def choose_all(page, name, labels):
 
 
 class Secretary:
-    """Somebody at the § who uses only what its pages offer."""
+    """A page driver that records one § using only the choices the pages offer."""
 
     def __init__(self, session, world, meeting, browser):
         self.session, self.world, self.meeting, self.browser = session, world, meeting, browser

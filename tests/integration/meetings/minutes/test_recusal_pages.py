@@ -22,7 +22,7 @@ EDITOR = f"{DAY}/protokoll/skriv"
 
 
 def filled(made: SeedMeeting, who: str, number: int, **values: Any) -> dict[str, Any]:
-    """Return what the form sends."""
+    """Return the form data for an undisputed recusal at a §."""
     return {
         "person": made.attendee(who),
         "from_paragraph": made.paragraph(number),
@@ -32,7 +32,7 @@ def filled(made: SeedMeeting, who: str, number: int, **values: Any) -> dict[str,
 
 
 def told(facts: MinutesFacts, number: int) -> list[str]:
-    """Return what is told about recusal at a §."""
+    """Return the minutes' sentences about recusal at a § number."""
     return recusal_sentences(facts, number - 56)
 
 

@@ -1,4 +1,4 @@
-"""Where one comes after writing down what happened: the place from which one went there."""
+"""Forms opened from meeting mode redirect back to meeting mode."""
 
 from __future__ import annotations
 
@@ -13,13 +13,13 @@ ONE = f"{DAY}/protokoll/skriv/1"
 
 
 def links(page: Page) -> list[str]:
-    """Return where the links under "Anteckna händelse" lead."""
+    """Return the URLs of the links under "Anteckna det som händer"."""
     (acts,) = page.tree.findall(".//ul[@class='room-acts']")
     return [link.attrib["href"] for link in acts.iter("a")]
 
 
 def send(browser: HtmlClient, address: str, **values: Any) -> Page:
-    """Fill in the form of a page and send it to where it came from."""
+    """Fill in a page's form and post it to the same URL."""
     return browser.post(address, data=browser.get(address).form() | values)
 
 

@@ -21,12 +21,12 @@ STATEMENTS = 16
 
 
 def address(made: SeedMeeting, key: str) -> str:
-    """Return the page that calls somebody."""
+    """Return the URL of one attendee's roll call page."""
     return f"{PAGE}/{made.attendee(key)}"
 
 
 def answer(client: HtmlClient, made: SeedMeeting, key: str, do: str) -> str:
-    """Press one of the buttons and return where the browser is sent."""
+    """Press a roll call button and return the redirect URL."""
     return str(client.post(address(made, key), data={"do": do}).headers["Location"])
 
 

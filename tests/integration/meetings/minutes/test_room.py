@@ -1,4 +1,4 @@
-"""Meeting mode and the big screen: where the room is, what is saved on the way, what is shown."""
+"""Meeting mode: the current §, saving while navigating, and what the page shows."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def member(new_client: Any, sign_in: Any, opened: SeedMeeting) -> HtmlClient:
 
 
 def at(opened: SeedMeeting, number: int) -> None:
-    """Take up a §."""
+    """Make a § the meeting's current one."""
     access.go_to(
         opened.session,
         actor=opened.actor,
@@ -51,7 +51,7 @@ def at(opened: SeedMeeting, number: int) -> None:
 
 
 def where(opened: SeedMeeting) -> int | None:
-    """Return the § number that the room is at."""
+    """Return the number of the meeting's current §, or None."""
     opened.session.expire_all()
     room = opened.session.get(Room, opened.meeting.id)
     found = opened.facts.paragraph(room.paragraph_id) if room else None
@@ -59,7 +59,7 @@ def where(opened: SeedMeeting) -> int | None:
 
 
 def form_of(office: HtmlClient) -> dict[str, Any]:
-    """Return what a browser would send from the § that shows."""
+    """Return the form fields of the current §."""
     return office.get(PAGE).form(PAGE)
 
 

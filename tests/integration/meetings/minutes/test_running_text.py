@@ -1,4 +1,4 @@
-"""How a text is read goes with it from the agenda to the minutes and to other meetings."""
+"""A text's formatting is preserved from the agenda to the minutes and to other meetings."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ def write(held, background=None, clauses=(), notes=None):
 
 
 def store_before(held):
-    """Let a § hold what was stored before signs meant anything."""
+    """Give a § a background stored before markup was supported."""
     row = held.row()
     row.background, row.marked_up = OLD, False
     held.session.flush()
@@ -129,7 +129,7 @@ def test_what_is_tabled_is_read_alike_at_the_next_meeting(held, before):
 
 
 def test_the_minutes_that_release_1_froze_are_read_as_it_read_them(app, held, shared_database):
-    """The same words in the draft give the blocks that were frozen, also where they hold signs."""
+    """The draft text parses to the frozen blocks, even with markup characters in it."""
     with tarfile.open(releases.ALL[0]) as packed:
         file = packed.extractfile("./meeting-2016-11-18.json")
         assert file is not None

@@ -1,4 +1,4 @@
-"""Two people press save in the same moment: one text is stored, the other is told, with both."""
+"""Two simultaneous saves: one is stored, the other gets a conflict with both texts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Somebody who stands in as secretary of one meeting writes the minutes of that one."""
+"""A stand-in secretary may edit the minutes of that meeting only."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the minutes put on the lists of tasks: to write, to sign, to remind of."""
+"""Tasks that the minutes create: writing, signing and reminding."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An older page keeps what somebody else has saved in the fields that it left untouched."""
+"""Saving from a stale page keeps another user's changes in the untouched fields."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Text that could not be saved is kept, and asked about before the minutes are frozen (rule K6)."""
+"""Text that could not be saved is kept and must be confirmed before freezing (rule K6)."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ TYPED = "Ordföranden berättar om mötet i Norsjö."
 
 @pytest.fixture
 def written(db_session, world):
-    """Minutes that lack nothing."""
+    """A meeting with complete draft minutes."""
     return cycle.drafted(db_session, world)
 
 

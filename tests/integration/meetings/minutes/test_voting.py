@@ -1,4 +1,4 @@
-"""Ballots are written in, and what the database refuses."""
+"""Recording ballots, and the database constraints on them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The big screen: what it shows, when it is asked anew, and what each question costs."""
+"""The big screen: what it shows, when polling returns an update, and the cost of a poll."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def member(new_client: Any, sign_in: Any, opened: SeedMeeting) -> HtmlClient:
 
 
 def at(opened: SeedMeeting, number: int) -> None:
-    """Take up a §."""
+    """Make a § the meeting's current one."""
     access.go_to(
         opened.session,
         actor=opened.actor,

@@ -20,7 +20,7 @@ from tests.factories.minutes import SeedMeeting, seed_minutes_summoned
 
 
 def absent(made: SeedMeeting, first: int, last: int) -> None:
-    """Let Karin be away between two § numbers."""
+    """Record Karin as absent between two § numbers."""
     changes.add_change(
         made.session,
         actor=made.actor,
@@ -54,7 +54,6 @@ def remove(made: SeedMeeting, number: int) -> None:
 
 
 def headings(made: SeedMeeting) -> list[str]:
-    """Return the headings in order."""
     return [paragraph.heading for paragraph in made.facts.paragraphs]
 
 

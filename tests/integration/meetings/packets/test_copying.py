@@ -1,4 +1,4 @@
-"""Office files of a sent summons become PDF by themselves, so that they are read on the page."""
+"""Office files of a sent summons are converted to PDF automatically for on-page reading."""
 
 from __future__ import annotations
 

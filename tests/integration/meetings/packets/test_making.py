@@ -1,4 +1,4 @@
-"""The worker makes packets: whole, once, step by step, and again after it was killed."""
+"""The worker builds packets: contents, progress, caching and retries."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def picture() -> bytes:
 
 
 def broken_word() -> bytes:
-    """Return a file that says that it is a Word document, and is none inside."""
+    """Return a file that claims to be a Word document but has invalid contents."""
     stream = BytesIO()
     with ZipFile(BytesIO(word("Hel"))) as whole, ZipFile(stream, "w") as broken:
         for name in whole.namelist():

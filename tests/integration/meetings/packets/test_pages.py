@@ -1,4 +1,4 @@
-"""The pages of the packet: asked for, followed, fetched, old."""
+"""The packet pages: requesting, progress, download and outdated packets."""
 
 from __future__ import annotations
 

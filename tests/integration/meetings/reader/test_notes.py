@@ -1,4 +1,4 @@
-"""Private notes: one's own, saved while one writes, never lost, never anybody else's."""
+"""Private notes are autosaved, never lost and visible only to their owner."""
 
 from __future__ import annotations
 

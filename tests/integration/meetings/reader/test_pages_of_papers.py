@@ -1,4 +1,4 @@
-"""Annexes are read where they are listed: their pages as pictures, office files too."""
+"""Annexes, including Office files, are shown inline as page images."""
 
 from __future__ import annotations
 

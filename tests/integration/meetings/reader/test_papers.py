@@ -1,4 +1,4 @@
-"""The page of papers: what it holds, what is new, who may read it, what it costs."""
+"""The papers page: contents, change marks, access and statement counts."""
 
 from __future__ import annotations
 

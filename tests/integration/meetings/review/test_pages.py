@@ -1,4 +1,4 @@
-"""The pages of the round: what a signer, the office and an outsider meet (rules K7, UNL, O5)."""
+"""The review pages for signers, the office and outsiders (rules K7, UNL, O5)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The round before the signatures, in the services and in the database itself (K7, UNL, ATT)."""
+"""The review round before signing: services and database (K7, UNL, ATT)."""
 
 from __future__ import annotations
 
@@ -302,11 +302,11 @@ def test_rule_k7_reminders_begin_on_day_ten_and_nobody_gets_two_the_same_day(
     assert {row.sent_on.day for row in db_session.scalars(select(ReviewReminder))} == {28, 2, 3, 9}
 
 
-# Around the services: the database refuses what they would never do.
+# These tests bypass the services to check the database constraints.
 
 
 def around(db_session, statement):
-    """Run a statement of its own, and say that the database refused it."""
+    """Assert that the database refuses a statement that bypasses the services."""
     db_session.flush()
     with pytest.raises(DBAPIError), db_session.begin_nested():
         db_session.execute(statement)

@@ -1,4 +1,4 @@
-"""The association of these tests, and services that sign."""
+"""The association of these tests, and fake signing services."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ __all__ = ["world"]
 
 @pytest.fixture(scope="session")
 def people_authority():
-    """Who issues certificates to people."""
+    """The certificate authority that issues personal certificates."""
     return Authority()
 
 
 @pytest.fixture
 def offering(app, tmp_path, people_authority):
-    """``offering(text)`` lets the running association offer what a file of settings says."""
+    """Return a function that configures the signing services from TOML text."""
     before = app.extensions["settings"]
     (tmp_path / "trust.pem").write_bytes(people_authority.pem())
 
@@ -68,7 +68,7 @@ certificate = "own.pem"
 
 @pytest.fixture
 def upload(offering, people_authority):
-    """A service that is sent documents, answering on this machine."""
+    """A local fake service that documents are uploaded to for signing."""
     with serving(UploadService(people_authority)) as service:
         offering(f"""
 [uploaded]
@@ -81,7 +81,7 @@ trust = "trust.pem"
 
 @pytest.fixture
 def printed(db_session):
-    """``printed(version)`` lets the PDF of a frozen version be made, without LibreOffice."""
+    """Return a function that completes a frozen version's PDF without LibreOffice."""
 
     def make(version):
         export = sealing.find_export(db_session, version.file_version_id, sealed=False)

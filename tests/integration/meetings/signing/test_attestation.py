@@ -286,11 +286,11 @@ def test_rule_att_of_two_last_signers_at_once_one_finishes_and_both_have_signed(
     assert db_session.scalar(decisions) == 1
 
 
-# The database holds the rules where services fail: everything below goes around them.
+# The tests below bypass the services to check the database constraints.
 
 
 def refused(session, statement):
-    """Say whether the database refuses the statement, and leave the session usable."""
+    """Return whether the database refuses the statement; the session stays usable."""
     try:
         with session.begin_nested():
             session.execute(statement)

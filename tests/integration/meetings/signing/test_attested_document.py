@@ -1,4 +1,4 @@
-"""The Word file with the signatures in, made once when the last one has signed (rule ATT)."""
+"""The Word file with the signatures, created once after the last signature (rule ATT)."""
 
 from __future__ import annotations
 

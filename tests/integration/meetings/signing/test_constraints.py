@@ -1,4 +1,4 @@
-"""Rule ATT in the database itself: everything here goes around the services and is refused."""
+"""Database constraints for rule ATT, tested by bypassing the services."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from tests.factories import cycle, immediately
 
 
 def refused(session, statement):
-    """Say whether the database refuses the statement, and leave the session usable."""
+    """Return whether the database refuses the statement; the session stays usable."""
     try:
         with session.begin_nested():
             session.execute(statement)

@@ -1,4 +1,4 @@
-"""What seldom happens at outside services, and does no harm."""
+"""Rare cases with external signing services."""
 
 from __future__ import annotations
 

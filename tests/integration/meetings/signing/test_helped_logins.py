@@ -1,4 +1,4 @@
-"""What others have done to a login is told: to its owner, and by what is signed with it."""
+"""Changes that others make to a login are reported to its owner and beside signatures."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Signing on paper: one scan of several, and what there is to print."""
+"""Signing on paper: one scan for several signers, and the PDF to print."""
 
 from __future__ import annotations
 

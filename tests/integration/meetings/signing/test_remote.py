@@ -1,4 +1,4 @@
-"""A service that signs the digest: what is sent, and every answer that is not accepted (ATT)."""
+"""A service that signs the digest: the request, and every refused response (ATT)."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ DAY = "/sammantraden/2016-11-18"
 
 @pytest.fixture
 def asked(db_session, world, remote):
-    """The chair's request and the form that the browser takes to the service."""
+    """The meeting, version, chair's signing request and the form sent to the service."""
     meeting, version = cycle.frozen(db_session, world)
     made = begun.of_person(db_session, version, world.chair)
     form = outside.remote_form(db_session, made, return_to=BACK).form

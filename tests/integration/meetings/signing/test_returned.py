@@ -20,7 +20,7 @@ NAMES = ("Bo Almqvist", "Maj Lindell", "Kent Arvidsson")
 
 
 def returned(*pages, mark="Transaktion 0922", width=595):
-    """Return a PDF as a service gives it back: a mark on every page, and what is added."""
+    """Build a PDF like a signing service's: one text per page, each with a stamp."""
     out = BytesIO()
     canvas = Canvas(out, pagesize=(width, 842), invariant=1)
     for text in pages:

@@ -1,4 +1,4 @@
-"""A service that is sent the document: sent, polled, fetched, verified (rule ATT)."""
+"""A signing service that receives the document: upload, poll, fetch, verify (rule ATT)."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ DAY = "/sammantraden/2016-11-18"
 
 @pytest.fixture
 def sent(db_session, world, upload, printed):
-    """Frozen minutes that lie with the service."""
+    """Frozen minutes that have been uploaded to the service."""
     meeting, version = cycle.frozen(db_session, world)
     made = ask(db_session, version)
     printed(version)
@@ -49,7 +49,7 @@ def ask(session, version):
 
 
 def look(session, clock, request, *, minutes_later=2):
-    """Let the worker do the next thing, later."""
+    """Advance the clock, run the worker's next step and return the request."""
     session.commit()
     clock.move(minutes=minutes_later)
     assert outside.work_on_next()

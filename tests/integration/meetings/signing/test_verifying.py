@@ -1,4 +1,4 @@
-"""What ``flask audit verify`` asks signing: one changed byte is named (rule ATT)."""
+"""The signing checks of ``flask audit verify`` report any changed byte (rule ATT)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a signer is asked to sign, and where older pages and letters lead."""
+"""What a signer is asked to sign, and where stale pages and e-mail links redirect."""
 
 from __future__ import annotations
 

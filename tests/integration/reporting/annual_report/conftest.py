@@ -12,13 +12,13 @@ REPORT = "/aret/2016/arsredovisning"
 
 @pytest.fixture
 def director(world):
-    """The director as the one who acts."""
+    """The director as an actor for service calls."""
     return cycle.office(world)
 
 
 @pytest.fixture
 def browser_of(new_client, sign_in):
-    """``browser_of(user)`` is somebody else's browser."""
+    """``browser_of(user)`` returns a new browser signed in as that user."""
 
     def make(user):
         made = new_client()
@@ -30,7 +30,7 @@ def browser_of(new_client, sign_in):
 
 @pytest.fixture
 def refusal(db_session, director):
-    """``refusal(service, document, …)`` returns the end of the code that the director is told."""
+    """``refusal(service, document, …)`` returns the error code, without its prefix."""
 
     def ask(service, found, **values):
         with pytest.raises(DomainError) as told, db_session.begin_nested():

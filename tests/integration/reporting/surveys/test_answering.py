@@ -23,7 +23,7 @@ def answer(browser, link, page=None, **chosen):
 
 
 def everything(session):
-    """Read every row of every table that the database itself says that it has."""
+    """Return every row of every table, found by reflecting the database."""
     tables = MetaData()
     tables.reflect(session.connection())
     return {

@@ -1,4 +1,4 @@
-"""What is carried to Uppföljning Finsam and SCB: from where, in which order, and what is ticked."""
+"""Exports to Uppföljning Finsam and SCB: sources, order and ticked-off values."""
 
 import io
 

@@ -33,12 +33,12 @@ def decide(session, world, day: date) -> None:
 
 
 def pdf_of(file) -> bytes:
-    """Return bytes that stand for the PDF of a file; no two are the same."""
+    """Return unique fake PDF bytes for a file."""
     return f"%PDF-1.7\n%{file.sha256}\n%%EOF\n".encode()
 
 
 def make_pdfs(session, bundles) -> None:
-    """Let every archival PDF be made, without LibreOffice."""
+    """Store a fake archival PDF for every paper, without LibreOffice."""
     for paper in (paper for bundle in bundles for paper in bundle.papers):
         export = sealing.request_pdf(session, source=paper.source, sealed=paper.sealed)
         if export.state is JobState.DONE:

@@ -54,7 +54,7 @@ def correct(session, world, meeting):
 
 
 def on_paper(session, world, meeting, version):
-    """The whole minutes, signed by each on a page of her own."""
+    """Register each signer's signature on a scanned page of its own."""
     for number, user in enumerate(cycle.signers(world)):
         signing.register_paper(
             session,

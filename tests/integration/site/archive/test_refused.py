@@ -89,7 +89,7 @@ def test_what_plain_sql_may_not_do_is_refused(held):
 
 
 def insert_copy(session, table, **changed):
-    """Add a copy of a table's first row with some columns changed."""
+    """Say whether inserting a copy of a table's first row, with changes, is refused."""
     columns = [one["name"] for one in inspect(session.connection()).get_columns(table)]
     columns.remove("id")
     values = [f":{name}" if name in changed else name for name in columns]

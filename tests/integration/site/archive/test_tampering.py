@@ -1,6 +1,6 @@
-"""What somebody with every right to disk and database changes is named by ``flask audit verify``.
+"""``flask audit verify`` detects changes made with full access to disk and database.
 
-The triggers are out of the way here: the point is what is seen although nothing refused it.
+The triggers are bypassed here: the point is what is detected although nothing refused it.
 """
 
 from __future__ import annotations
@@ -69,7 +69,7 @@ def sql(table: str, statement: str, model: type, where: str = "") -> Callable[[S
 
 
 def notice_with_another_id(session: Session) -> str:
-    """Let a notice be one that the log has never heard of."""
+    """Give a notice an id that the log does not know."""
     sql("posting", "UPDATE posting SET id = 999", Posting)(session)
     return "posting 999"
 

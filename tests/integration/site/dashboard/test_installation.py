@@ -1,4 +1,4 @@
-"""The office is told first when something stands still, and can have everything looked at."""
+"""The office sees failed health checks first, and can run all checks on demand."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Where somebody is sent, they are let in: tasks, the overview, letters."""
+"""Users may open every link they are given: in tasks, the overview and e-mails."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def end_seats(session: Session, email: str) -> None:
 
 
 def what_happened(app: Flask, session: Session) -> None:
-    """Let what letters told of change: meetings moved and called off, a question taken back."""
+    """Change what e-mails referred to: move and cancel meetings, withdraw a question."""
     director = session.scalars(select(User).where(User.email == DIRECTOR)).one()
     office = signed_in(app, session, director)
     session.merge(Setting(name="per_capsulam", value=True, changed_at=clock.now()))
@@ -68,7 +68,7 @@ def what_happened(app: Flask, session: Session) -> None:
 
 
 def letters(app: Flask, session: Session) -> dict[str, set[str]]:
-    """Return the addresses of this installation in everybody's letters, by recipient."""
+    """Map each recipient to this installation's URLs in their e-mails."""
     base = re.escape(app.extensions["settings"].base_url.rstrip("/"))
     found: dict[str, set[str]] = {}
     for letter in session.scalars(select(OutboxMessage)):
@@ -112,7 +112,7 @@ def walk(client: FlaskClient, start: str) -> tuple[dict[str, str], int]:
 
 
 def kind_of(address: str) -> str:
-    """Return an address without what tells one meeting, case or year from another."""
+    """Return a URL without the numbers that identify a meeting, case or year."""
     return re.sub(r"\d[\d-]*", "0", address.partition("?")[0])
 
 

@@ -181,7 +181,7 @@ def test_the_office_is_told_what_people_do_but_not_their_logins(
     words = client.get("/oversikt").words
     assert "Nytt den senaste veckan" in words
     assert "Bo Almqvist ändrade uppdraget" in words
-    assert "tog ned anslaget" not in words  # follows by itself, and stands in the log
+    assert "tog ned anslaget" not in words  # Automatic, so only in the log
     assert "loggade in med" not in words
 
 

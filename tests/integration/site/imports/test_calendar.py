@@ -1,4 +1,4 @@
-"""The year's meetings go into the plan, and can be taken back until they have become meetings."""
+"""Imported meetings go into the plan, and can be undone until the plan is adopted."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What was granted before the move lives on as any initiative, and pretends nothing."""
+"""An imported initiative works like any other, without invented history."""
 
 from __future__ import annotations
 
@@ -117,7 +117,7 @@ def test_a_later_round_of_the_same_name_is_another_and_may_not_have_begun(db_ses
 
 
 class Moved(Story):
-    """Vägen vidare, granted in 2016 and moved in a year later."""
+    """Vägen vidare, granted in 2016 and imported a year later."""
 
     signatories = MappingProxyType({"our_signatory": "Maj Ek", "owner_signatory": "Per Ek"})
 

@@ -1,4 +1,4 @@
-"""Each file of a folder says what its forvantat.json says, through the page and the command."""
+"""Each sample file parses as its forvantat.json says, through the page and the command."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Flytta in: corrected on the page, all or nothing, in the background when long, taken back."""
+"""The import pages: corrections, atomic saving, background saving when long, and undo."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Earlier minutes and the register: kept as they came, found by the right people, taken back."""
+"""Imported minutes and registers: stored unchanged, visible to the right people, undoable."""
 
 from __future__ import annotations
 

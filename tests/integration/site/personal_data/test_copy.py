@@ -1,4 +1,4 @@
-"""Who is responsible for personal data, and the copy that everybody may have of their own."""
+"""The privacy notice, and each person's export of their own data."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""New decisions by mail: confirmed by a button, one letter a notice, forgotten when one leaves."""
+"""Decision subscriptions: confirmed by a button, one e-mail per notice, deleted on leaving."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def links_in(letter):
 
 
 def press(client, address):
-    """Open the link of a letter and press its button."""
+    """Open a link from an e-mail and press the page's button."""
     page = client.get(address)
     [form] = page.tree.find(".//main").iter("form")
     return client.post(form.get("action"), data=page.form(), follow_redirects=True)
@@ -46,7 +46,7 @@ def subscriptions(session):
 
 @pytest.fixture
 def following(client, db_session, world, outbox):
-    """Somebody who has asked and confirmed; returns the link of the letter."""
+    """Subscribe and confirm; return the link from the confirmation e-mail."""
     assert ask(client).location == f"{ASK}/brevet"
     [link] = links_in(outbox()[-1])
     assert "Du får ett e-postmeddelande nästa gång" in press(client, link).words

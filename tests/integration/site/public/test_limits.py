@@ -1,4 +1,4 @@
-"""Limits on strangers and applicants: the last use is taken, the next refused, and time heals."""
+"""Rate limits on visitors and applicants: allowed up to the limit, then reset over time."""
 
 from dataclasses import replace
 from datetime import date

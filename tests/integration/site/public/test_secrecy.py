@@ -65,7 +65,7 @@ def read_text(response):
 
 
 def crawl(app, browser, starts, words, *, per_route=1000):
-    """Follow every link, and return the addresses that show any of the words."""
+    """Follow every link, and return the URLs that show any of the words."""
     urls, visits = app.url_map.bind("localhost"), Counter()
     waiting, seen, leaks = list(starts), set(starts), []
     for address in waiting:

@@ -63,7 +63,7 @@ def add_record(db_session, director):
 
 @pytest.fixture
 def ask(office, db_session):
-    """Register an anonymous request about some records; return it and its address."""
+    """Register an anonymous request for some records; return it and its URL."""
 
     def register_request(*records):
         form = {"subject": "Allt om lokalerna", "received_on": "2017-02-14"}

@@ -1,4 +1,4 @@
-"""Terms, what is due, and that a public record goes only with a person and a ground."""
+"""Retention terms, what is due, and that disposal needs a person and a ground."""
 
 from __future__ import annotations
 

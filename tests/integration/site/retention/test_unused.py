@@ -1,4 +1,4 @@
-"""What is no public record goes by itself: unconfirmed addresses and unused self-made logins."""
+"""Unconfirmed addresses and unused self-registered logins are deleted automatically."""
 
 from __future__ import annotations
 

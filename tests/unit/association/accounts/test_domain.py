@@ -1,4 +1,4 @@
-"""Names in order, passwords that are hard to guess, addresses that stay on the site."""
+"""Name sorting, password strength and safe redirect targets."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Codes, keys and the rule of the second step, as pure facts."""
+"""Pure functions for one-time codes, keys and the second-factor policy."""
 
 from __future__ import annotations
 

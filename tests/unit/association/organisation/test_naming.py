@@ -1,4 +1,4 @@
-"""How the names of bodies are said in sentences."""
+"""The forms of body names in running text."""
 
 from __future__ import annotations
 

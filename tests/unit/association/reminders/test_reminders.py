@@ -1,4 +1,4 @@
-"""When somebody is reminded, and when the office hears of what has come."""
+"""When reminders are due, and when the office is notified of new arrivals."""
 
 from __future__ import annotations
 

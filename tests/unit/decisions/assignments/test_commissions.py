@@ -26,7 +26,7 @@ TODAY = date(2017, 6, 12)
 
 
 def row(**values: Any) -> CommissionRow:
-    """Return a commission that stands, is due in May and not reported."""
+    """Build an attested commission that is due in May and not reported."""
     given: dict[str, Any] = {
         "id": 1,
         "paragraph_id": 2,

@@ -1,4 +1,4 @@
-"""Whom an extract goes to, how far it has come, what the mail says (rule A5)."""
+"""Recipient suggestions, delivery states and the e-mail text of extracts (rule A5)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Carrying out what was decided, and refusing what may not be (rules GDPR, O3)."""
+"""Applying and validating masking decisions (rules GDPR, O3)."""
 
 from __future__ import annotations
 

@@ -104,7 +104,6 @@ def test_entities_in_the_list_of_parts_are_not_expanded():
 
 
 def _answer(name: str, content: bytes) -> str:
-    """Return the media type, or the sentence of the refusal."""
     try:
         return validate_upload(name, content)
     except DomainError as refusal:

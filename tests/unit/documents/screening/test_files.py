@@ -1,4 +1,4 @@
-"""Files of every kind are looked through for what may have to stay inside."""
+"""Files of every type are scanned for sensitive content."""
 
 from __future__ import annotations
 

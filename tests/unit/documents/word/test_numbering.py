@@ -1,4 +1,4 @@
-"""Lists start anew for every repetition of what is around them."""
+"""List numbering restarts in each repetition of the enclosing block."""
 
 from __future__ import annotations
 

@@ -9,7 +9,7 @@ from app.kernel.core.errors import DomainError
 
 @pytest.fixture
 def refusal():
-    """Return a function that gives the sentence with which a file is refused."""
+    """Return a function that gives the error message with which a file is refused."""
 
     def told(content: bytes, read=documents.read) -> str:
         with pytest.raises(DomainError) as caught:

@@ -1,4 +1,4 @@
-"""What holds when several agreements about one initiative have been signed."""
+"""Which reports and budget lines apply when an initiative has several agreements."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudge
 
 @dataclass(frozen=True)
 class Signed:
-    """An agreement as it counts beside others."""
+    """A minimal stand-in for a signed agreement."""
 
     signed_on: date
     restates: bool = False

@@ -1,4 +1,4 @@
-"""Reading answers: what is kept, what is refused, and in which sentence."""
+"""Parsing answers: what is stored, what is refused, and with which error message."""
 
 from copy import deepcopy
 
@@ -247,7 +247,7 @@ def test_empty_rows_of_the_budget_go_away():
 
 
 def mappings(names, values):
-    """Return a strategy of dictionaries that discards nothing: the last of a name stands."""
+    """Return a dictionary strategy that rejects no examples: a repeated key's last value wins."""
     return st.lists(st.tuples(st.sampled_from(names), values), max_size=4).map(dict)
 
 

@@ -1,4 +1,4 @@
-"""The machines of an application and of a request for completion: state by event by role."""
+"""The state machines of applications and completion requests, by state, event and role."""
 
 from __future__ import annotations
 

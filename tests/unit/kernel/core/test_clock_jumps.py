@@ -1,4 +1,4 @@
-"""A jump of the clock is told from hours that went by."""
+"""A clock jump is distinguished from elapsed time."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A refusal is a code; a person meets a Swedish sentence."""
+"""Error codes are formatted as Swedish messages."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A state machine is a table: what is not in it does not happen, and every reason is told."""
+"""A state machine allows only listed transitions and reports every blocking reason."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Files lie under their own hash: whole or not at all, and tampering is noticed."""
+"""Files are stored atomically under their hash, and tampering is detected."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a disk refuses with is told as it is, and what is written is closed to others."""
+"""Disk errors are diagnosed correctly, and new files are private."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What pages say of a letter is what is known, and nothing more."""
+"""The displayed status of an e-mail claims only what is known."""
 
 from __future__ import annotations
 

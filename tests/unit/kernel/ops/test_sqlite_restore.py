@@ -1,4 +1,4 @@
-"""A SQLite database is put back whole, whatever another one left where it is to lie."""
+"""A SQLite database is restored intact, whatever files were left at the target."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What people type has one reader for each kind: one plain meaning is read, the rest is told."""
+"""Typed values are parsed when unambiguous, and otherwise get a helpful error."""
 
 from __future__ import annotations
 

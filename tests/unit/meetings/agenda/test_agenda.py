@@ -1,4 +1,4 @@
-"""The agenda's words: standing items, numbers, att-satser, places."""
+"""Agenda wording: standing items, numbering, clauses (att-satser) and positions."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is said to be missing before a summons is sent, and what is new to one who has read."""
+"""Warnings before a summons is sent, and changes since a reader last read it."""
 
 from __future__ import annotations
 

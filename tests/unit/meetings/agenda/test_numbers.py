@@ -1,4 +1,4 @@
-"""Numbers that stand once they are sent, and starting times."""
+"""Item numbers are fixed once the summons is sent; starting times."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A § with a proposal, and the motions and questions that can come up at it."""
+"""Builders for a § with a proposal and its motions, propositions and ballots."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def ballot(yes, no, yes_count, no_count, **values):
 
 
 def matter(*acts, proposal=POINTS, ruling=None, draft=None, **values):
-    """Return the minutes and their only §, where these things happened in this order.
+    """Build minutes with one § where these acts took place in order, and return both.
 
     The decision is stored as the services would store it.
     """

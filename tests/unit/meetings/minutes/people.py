@@ -1,4 +1,4 @@
-"""People at a board of five with substitutes, for tests of presence."""
+"""Builders for a board of five with substitutes, and for its minutes."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ _number = count(1)
 
 
 def person(who: int, *changes: Change, **values: Any) -> Attendee:
-    """Return somebody of the board, present unless told otherwise."""
+    """Build an attendee, present by default."""
     name, capacity, member = _NAMES[who]
     return Attendee(
         id=who,
@@ -52,19 +52,19 @@ def person(who: int, *changes: Change, **values: Any) -> Attendee:
 
 
 def change(kind: ChangeKind, first: int, last: int | None = None, **values: Any) -> Change:
-    """Return an exception with an id of its own."""
+    """Build an attendance change with a unique id."""
     return Change(kind, first, last, id=next(_number), **values)
 
 
 def board(*others: Attendee) -> list[Attendee]:
-    """Return the five regulars, all present, with others added or in their places."""
+    """Return the five regulars, all present, with ``others`` added or replacing them."""
     found = {who: person(who) for who in (CHAIR, VICE, KARIN, GORAN, ANNELI)}
     found.update({other.id: other for other in others})
     return [found[who] for who in sorted(found)]
 
 
 def paragraph(place: int, heading: str = "Ärende", **values: Any) -> ParagraphFacts:
-    """Return a § of a decision; the first one is § 57."""
+    """Build a decision §; place 1 is § 57."""
     number = 56 + place
     return ParagraphFacts(
         id=1000 + place,

@@ -25,7 +25,7 @@ DAY = Hours(date(2016, 11, 18), time(9), time(14))
 
 
 def told(order, added=()):
-    """Return what is said at each place when the agenda's items come in an order."""
+    """Return the notes at each place when the agenda items are taken in this order."""
     rows = [
         paragraph(place, agenda_position=item, agenda_number=str(item or ""), added=item in added)
         for place, item in enumerate(order, start=1)

@@ -1,4 +1,4 @@
-"""What stops the freezing in motions, ballots and dissents (K1, K2, K6), and how acts read."""
+"""Problems in motions, ballots and dissents that block freezing (K1, K2, K6); act texts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who leads and who writes each §, what they sign, and what the roster must say (ATT, F16)."""
+"""Who chairs and minutes each §, what they sign, and the attendance notes (ATT, F16)."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ K = ChangeKind
 
 
 def facts(*people: Attendee, **values: Any) -> MinutesFacts:
-    """Return minutes of three §§ that lack nothing: Helena writes, Karin attests."""
+    """Build complete minutes of three §§ where Helena is secretary and Karin attests."""
     given = [person(HELENA, takes_minutes=True), person(KARIN, attests=True)]
     rows = [paragraph(place, clauses=("bevilja",)) for place in (1, 2, 3)]
     made = minutes(board(*given, *people), paragraphs=rows)
@@ -55,17 +55,16 @@ def facts(*people: Attendee, **values: Any) -> MinutesFacts:
 
 
 def codes(made: MinutesFacts) -> list[str]:
-    """Return what stops or is pointed out."""
+    """Return the codes of the errors and warnings before freezing."""
     return [one.code for one in freezing_problems(made)]
 
 
 def told(made: MinutesFacts, place: int) -> list[str]:
-    """Return what is told at a place."""
     return presence_sentences(made, place)
 
 
 def signed(made: MinutesFacts) -> dict[str, tuple[SignerRole, str]]:
-    """Return role and §§ of everybody who signs."""
+    """Map each signer's name to their role and §§."""
     return {one.name: (one.role, signed_spans(made, one)) for one in signers(made)}
 
 

@@ -47,7 +47,7 @@ TABLING = "bordlägga ärendet till nästa sammanträde"
 
 
 def facts(*others, paragraphs=None, **values):
-    """Return minutes that lack nothing, but for what the test changes."""
+    """Build complete minutes, with the test's overrides."""
     people = {other.id: other for other in others}
     people.setdefault(HELENA, person(HELENA, takes_minutes=True))
     people.setdefault(KARIN, person(KARIN, attests=True))

@@ -1,4 +1,4 @@
-"""What the chair says next at a §, and what can be taken back (rule K3)."""
+"""The chair's next script line at a §, and what can be undone (rule K3)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What becomes of a matter: its att-sats, what is offered, what freezing points out."""
+"""Outcomes of a matter: their clauses, which are offered, and warnings before freezing."""
 
 from __future__ import annotations
 

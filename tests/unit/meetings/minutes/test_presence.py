@@ -33,7 +33,7 @@ K = ChangeKind
 
 
 def whole(attendee: Attendee, places: int = 6) -> list[int]:
-    """Return the places for which somebody was there the whole time."""
+    """Return the places at which the attendee was present throughout."""
     table = presence_table([attendee], places)
     return [n for n, how in enumerate(table.presence[attendee.id], 1) if how is Presence.WHOLE]
 

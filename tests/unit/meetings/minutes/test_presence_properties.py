@@ -1,4 +1,4 @@
-"""For any sequence of comings and goings, recusals, service and leading, what is printed agrees."""
+"""Property tests: the printed lists agree with any sequence of attendance changes."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ ends = st.booleans()
 
 @st.composite
 def comings(draw: st.DrawFn) -> Change:
-    """Return somebody coming, going, being there or being away."""
+    """Draw an arrival, a departure, or a span of presence or absence."""
     first, last = draw(spans)
     kind = draw(st.sampled_from([K.ARRIVED, K.LEFT, K.PRESENT, K.ABSENT]))
     return change(kind, first, None if draw(ends) else last, partly=draw(st.booleans()))
@@ -67,7 +67,7 @@ def comings(draw: st.DrawFn) -> Change:
 
 @st.composite
 def recusals(draw: st.DrawFn) -> Change:
-    """Return a matter of recusal with any ground and ruling, raised by anybody."""
+    """Draw a recusal with any ground and ruling, raised by anybody."""
     first, last = draw(spans)
     return change(
         K.RECUSED,
@@ -82,21 +82,21 @@ def recusals(draw: st.DrawFn) -> Change:
 
 @st.composite
 def duties(draw: st.DrawFn) -> Change:
-    """Return somebody leading or writing, whether they are there or not."""
+    """Draw a span as chair or secretary, regardless of presence."""
     first, last = draw(spans)
     return change(draw(st.sampled_from([K.CHAIRING, K.WRITING])), first, last)
 
 
 @st.composite
 def service(draw: st.DrawFn) -> Change:
-    """Return a substitute serving for anybody, or in a vacant seat."""
+    """Draw a substitute's service for any regular or in a vacant seat."""
     first, last = draw(spans)
     return change(K.SERVING, first, last, replaces_id=draw(st.sampled_from([*REGULARS, None])))
 
 
 @st.composite
 def people(draw: st.DrawFn, who: int) -> Attendee:
-    """Return one person with anything that may happen to them."""
+    """Draw one attendee with arbitrary attendance changes."""
     happens = [comings(), recusals(), duties()]
     substitute = who in SUBSTITUTES
     happens += [service()] if substitute else []
@@ -127,7 +127,7 @@ many = settings(max_examples=40, suppress_health_check=[HealthCheck.too_slow], d
 
 
 def serving_ids(table: PresenceTable, place: int) -> list[int]:
-    """Return who serves at a place."""
+    """Return the ids of the attendees serving at a place."""
     return [one.person.id for one in table.serving(place)]
 
 

@@ -45,7 +45,7 @@ AT = 8  # § 64
 
 
 def only(kind: ChangeKind, **values: Any) -> Change:
-    """Return an exception in one question of § 64."""
+    """Build an attendance change limited to one question of § 64."""
     return change(kind, AT, AT, question=WAY, **values)
 
 
@@ -69,7 +69,7 @@ def made(*people: Attendee) -> MinutesFacts:
 
 
 def ids(people: Any) -> set[int]:
-    """Return who they are."""
+    """Return the attendee ids of attendees or of entries that refer to them."""
     return {getattr(one, "person", one).id for one in people}
 
 

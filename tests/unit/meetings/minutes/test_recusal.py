@@ -1,4 +1,4 @@
-"""Recusal: what it does to a §, and how it is told (rules K12, K13, K14)."""
+"""Recusal: its effect on a § and its wording in the minutes (rules K12, K13, K14)."""
 
 from __future__ import annotations
 
@@ -30,12 +30,12 @@ K = ChangeKind
 
 
 def recusal(first: int = 8, last: int | None = 8, **values: Any) -> Change:
-    """Return a matter of recusal at § 64 unless told otherwise."""
+    """Build a recusal, by default undisputed and at § 64."""
     return change(K.RECUSED, first, last, **{"ruling": Ruling.UNDISPUTED, **values})
 
 
 def told(*people: Attendee, place: int = 8) -> list[str]:
-    """Return what is told about recusal at a §."""
+    """Return the minutes' sentences about recusal at a §."""
     facts: MinutesFacts = minutes(board(*people))
     return recusal_sentences(facts, place)
 

@@ -1,4 +1,4 @@
-"""The Swedish that the tool composes, the front page's lists, and how § numbers read."""
+"""Generated Swedish sentences, the front page's lists, and § number formatting."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ K = ChangeKind
 
 
 def told(place: int, *people: object, places: int = 14, seats: int = 5) -> list[str]:
-    """Return the sentences of a place for a board with these people in it."""
+    """Return the attendance sentences at a place, for a board with these people."""
     facts = minutes(board(*people), places, seats=seats)  # type: ignore[arg-type]
     return presence_sentences(facts, place)
 

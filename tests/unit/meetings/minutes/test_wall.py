@@ -1,4 +1,4 @@
-"""What the room sees on the wall: only what it has heard."""
+"""The big screen shows only what has been said aloud in the meeting."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""PDFs one after the other: pages, stamps, bookmarks, and files of every sort."""
+"""Concatenating PDFs: pages, stamps, bookmarks and unusual files."""
 
 from __future__ import annotations
 

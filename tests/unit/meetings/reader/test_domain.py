@@ -1,4 +1,4 @@
-"""What is said to have changed since somebody read."""
+"""Change marks for what has changed since a reader last read the papers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The file of settings: found files, and every fault named when the program starts."""
+"""The signing settings file: relative paths, and errors reported at startup."""
 
 from __future__ import annotations
 

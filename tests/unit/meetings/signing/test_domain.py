@@ -1,4 +1,4 @@
-"""Whose signature it is, how it is told, which ways are offered. Pure."""
+"""Pure signing rules: matching the signer, describing signatures, offered methods."""
 
 from __future__ import annotations
 

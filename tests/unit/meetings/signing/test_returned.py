@@ -1,4 +1,4 @@
-"""What is told of a signed PDF that came back."""
+"""The report on a signed PDF returned from a signing service."""
 
 from __future__ import annotations
 

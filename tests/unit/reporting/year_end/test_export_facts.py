@@ -1,4 +1,4 @@
-"""What the national tools are told of books, budget and contributions."""
+"""The figures exported to the national tools from books, budget and contributions."""
 
 from datetime import date
 

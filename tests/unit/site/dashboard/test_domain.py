@@ -1,4 +1,4 @@
-"""What the overview says of tasks and of what has happened."""
+"""How the dashboard sorts and groups tasks and recent activity."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The board's meetings are told from other days, however the calendar is written."""
+"""Board meetings are distinguished from other days, however the calendar is written."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a file says beside its plain rows is read, or asked about; it is never passed in silence."""
+"""Whatever a file says beyond its plain rows is parsed or flagged, never silently dropped."""
 
 from __future__ import annotations
 

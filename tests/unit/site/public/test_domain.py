@@ -1,4 +1,4 @@
-"""What the public is told of a decision (rules K20, GDPR)."""
+"""What the public is shown of a decision (rules K20, GDPR)."""
 
 from __future__ import annotations
 

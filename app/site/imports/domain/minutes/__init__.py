@@ -1,6 +1,6 @@
-"""Earlier minutes as rows to confirm: body, date, first and last §, and any decisions. Pure.
+"""Parse old minutes into rows to confirm: body, date, § range and decisions. Pure.
 
-The text travels in ``extra`` as it is written. All that is read out of it is a suggestion.
+The text is carried verbatim in ``extra``. Everything parsed from it is a suggestion.
 """
 
 import re
@@ -98,7 +98,7 @@ _PRESENT = re.compile(r"(?:Närvarande|Beslutande)(?: ledamöter)?(?:[:\t]|$)")
 
 
 def read(source: Source, context: Context) -> Iterator[ImportRow]:
-    """Yield the one meeting that a file tells of."""
+    """Parse a minutes file into a single row for its meeting."""
     if source.form is SourceFormat.WORKBOOK:
         return
     parts = layout.split_minutes(source)
@@ -228,7 +228,7 @@ def _read_meeting(
 
 
 def _is_named(body: str, text: str) -> bool:
-    """A body that is called "Lokala samverkansgruppen (LSG)" goes by either name."""
+    """Say whether a text names the body; "Lokala samverkansgruppen (LSG)" has two names."""
     names = filter(None, (name.strip() for name in re.split(r"[()]", body)))
     return any(re.search(rf"(?i)(?<![^\W_]){re.escape(name)}s?(?![^\W_])", text) for name in names)
 
@@ -266,9 +266,10 @@ def _list_paragraph_rows(
 
 
 def facts_of(row: ImportRow) -> EarlierFacts:
-    """Return what is to be kept of a settled row: a § for each number in the confirmed range.
+    """Build the facts to save from a reviewed row, with a § for each number in its range.
 
-    A § outside that range is not one of these minutes, so its text goes before or after them.
+    A § outside the confirmed range is not part of these minutes, so its text goes before or after
+    them.
     """
     first, last = row["first_number"], row["last_number"]
     if not (first == last == 0 or 0 < first <= last < first + _MAX_PARAGRAPHS):
@@ -304,7 +305,7 @@ def facts_of(row: ImportRow) -> EarlierFacts:
 
 
 def is_withheld(row: ImportRow) -> bool:
-    """Say whether the file is kept from the members. A scan is, unless the answer is no."""
+    """Say whether the file is withheld from members. A scan is, unless answered no."""
     own = row["withheld"] != "nej" if row.group == "scan" else row["withheld"]
     return own or any(child["withheld"] for child in row.children if child.values)
 
@@ -322,7 +323,7 @@ def _paragraph_facts(row: ImportRow) -> EarlierParagraphFacts:
 
 
 def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
-    """Return the meeting of one file."""
+    """Return one file's meeting, attendance and §§ as JSON."""
     if not rows:
         return {}
     return rows[0].as_json("body", "held_on", *(field.name for field in _DETAILS)) | {

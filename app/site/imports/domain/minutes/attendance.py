@@ -1,4 +1,4 @@
-"""Who took part, as a suggestion for ``--json``. It is never saved: the front page is kept."""
+"""Suggest the attendance for ``--json``. It is never saved: the front page is kept."""
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
@@ -59,14 +59,14 @@ _LISTS = {
 
 
 def spell_out_ticks(blocks: Iterable[Block]) -> Iterator[Block]:
-    """Turn each table in which a column of crosses says who was there into a list of people."""
+    """Convert each table that marks attendance with crosses into a list of people."""
     for block in blocks:
         ticked = list(_ticked(block)) if isinstance(block, SourceTable) else []
         yield table_of([line] for line in ("Närvarande:", *ticked)) if ticked else block
 
 
 def _ticked(table: SourceTable) -> Iterator[str]:
-    """Yield everybody in a table where a column of crosses says who was there."""
+    """Yield a line per person in a table that marks attendance with crosses."""
     head, *lines = table.lines
     serving = (n for n, one in enumerate(head.cells) if n and _SERVING.match(one.text))
     beside = next(serving, None)
@@ -93,7 +93,7 @@ def _ticked(table: SourceTable) -> Iterator[str]:
 def suggest(
     labelled: front.Labelled, around: str, paragraphs: Sequence[Suggestion]
 ) -> list[EarlierAttendee]:
-    """Return who took part, and who was replaced; ``around`` is all that is not a §."""
+    """Suggest the attendees and whom they replaced; ``outer_text`` is all but the §§."""
     by_name: dict[str, EarlierAttendee] = {}
     for label, capacity in _LISTS.items():
         for name, notes in _people(labelled.get(label, ())):
@@ -132,7 +132,7 @@ def suggest(
 
 
 def is_doubtful(labelled: front.Labelled, around: str, people: Sequence[EarlierAttendee]) -> bool:
-    """Say whether the lists hold something that is no name, or their columns cannot be told."""
+    """Say whether the attendance lists contain non-names or have unclear columns."""
     lists = [labelled.get(label, ()) for label in ("members", "substitutes", "others", "absent")]
     chairs = sum(person.capacity is EarlierCapacity.CHAIR for person in people)
     return bool(
@@ -147,7 +147,7 @@ def is_doubtful(labelled: front.Labelled, around: str, people: Sequence[EarlierA
 
 
 def _people(cells: Iterable[str]) -> list[tuple[str, list[str]]]:
-    """Return each name with what stands after it, up to the next name."""
+    """Parse cells into names, each with the notes that follow it."""
     found: list[tuple[str, list[str]]] = []
     lines = _UNENDED.sub(lambda match: match[0].replace("\n", " "), "\n".join(cells)).split("\n")
     if any(_TURNED.match(line) and not re.match(_NAME, line) for line in lines):  # "Ek, Eva"

@@ -1,4 +1,4 @@
-"""What minutes say around their §§: the labels of the front page, the day, hours and place."""
+"""Parse the front page of minutes: its labels, date, times and place."""
 
 import re
 from bisect import bisect
@@ -106,7 +106,7 @@ def lines_of(blocks: Iterable[Block]) -> Iterator[str]:
 
 
 def _side_by_side(line: str) -> list[str]:
-    """Return the lists of people that a line has the labels of, if it has nothing else."""
+    """Return the attendance labels of a line that consists only of several such labels."""
     cells = re.split(r"\t+", line)
     labels = [match.lastgroup or "" for match in map(LABEL.fullmatch, cells) if match]
     return labels if len(labels) == len(cells) > 1 and set(labels) <= _LISTS else []
@@ -129,7 +129,7 @@ def _labels_on_top(table: SourceTable) -> bool:
 
 
 def labelled(lines: Iterable[str]) -> Labelled:
-    """Return what stands after each label, cell by cell."""
+    """Group the front page's cells under the label that precedes them."""
     found: dict[str, list[str]] = defaultdict(list)
     name = ""
     columns: list[str] = []  # labels side by side, made with tabs
@@ -176,7 +176,7 @@ def keep_first_day(text: str) -> str:
 
 
 def find_day(when: Sequence[str], title: Sequence[str], filename: str) -> tuple[date | None, str]:
-    """Return the day of the meeting and any doubt about it; ``when`` has a label that says so."""
+    """Find the meeting date and any doubt about it; ``date_texts`` are labelled as such."""
     named = next(_list_days([filename]), None)
     years = _YEAR.findall(" ".join([str(named), *when, *title, filename]))
     heads = [text for text in title if _TITLE.search(text) or DAY.fullmatch(text)]
@@ -219,19 +219,19 @@ def hours(texts: Iterable[str]) -> tuple[str, str]:
 
 
 def place(texts: Iterable[str]) -> str:
-    """Return what is left of "Plats och tid" without the day and the hours."""
+    """Return the text of "Plats och tid" without the date and times."""
     left = (_HOURS.sub("", DAY.sub("", _ADJOURNED.sub("", text))) for text in texts)
     return ", ".join(filter(None, (part.strip(" .") for one in left for part in one.split(","))))
 
 
 def find_stray_hours(lines: Iterable[str]) -> list[str]:
-    """Return the first line that says from when to when, under whichever label it has landed."""
+    """Find the first line with a time range, under any label."""
     matches = filter(None, map(_HOURS.search, lines))
     return [match.string for match in matches if match[2] and match[0][0] in "Kk"][:1]
 
 
 def place_by_hours(texts: Iterable[str]) -> str:
-    """Return what stands beside the hours, in minutes that have no label for the place."""
+    """Return the text beside the times, for minutes that have no label for the place."""
     matches = (_HOURS.search(DAY.sub("", text)) for text in texts)
     beside = (one.string[one.end() :] or one.string[: one.start()] for one in matches if one)
     return place(one for one in beside if not re.search(r"(?i)mötet?\b|sammanträdet?\b", one))

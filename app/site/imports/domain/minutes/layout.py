@@ -81,7 +81,7 @@ class Section:
 
 
 class Layout(NamedTuple):
-    """The parts of minutes. ``strays`` begin like §§ but stand after the last one."""
+    """The parts of minutes. ``strays`` look like §§ but come after the last one."""
 
     front: Sequence[Block]
     sections: list[Section]
@@ -232,19 +232,19 @@ def _pick_series(candidates: Sequence[_Start], blocks: Sequence[Block]) -> list[
 
 
 def decides(text: str) -> re.Match[str] | None:
-    """Match a ``label`` ("Beslut"), a ``lead`` ("Styrelsen beslutar") or both, of any body."""
+    """Match the opening of a decision: ``label`` ("Beslut") and/or ``lead`` ("… beslutar")."""
     match = _DECIDES.match(text)
     return match if match and match[0] else None
 
 
 def signed(text: str) -> re.Match[str] | None:
-    """Return how a line begins like a §; "6 § förvaltningslagen" does not."""
+    """Match a line that starts a §; "6 § förvaltningslagen" does not."""
     found = _SIGNED.fullmatch(text)
     return found if found and not found["rest"][:1].islower() else None
 
 
 def _unboxed(blocks: Iterable[Block]) -> Iterator[Block]:
-    """Yield a line for each line of a paragraph, also of tables that only lay §§ out."""
+    """Yield one block per text line, also unpacking tables that only lay out §§."""
     for block in blocks:
         if isinstance(block, SourceParagraph):
             for text in filter(str.strip, block.whole.split("\n")):
@@ -267,14 +267,14 @@ def _unboxed(blocks: Iterable[Block]) -> Iterator[Block]:
 
 
 def _has_row_per_item(table: SourceTable) -> bool:
-    """A column "Nr" may as well number the rows of any list, so it needs "Ärende" beside it."""
+    """Say whether a table has a row per §; a "Nr" column counts only beside "Ärende"."""
     heads = [key(text) for text in table.lines[0].filled]
     is_numbered = heads[0] in _NUMBER_HEADS and (heads[0] != "nr" or "ärende" in heads)
     return is_numbered and len(table.lines) > 1
 
 
 def _under_their_heads(table: SourceTable) -> Iterator[SourceParagraph]:
-    """Yield a table with a row for each §: "Beslut" above a column stands before its every cell."""
+    """Flatten a table with a row per §, repeating a "Beslut" header before each cell."""
     head, *lines = table.lines
     for line in (one for one in lines if one.filled != head.filled):
         for column, cell in enumerate(line.cells):
@@ -291,7 +291,7 @@ def _inside(cell: SourceCell) -> Sequence[SourceParagraph]:
 
 
 def _without_margins(blocks: list[Block]) -> tuple[list[Block], list[str]]:
-    """Take out what comes again at the edges of a PDF's pages, and what only stands there."""
+    """Split blocks into the body and the header and footer lines of a PDF's pages."""
     lines = [(place, one) for place, one in enumerate(blocks) if isinstance(one, SourceParagraph)]
     pages = [list(own) for page, own in groupby(lines, key=lambda line: line[1].page) if page]
     edges = [dict(page[:_FIRST] + page[-_LAST:]) for page in pages]
@@ -330,7 +330,7 @@ def _joined(
     *,
     by_lines: bool = False,
 ) -> list[Block]:
-    """Put together again what only the width of the page has parted."""
+    """Join lines that were only wrapped by the page width."""
     found: list[Block] = []
     run: list[SourceParagraph] = []
     for line in blocks:
@@ -354,7 +354,7 @@ def _by_lines(table: SourceTable) -> SourceTable:
 
 
 def _goes_on_in_a_cell(above: Sequence[SourceParagraph], following: SourceParagraph) -> bool:
-    """Say it of the front page, where a full line is as often a whole name as half a sentence."""
+    """Say whether a front-page line continues the last; a full line may be a whole name."""
     small = re.match(r"(?!kl)[a-zåäö\d]", following.text) and not COUNTED.match(following.text)
     in_a_name = above[-1].wrapped and re.search(
         r":.*, .*(?:,| och) [A-ZÅÄÖ][\w-]+$", above[-1].text

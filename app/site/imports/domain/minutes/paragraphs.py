@@ -75,7 +75,7 @@ class _Passage:
     is_labelled: bool = False
 
     def takes(self, text: str) -> bool:
-        """A decision in marked clauses ends at the first line without a mark."""
+        """Say whether a line belongs here; a decision in marked clauses ends at an unmarked one."""
         has_ended = self.items and _is_marked(self.items[-1]) and not _is_marked(text)
         return self.kind != "decision" or not (has_ended or _OF_APPEAL.match(text))
 
@@ -95,7 +95,7 @@ class Suggestion:
 
 
 def suggest(section: Section, body: str, own_name: str) -> Suggestion:
-    """Read a § of the minutes of ``body``; ``own_name`` is text that names its association."""
+    """Parse a § into heading, case and decision; ``own_name`` names the association."""
     paragraph, passages = Suggestion(section.number), [_Passage("text")]
     heading, *run_in = _run_in(section.rest.text)
     first = (replace(section.rest, text=heading), *map(SourceParagraph, run_in))
@@ -238,7 +238,7 @@ def _is_marked(text: str) -> bool:
 
 
 def _run_in(rest: str) -> list[str]:
-    """Part a heading from text that follows it on its line, and that text from its decision."""
+    """Split a heading from text on the same line, and that text from its decision."""
     heading, colon, text = rest.partition(": ")
     if not colon or not text.rstrip().endswith(".") or len(text.split()) < _A_SENTENCE:
         return [rest]
@@ -246,7 +246,7 @@ def _run_in(rest: str) -> list[str]:
 
 
 def with_tables(blocks: Sequence[Block]) -> Iterator[Block]:
-    """Make a table of lines that have equally many tabs."""
+    """Convert runs of lines with equally many tabs into tables."""
     for width, own in groupby(blocks, key=_width):
         run = list(own)
         if width > 1 and len(run) > 1:

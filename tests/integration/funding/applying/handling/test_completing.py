@@ -1,4 +1,4 @@
-"""Asking for completion, taking it back, and answering it."""
+"""Requesting completion, withdrawing the request, and answering it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An applicant answers in words, asks and gets more time; all of it is in the case."""
+"""An applicant's text answers, questions and deadline extensions are registered."""
 
 from __future__ import annotations
 
@@ -39,12 +39,12 @@ def browser(client, sign_in, world):
 
 
 def post(browser, address, **data):
-    """Return the page after a form."""
+    """Post a form, follow redirects and return the resulting HTML."""
     return browser.post(address, data=data, follow_redirects=True).text
 
 
 def texts(session, found):
-    """Return direction, content and text of the records that somebody has written."""
+    """Return direction, summary and text of each plain-text record in the case."""
     return [
         (one.direction, one.content, content_of(session, file))
         for one in register.records(session, found.case_id)
@@ -54,7 +54,6 @@ def texts(session, found):
 
 
 def content_of(session, file):
-    """Return what stands in a text file."""
     return files.read_content(stored.get_file_version(session, file.id)).decode()
 
 

@@ -1,4 +1,4 @@
-"""Reminders go by themselves, once each; the office follows, sends and stops them."""
+"""Reminders are sent automatically, once each; the office can send and stop them."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ PAGE = "/paminnelser"
 
 @pytest.fixture
 def letters(db_session, clock, outbox):
-    """``letters(*moments)`` gives how many letters there are after the worker's round at each."""
+    """Send due reminders at each given moment and return the outbox size after each."""
 
     def sent(*moments):
         numbers = []
@@ -48,7 +48,7 @@ def browser(client, sign_in, world):
 
 
 def post(browser, path, **data):
-    """Return the page after a button."""
+    """Post a reminder action, follow redirects and return the resulting HTML."""
     return browser.post(f"{PAGE}/{path}", data=data, follow_redirects=True).text
 
 

@@ -1,4 +1,4 @@
-"""Who handles and who answers, and what waits for whom."""
+"""Who may handle an application or answer a request, and the tasks that each gets."""
 
 from __future__ import annotations
 
