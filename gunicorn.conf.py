@@ -51,7 +51,7 @@ def post_worker_init(worker: Any) -> None:
     if _is_fleet:
         worker.wsgi.start_watching(worker.sockets[0].sock)
     else:
-        first_views.touch_process(worker.wsgi)
+        first_views.warm_up_forked_process(worker.wsgi)
         public.begin(worker.wsgi, worker.sockets[0].sock)
         worker.wsgi = Admission(worker.wsgi)
 
@@ -66,5 +66,5 @@ def when_ready(server: Any) -> None:
         warm_up.load_shared(application)
     # In a fleet, one is enough to build the statements that all of them use.
     for app in list(application.apps.values())[:1] if _is_fleet else [application]:
-        with warm_up.loading_for_good():
+        with warm_up.freeze_loaded_objects():
             first_views.render_pages(app)

@@ -17,23 +17,25 @@ import click
 
 from app import environment
 
-_PACKED = Path(__file__).resolve().parent / "program"
-INSTALLED = _PACKED.is_dir()
+_PACKAGED_FILES = Path(__file__).resolve().parent / "program"
+INSTALLED = _PACKAGED_FILES.is_dir()
 """Whether this is an installed package; otherwise a checkout."""
 
-ROOT = _PACKED if INSTALLED else _PACKED.parents[1]
+ROOT = _PACKAGED_FILES if INSTALLED else _PACKAGED_FILES.parents[1]
 """The program's own files, which it only reads, laid out alike in both (ADR 31)."""
 
 COMMAND = "klubba" if INSTALLED else ".venv/bin/klubba"
 """How the command is written, in what people are told to run."""
 
-MIN_SECRET = environment.LEAST_SECRET
+MIN_SECRET = environment.MIN_SECRET_LENGTH
 _SMTP_SECURITY = {  # as other programs spell them too
     **dict.fromkeys(("", "starttls"), "starttls"),
     **dict.fromkeys(("tls", "ssl", "ssl/tls", "tls/ssl", "smtps", "implicit"), "tls"),
     **dict.fromkeys(("none", "ingen"), "none"),
 }
-_SECURE = "Skriv SMTP_SECURITY=starttls (oftast port 587) eller SMTP_SECURITY=tls (port 465)."
+_SMTP_SECURITY_ADVICE = (
+    "Skriv SMTP_SECURITY=starttls (oftast port 587) eller SMTP_SECURITY=tls (port 465)."
+)
 _S3_FORMATS = {
     "KLUBBA_S3_BUCKET": (
         r"[A-Za-z0-9][A-Za-z0-9._-]{2,254}",
@@ -45,7 +47,7 @@ _S3_FORMATS = {
     ),
     "KLUBBA_S3_ACCESS_KEY": (r"[!-~]+", "Kopiera nyckelns id på nytt, utan mellanslag."),
 }
-_MICROSOFT = "https://login.microsoftonline.com/{tenant}/oauth2/v2.0/token"
+_MICROSOFT_TOKEN_URL = "https://login.microsoftonline.com/{tenant}/oauth2/v2.0/token"
 
 
 class SettingsError(click.ClickException, RuntimeError):
@@ -126,36 +128,36 @@ class Settings:
         kind = env.get("KLUBBA_ENV", "")
         production = environment.is_production(kind) is True
         return cls(
-            database_url=_database_url(env),
-            secret_key=_secret(env, production=production),
+            database_url=_read_database_url(env),
+            secret_key=_read_secret_key(env, production=production),
             storage_dir=Path(env.get("KLUBBA_FILES") or data_home(env) / "files"),
             production=production,
-            developer=_flag(env, "KLUBBA_DEVELOPER") and not production,
-            base_url=_base_url(env),
+            developer=_read_flag(env, "KLUBBA_DEVELOPER") and not production,
+            base_url=_read_base_url(env),
             smtp_host=env.get("SMTP_HOST", ""),
-            smtp_port=_port(env, "SMTP_PORT", 587),
+            smtp_port=_read_port(env, "SMTP_PORT", 587),
             smtp_username=env.get("SMTP_USERNAME", ""),
-            smtp_password=_password(env, "SMTP_PASSWORD"),
-            smtp_security=_smtp_security(env, production=_strict(env)),
+            smtp_password=_read_password(env, "SMTP_PASSWORD"),
+            smtp_security=_read_smtp_security(env, production=_is_exactly_production(env)),
             smtp_ca_file=env.get("SMTP_CA_FILE", ""),
             mail_from=env.get("MAIL_FROM", "klubba@localhost"),
-            clock=_clock(env, production=production),
-            proxies=_proxies(env),
-            seal=_seal(env),
-            signing_file=_existing(env, "KLUBBA_SIGNING"),
+            clock=_read_clock_start(env, production=production),
+            proxies=_read_proxy_count(env),
+            seal=_read_seal_settings(env),
+            signing_file=_read_file_path(env, "KLUBBA_SIGNING"),
             signing_token=env.get("KLUBBA_SIGNING_TOKEN", ""),
             unknown_kind=kind if environment.is_production(kind) is None else "",
             given=frozenset(name for name, value in env.items() if value.strip()),
-            smtp_oauth=_oauth(env),
-            metrics_token=_metrics_token(env),
+            smtp_oauth=_read_oauth_settings(env),
+            metrics_token=_read_metrics_token(env),
             home=data_home(env),
             fleet_name=env.get(environment.FLEET_NAME, ""),
-            s3=_s3(env, production=production),
-            login_file=_existing(env, "KLUBBA_LOGIN"),
+            s3=_read_s3_settings(env, production=production),
+            login_file=_read_file_path(env, "KLUBBA_LOGIN"),
         )
 
 
-def _strict(env: Mapping[str, str]) -> bool:
+def _is_exactly_production(env: Mapping[str, str]) -> bool:
     """Return whether KLUBBA_ENV is exactly "production", as release 1 required.
 
     Release 1 treated other spellings as development. Such an installation still starts with its
@@ -164,12 +166,12 @@ def _strict(env: Mapping[str, str]) -> bool:
     return env.get("KLUBBA_ENV") == "production"
 
 
-def _base_url(env: Mapping[str, str]) -> str:
-    value = env.get("KLUBBA_URL") or f"http://127.0.0.1:{env.get('PORT', '8000')}"
+def _read_base_url(env: Mapping[str, str]) -> str:
+    url = env.get("KLUBBA_URL") or f"http://127.0.0.1:{env.get('PORT', '8000')}"
     try:
-        return environment.address(value)
+        return environment.normalize_url(url)
     except ValueError:
-        return value  # reported by ``kernel.ops.startup``
+        return url  # reported by ``kernel.ops.startup``
 
 
 def data_home(env: Mapping[str, str] = os.environ) -> Path:
@@ -178,8 +180,8 @@ def data_home(env: Mapping[str, str] = os.environ) -> Path:
     Without it a checkout keeps its data in ``var/``, and an installed program where the platform
     keeps the user's data. ``DATABASE_URL`` and ``KLUBBA_FILES`` may name other places for theirs.
     """
-    if chosen := env.get("KLUBBA_HOME"):
-        return Path(chosen).expanduser().absolute()
+    if configured_home := env.get("KLUBBA_HOME"):
+        return Path(configured_home).expanduser().absolute()
     if not INSTALLED:
         return ROOT / "var"
     import platformdirs  # noqa: PLC0415 -- a checkout never needs it
@@ -187,7 +189,7 @@ def data_home(env: Mapping[str, str] = os.environ) -> Path:
     return platformdirs.user_data_path("klubba", appauthor=False)
 
 
-def make_private(folder: Path) -> None:
+def make_private_folder(folder: Path) -> None:
     """Create a folder that only its owner can read; an existing one is left unchanged."""
     try:
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
@@ -198,11 +200,11 @@ def make_private(folder: Path) -> None:
         ) from None
 
 
-def _database_url(env: Mapping[str, str]) -> str:
+def _read_database_url(env: Mapping[str, str]) -> str:
     url = env.get("DATABASE_URL", "").strip() or f"sqlite:///{data_home(env) / 'klubba.sqlite3'}"
-    for short in ("postgres://", "postgresql://"):
-        if url.startswith(short):
-            return "postgresql+psycopg://" + url.removeprefix(short)
+    for short_scheme in ("postgres://", "postgresql://"):
+        if url.startswith(short_scheme):
+            return "postgresql+psycopg://" + url.removeprefix(short_scheme)
     if not url.startswith(("sqlite:///", "postgresql+psycopg://")):
         raise SettingsError(
             "DATABASE_URL är ingen databas som Klubba kan använda. Skriv en adress som börjar med "
@@ -211,36 +213,36 @@ def _database_url(env: Mapping[str, str]) -> str:
     return url
 
 
-def _secret(env: Mapping[str, str], *, production: bool) -> str:
+def _read_secret_key(env: Mapping[str, str], *, production: bool) -> str:
     secret = env.get("SECRET_KEY", "")
     if len(secret) >= MIN_SECRET:
         return secret
     home = data_home(env)
-    if production and (_strict(env) or not (secret or (home / "secret").exists())):
-        advice = environment.HOW_TO_MAKE_ONE
+    if production and (_is_exactly_production(env) or not (secret or (home / "secret").exists())):
+        advice = environment.SECRET_KEY_ADVICE
         raise SettingsError(f"SECRET_KEY ska ha minst {MIN_SECRET} tecken. {advice}")
-    return secret or _kept_secret(home)
+    return secret or _load_or_create_secret(home)
 
 
-def _kept_secret(home: Path) -> str:
+def _load_or_create_secret(home: Path) -> str:
     """Return the secret in the data folder, creating it once so that web and worker agree."""
-    make_private(home)
+    make_private_folder(home)
     path = home / "secret"
     if not path.exists():
         # The hard link is atomic, so the first process wins. Temporary files are owner-only.
-        with tempfile.NamedTemporaryFile("w", dir=home) as new, suppress(FileExistsError):
-            new.write(secrets.token_urlsafe(48))
-            new.flush()
-            os.fsync(new.fileno())
-            path.hardlink_to(new.name)
+        with tempfile.NamedTemporaryFile("w", dir=home) as temp_file, suppress(FileExistsError):
+            temp_file.write(secrets.token_urlsafe(48))
+            temp_file.flush()
+            os.fsync(temp_file.fileno())
+            path.hardlink_to(temp_file.name)
     return path.read_text()
 
 
-def _flag(env: Mapping[str, str], name: str) -> bool:
+def _read_flag(env: Mapping[str, str], name: str) -> bool:
     return env.get(name, "").casefold() in {"1", "true", "yes", "on", "ja"}
 
 
-def _port(env: Mapping[str, str], name: str, default: int) -> int:
+def _read_port(env: Mapping[str, str], name: str, default: int) -> int:
     value = env.get(name, str(default))
     if not value.isdigit() or not 0 < int(value) < 65536:  # noqa: PLR2004 -- the TCP port range
         raise SettingsError(
@@ -250,7 +252,7 @@ def _port(env: Mapping[str, str], name: str, default: int) -> int:
     return int(value)
 
 
-def _proxies(env: Mapping[str, str]) -> int:
+def _read_proxy_count(env: Mapping[str, str]) -> int:
     """Return the number of proxies in front; only that many forwarded addresses are trusted."""
     value = env.get("KLUBBA_PROXIES", "0")
     if not value.isdigit():
@@ -261,74 +263,74 @@ def _proxies(env: Mapping[str, str]) -> int:
     return int(value)
 
 
-def _seal(env: Mapping[str, str]) -> SealSettings:
+def _read_seal_settings(env: Mapping[str, str]) -> SealSettings:
     return SealSettings(
-        key_file=_existing(env, "KLUBBA_SEAL_KEY"),
-        password=_password(env, "KLUBBA_SEAL_PASSWORD"),
-        trust_file=_existing(env, "KLUBBA_SEAL_TRUST"),
-        timestamp_url=_timestamp_url(env),
-        self_made=_flag(env, "KLUBBA_SEAL_SELF_MADE"),
+        key_file=_read_file_path(env, "KLUBBA_SEAL_KEY"),
+        password=_read_password(env, "KLUBBA_SEAL_PASSWORD"),
+        trust_file=_read_file_path(env, "KLUBBA_SEAL_TRUST"),
+        timestamp_url=_read_timestamp_url(env),
+        self_made=_read_flag(env, "KLUBBA_SEAL_SELF_MADE"),
     )
 
 
-def _existing(env: Mapping[str, str], name: str) -> Path | None:
+def _read_file_path(env: Mapping[str, str], name: str) -> Path | None:
     """Return the file that a variable names, or None if unset. The file must exist."""
-    value = env.get(name, "")
-    if not value:
+    path = env.get(name, "")
+    if not path:
         return None
     try:
         # Not Path.is_file, which since Python 3.14 takes a closed folder for a missing file.
-        if stat.S_ISREG(Path(value).stat().st_mode):
-            return Path(value)
+        if stat.S_ISREG(Path(path).stat().st_mode):
+            return Path(path)
     except PermissionError:
-        raise _closed(name, value) from None
+        raise _build_unreadable_file_error(name, path) from None
     except OSError:
         pass
     raise SettingsError(
-        f"{name}={value}: filen finns inte. Skriv {name}= och hela sökvägen till den."
+        f"{name}={path}: filen finns inte. Skriv {name}= och hela sökvägen till den."
     )
 
 
-def _closed(name: str, path: object) -> SettingsError:
+def _build_unreadable_file_error(name: str, path: object) -> SettingsError:
     return SettingsError(
         f"{name}={path}: programmets användare får inte läsa filen. Ge den rätt att läsa den."
     )
 
 
-def _password(env: Mapping[str, str], name: str) -> str:
+def _read_password(env: Mapping[str, str], name: str) -> str:
     """Return a secret from the environment, or from the file that NAME_FILE names."""
-    file = _existing(env, f"{name}_FILE")
+    file = _read_file_path(env, f"{name}_FILE")
     if file is None:
         return env.get(name, "")
     try:
         return file.read_text(encoding="utf-8").rstrip("\r\n")
     except PermissionError:
-        raise _closed(f"{name}_FILE", file) from None
+        raise _build_unreadable_file_error(f"{name}_FILE", file) from None
     except UnicodeDecodeError:
         raise SettingsError(
             f"{name}_FILE={file}: filen är ingen text i UTF-8. Spara om den som UTF-8."
         ) from None
 
 
-def _oauth(env: Mapping[str, str]) -> OAuthSettings:
+def _read_oauth_settings(env: Mapping[str, str]) -> OAuthSettings:
     """Read the mail server's OAuth settings; they are empty without a client id."""
     # Read every variable unconditionally: that is how the program learns their names.
     tenant = env.get("SMTP_OAUTH_TENANT", "")
-    made = OAuthSettings(
+    oauth = OAuthSettings(
         client_id=env.get("SMTP_OAUTH_CLIENT_ID", ""),
-        client_secret=_password(env, "SMTP_OAUTH_CLIENT_SECRET"),
+        client_secret=_read_password(env, "SMTP_OAUTH_CLIENT_SECRET"),
         token_url=env.get("SMTP_OAUTH_TOKEN_URL")
-        or _MICROSOFT.format(tenant=tenant) * bool(tenant),
+        or _MICROSOFT_TOKEN_URL.format(tenant=tenant) * bool(tenant),
         scope=env.get("SMTP_OAUTH_SCOPE", OAuthSettings().scope),
     )
-    if not made.client_id:
+    if not oauth.client_id:
         return OAuthSettings()
-    if not made.token_url.startswith("https://"):
+    if not oauth.token_url.startswith("https://"):
         raise SettingsError(
             "SMTP_OAUTH_CLIENT_ID kräver SMTP_OAUTH_TENANT. Skriv katalogens namn eller id där, "
             "eller en adress som börjar med https:// i SMTP_OAUTH_TOKEN_URL."
         )
-    if not made.client_secret:
+    if not oauth.client_secret:
         raise SettingsError(
             "SMTP_OAUTH_CLIENT_ID kräver SMTP_OAUTH_CLIENT_SECRET. Skriv hemligheten där, eller i "
             "den fil som SMTP_OAUTH_CLIENT_SECRET_FILE anger."
@@ -338,10 +340,10 @@ def _oauth(env: Mapping[str, str]) -> OAuthSettings:
             "SMTP_OAUTH_CLIENT_ID kräver SMTP_USERNAME. Skriv adressen till brevlådan som "
             "meddelandena skickas från."
         )
-    return made
+    return oauth
 
 
-def _s3(env: Mapping[str, str], *, production: bool) -> S3Settings | None:
+def _read_s3_settings(env: Mapping[str, str], *, production: bool) -> S3Settings | None:
     values = {
         name: env.get(name, "").strip()
         for name in (
@@ -350,7 +352,7 @@ def _s3(env: Mapping[str, str], *, production: bool) -> S3Settings | None:
             "KLUBBA_S3_ACCESS_KEY",
             "KLUBBA_S3_REGION",
         )
-    } | {"KLUBBA_S3_SECRET_KEY": _password(env, "KLUBBA_S3_SECRET_KEY").strip()}
+    } | {"KLUBBA_S3_SECRET_KEY": _read_password(env, "KLUBBA_S3_SECRET_KEY").strip()}
     if not any(values.values()):
         return None
     values["KLUBBA_S3_REGION"] = (
@@ -365,7 +367,7 @@ def _s3(env: Mapping[str, str], *, production: bool) -> S3Settings | None:
         if not re.fullmatch(pattern, values[name]):
             raise SettingsError(f"{name} har ett ogiltigt värde. {advice}")
     return S3Settings(
-        url=_s3_url(values["KLUBBA_S3_URL"], production=production),
+        url=_parse_s3_url(values["KLUBBA_S3_URL"], production=production),
         bucket=values["KLUBBA_S3_BUCKET"],
         region=values["KLUBBA_S3_REGION"],
         access_key=values["KLUBBA_S3_ACCESS_KEY"],
@@ -373,9 +375,9 @@ def _s3(env: Mapping[str, str], *, production: bool) -> S3Settings | None:
     )
 
 
-def _s3_url(value: str, *, production: bool) -> str:
-    url = environment.origin(value)
-    if not url or url != environment.address(value) or "_" in url:
+def _parse_s3_url(value: str, *, production: bool) -> str:
+    url = environment.get_origin(value)
+    if not url or url != environment.normalize_url(value) or "_" in url:
         raise SettingsError(  # without the value, which may hold a key
             "KLUBBA_S3_URL är ingen adress till en S3-server. Skriv https:// och serverns namn, "
             "utan bucket, sökväg, nyckel och understreck."
@@ -388,7 +390,7 @@ def _s3_url(value: str, *, production: bool) -> str:
     return url
 
 
-def _metrics_token(env: Mapping[str, str]) -> str:
+def _read_metrics_token(env: Mapping[str, str]) -> str:
     token = env.get("KLUBBA_METRICS_TOKEN", "").strip()
     if token and environment.is_guessable(token):
         raise SettingsError(
@@ -398,27 +400,29 @@ def _metrics_token(env: Mapping[str, str]) -> str:
     return token
 
 
-def _timestamp_url(env: Mapping[str, str]) -> str:
-    value = env.get("KLUBBA_SEAL_TIMESTAMP", "")
-    if value and not value.startswith(("https://", "http://")):
+def _read_timestamp_url(env: Mapping[str, str]) -> str:
+    url = env.get("KLUBBA_SEAL_TIMESTAMP", "")
+    if url and not url.startswith(("https://", "http://")):
         raise SettingsError(
-            f"KLUBBA_SEAL_TIMESTAMP={value} är ingen adress. Skriv en som börjar med https:// "
+            f"KLUBBA_SEAL_TIMESTAMP={url} är ingen adress. Skriv en som börjar med https:// "
             "eller http://."
         )
-    return value
+    return url
 
 
-def _smtp_security(env: Mapping[str, str], *, production: bool) -> str:
-    written = env.get("SMTP_SECURITY", "").strip().lower()
-    value = _SMTP_SECURITY.get(re.sub(r"[-_ ]", "", written), "")
-    if not value:
-        raise SettingsError(f"SMTP_SECURITY={written} betyder ingenting. {_SECURE}")
-    if value == "none" and production:
-        raise SettingsError(f"SMTP_SECURITY=none låter andra läsa e-post och lösenord. {_SECURE}")
-    return value
+def _read_smtp_security(env: Mapping[str, str], *, production: bool) -> str:
+    raw_mode = env.get("SMTP_SECURITY", "").strip().lower()
+    mode = _SMTP_SECURITY.get(re.sub(r"[-_ ]", "", raw_mode), "")
+    if not mode:
+        raise SettingsError(f"SMTP_SECURITY={raw_mode} betyder ingenting. {_SMTP_SECURITY_ADVICE}")
+    if mode == "none" and production:
+        raise SettingsError(
+            f"SMTP_SECURITY=none låter andra läsa e-post och lösenord. {_SMTP_SECURITY_ADVICE}"
+        )
+    return mode
 
 
-def _clock(env: Mapping[str, str], *, production: bool) -> datetime | None:
+def _read_clock_start(env: Mapping[str, str], *, production: bool) -> datetime | None:
     """Return the time that the clock starts from, so that browser tests can move time."""
     value = env.get("KLUBBA_CLOCK")
     if not value or production:

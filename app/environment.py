@@ -19,20 +19,20 @@ PROCESS_VARIABLES = frozenset(
 
 _PRODUCTION = {"production", "prod", "produktion"}
 _DEVELOPMENT = {"", "development", "dev", "utveckling"}
-_AROUND = " \t\r\n\"'"
-_PORTS = {"http": 80, "https": 443}
+_PADDING = " \t\r\n\"'"
+_DEFAULT_PORTS = {"http": 80, "https": 443}
 _HOST = re.compile(r"[a-z0-9_]([a-z0-9_.-]*[a-z0-9_])?\.?|[0-9a-f:.]+")
 
 _PRIVATE_DOMAINS = (".localhost", ".local", ".internal", ".home.arpa")  # reserved names
-LEAST_SECRET = 32
-HOW_TO_MAKE_ONE = (
+MIN_SECRET_LENGTH = 32
+SECRET_KEY_ADVICE = (
     "Skriv SECRET_KEY= och det som det här kommandot svarar: "
     "python3 -c 'import secrets; print(secrets.token_urlsafe(48))'"
 )
-_BRIEF, _NEARLY = 4, 0.85  # a name as short as PORT is like many others
-_SIGNS = 7  # characters, and steps between them; random secrets have many more
+_SHORT_NAME_LENGTH, _SIMILARITY_CUTOFF = 4, 0.85  # a name as short as PORT is like many others
+_MIN_DISTINCT = 7  # characters, and steps between them; random secrets have many more
 # Placeholders for a secret, as found in examples and instructions.
-_TO_BE_REPLACED = re.compile(
+_PLACEHOLDER = re.compile(
     r"(change|replace)[ _-]?(me|this|with)|your[ _-]?secret|random[ _-]?characters|placeholder"
     r"|openssl|token_urlsafe|write[ _-]"
     r"|byt[ _-]ut|ersätt[ _-]|skriv[ _-]|din[ _-]hemlig|slump\w*[ _-]?tecken|insecure",
@@ -40,10 +40,10 @@ _TO_BE_REPLACED = re.compile(
 )
 
 
-_OURS = re.compile(
+_SETTING_NAME = re.compile(
     r"(KLUBBA|SMTP)_\w+|DATABASE_URL|SECRET_KEY|MAIL_FROM|PORT|WEB_WORKERS|LOG_LEVEL"
 )
-_SECRET = re.compile(r"\w*(SECRET|PASSWORD|TOKEN)(_KEY)?")
+_SECRET_NAME = re.compile(r"\w*(SECRET|PASSWORD|TOKEN)(_KEY)?")
 _SQLITE = re.compile(r"^sqlite(\+\w+)?:///")
 
 
@@ -55,22 +55,22 @@ def tidy(env: MutableMapping[str, str]) -> None:
     ends. A path that exists exactly as written is kept. Empty variables are removed.
     """
     for name, value in list(env.items()):
-        if not _OURS.fullmatch(name) or os.path.lexists(_SQLITE.sub("", value)):
+        if not _SETTING_NAME.fullmatch(name) or os.path.lexists(_SQLITE.sub("", value)):
             continue
-        meant = value.rstrip("\r\n")
-        if not _SECRET.fullmatch(name):
-            meant = meant.strip()
-            if len(meant) > 1 and meant[0] == meant[-1] and meant[0] in "\"'":
-                meant = meant[1:-1].strip()
-        if not meant.strip():
+        cleaned = value.rstrip("\r\n")
+        if not _SECRET_NAME.fullmatch(name):
+            cleaned = cleaned.strip()
+            if len(cleaned) > 1 and cleaned[0] == cleaned[-1] and cleaned[0] in "\"'":
+                cleaned = cleaned[1:-1].strip()
+        if not cleaned.strip():
             del env[name]
-        elif meant != value:
-            env[name] = meant
+        elif cleaned != value:
+            env[name] = cleaned
 
 
 def is_setting(name: str) -> bool:
     """Say whether a variable is named like one of Klubba's."""
-    return _OURS.fullmatch(name) is not None
+    return _SETTING_NAME.fullmatch(name) is not None
 
 
 def is_whole_fleet(env: Mapping[str, str]) -> bool:
@@ -93,13 +93,13 @@ class WatchedEnvironment(dict[str, str]):
 
 def is_production(value: str) -> bool | None:
     """Return whether a KLUBBA_ENV value means production; None if it is not recognized."""
-    word = value.strip(_AROUND).casefold()
+    word = value.strip(_PADDING).casefold()
     if word in _PRODUCTION:
         return True
     return False if word in _DEVELOPMENT else None
 
 
-def address(value: str) -> str:
+def normalize_url(url: str) -> str:
     """Normalize a URL as browsers write an origin, so that URLs can be compared.
 
     Lower case, å as xn--, no default port, no trailing slash; https when there is no scheme.
@@ -107,35 +107,37 @@ def address(value: str) -> str:
     Raises:
         ValueError: it is no address of a web site.
     """
-    written = value.strip(_AROUND)
-    parts = urlsplit(written if "://" in written else f"https://{written}")
+    stripped = url.strip(_PADDING)
+    parts = urlsplit(stripped if "://" in stripped else f"https://{stripped}")
     host = (parts.hostname or "").encode("idna").decode("ascii")
-    wrong = parts.username is not None or parts.query or parts.fragment or host in _PORTS
-    if parts.scheme not in _PORTS or not _HOST.fullmatch(host) or wrong:
-        raise ValueError(f"not an address: {value!r}")
+    is_invalid = (
+        parts.username is not None or parts.query or parts.fragment or host in _DEFAULT_PORTS
+    )
+    if parts.scheme not in _DEFAULT_PORTS or not _HOST.fullmatch(host) or is_invalid:
+        raise ValueError(f"not an address: {url!r}")
     host = f"[{host}]" if ":" in host else host
-    port = "" if parts.port in {None, _PORTS[parts.scheme]} else f":{parts.port}"
+    port = "" if parts.port in {None, _DEFAULT_PORTS[parts.scheme]} else f":{parts.port}"
     return f"{parts.scheme}://{host}{port}{parts.path.rstrip('/')}"
 
 
-def origin(value: str) -> str:
+def get_origin(url: str) -> str:
     """Return a URL's normalized scheme, host and port, or "" if it is invalid."""
     try:
-        parts = urlsplit(address(value))
+        parts = urlsplit(normalize_url(url))
     except ValueError:
         return ""
     return f"{parts.scheme}://{parts.netloc}"
 
 
-def is_local(value: str) -> bool:
+def is_local(url: str) -> bool:
     """Return whether a URL points at localhost."""
-    host = urlsplit(value).hostname or ""
+    host = urlsplit(url).hostname or ""
     return host in {"localhost", "::1"} or host.startswith("127.") or host.endswith(".localhost")
 
 
-def is_public(value: str) -> bool:
+def is_public(url: str) -> bool:
     """Return whether a URL looks reachable from the internet, judging by its host."""
-    host = urlsplit(value).hostname or ""
+    host = urlsplit(url).hostname or ""
     try:
         return ip_address(host).is_global
     except ValueError:
@@ -146,35 +148,42 @@ def is_guessable(secret: str) -> bool:
     """Say whether a secret is short, repeats itself, counts upwards or comes from an example."""
     steps = {ord(after) - ord(before) for before, after in pairwise(secret)}
     return (
-        len(secret) < LEAST_SECRET
-        or len(set(secret)) < _SIGNS
-        or len(steps) < _SIGNS
-        or len(zlib.compress(secret.encode(), 9)) < LEAST_SECRET
-        or _TO_BE_REPLACED.search(secret) is not None
+        len(secret) < MIN_SECRET_LENGTH
+        or len(set(secret)) < _MIN_DISTINCT
+        or len(steps) < _MIN_DISTINCT
+        or len(zlib.compress(secret.encode(), 9)) < MIN_SECRET_LENGTH
+        or _PLACEHOLDER.search(secret) is not None
     )
 
 
-def misspelt(given: Iterable[str], known: Iterable[str]) -> dict[str, str]:
+def find_misspelt_names(set_names: Iterable[str], known_names: Iterable[str]) -> dict[str, str]:
     """Map each unknown variable to the setting that is probably meant, or to "".
 
     Other programs have variables too, so a name without the KLUBBA_ prefix is reported only when it
     closely resembles one of our settings that is not set.
     """
-    names, there = {_short(name): name for name in known}, set(given)
-    unset = [n for n in names.values() if n not in there and len(n) > _BRIEF and not _is_ours(n)]
-    found = {}
-    for name in sorted(there.difference(names.values())):
-        if _is_ours(name):
-            near = get_close_matches(_short(name), sorted(names), 1)
-            found[name] = names[near[0]] if near else ""
-        elif near := get_close_matches(name.upper(), sorted(unset), 1, _NEARLY):
-            found[name] = near[0]
-    return found
+    known_by_short_name, present = (
+        {_strip_prefix(name): name for name in known_names},
+        set(set_names),
+    )
+    unset = [
+        n
+        for n in known_by_short_name.values()
+        if n not in present and len(n) > _SHORT_NAME_LENGTH and not _has_klubba_prefix(n)
+    ]
+    suggestions = {}
+    for name in sorted(present.difference(known_by_short_name.values())):
+        if _has_klubba_prefix(name):
+            matches = get_close_matches(_strip_prefix(name), sorted(known_by_short_name), 1)
+            suggestions[name] = known_by_short_name[matches[0]] if matches else ""
+        elif matches := get_close_matches(name.upper(), sorted(unset), 1, _SIMILARITY_CUTOFF):
+            suggestions[name] = matches[0]
+    return suggestions
 
 
-def _is_ours(name: str) -> bool:
+def _has_klubba_prefix(name: str) -> bool:
     return name.upper().startswith("KLUBBA_")
 
 
-def _short(name: str) -> str:
+def _strip_prefix(name: str) -> str:
     return name.upper().removeprefix("KLUBBA_")

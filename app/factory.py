@@ -159,9 +159,9 @@ def create_app(settings: Settings | None = None) -> Flask:
     app.extensions["settings"] = settings
     _configure(app, settings)
     if settings.proxies:
-        trusted = settings.proxies
+        proxy_count = settings.proxies
         app.wsgi_app = ProxyFix(  # type: ignore[method-assign]
-            app.wsgi_app, x_for=trusted, x_proto=trusted, x_host=trusted
+            app.wsgi_app, x_for=proxy_count, x_proto=proxy_count, x_host=proxy_count
         )
     if settings.clock:
         clock.start_from(settings.clock)
@@ -178,7 +178,7 @@ def create_app(settings: Settings | None = None) -> Flask:
     cli.init_app(app)
     for package in PACKAGES:
         package.init_app(app)
-    _developer_tools(app, settings)
+    _register_developer_tools(app, settings)
     metrics_page.init_app(app)
     return app
 
@@ -202,7 +202,7 @@ def _configure(app: Flask, settings: Settings) -> None:
     )
 
 
-def _developer_tools(app: Flask, settings: Settings) -> None:
+def _register_developer_tools(app: Flask, settings: Settings) -> None:
     """Register the demo and benchmark commands, and the style page in developer mode."""
     from app import devtools  # noqa: PLC0415 -- nothing else may import the developer's tools
 

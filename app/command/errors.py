@@ -14,12 +14,12 @@ def explain_outages() -> Iterator[None]:
     except click.ClickException:
         raise  # it says already what stopped it
     except Exception as error:
-        if reason := _find_reason(error):
+        if reason := _explain_outage(error):
             raise click.ClickException(reason) from error
         raise
 
 
-def _find_reason(error: Exception) -> str | None:
+def _explain_outage(error: Exception) -> str | None:
     from app.config import Settings  # noqa: PLC0415 -- the version must be told at once
     from app.kernel.database import outages  # noqa: PLC0415
 

@@ -23,7 +23,7 @@ from app.meetings.minutes.domain.facts import WRITING_STATES
 log = logging.getLogger(__name__)
 
 _PAGES = ("/oversikt", "/sammantraden", "/diarium", "/ansokningar")
-_NOBODY = Actor(user_id=0, person_id=0, name="", seats=frozenset({(Role.DIRECTOR, None)}))
+_WARM_UP_ACTOR = Actor(user_id=0, person_id=0, name="", seats=frozenset({(Role.DIRECTOR, None)}))
 
 
 def render_pages(app: Flask) -> list[str]:
@@ -40,7 +40,7 @@ def render_pages(app: Flask) -> list[str]:
     return rendered
 
 
-def touch_process(app: Flask) -> None:
+def warm_up_forked_process(app: Flask) -> None:
     """Let a forked web process open its connection, and copy the memory that a page writes to."""
     with suppress(Exception):  # ``render_pages`` has logged it
         if _PAGES[0] in _list_paths(app):
@@ -63,7 +63,7 @@ def _render(app: Flask, path: str) -> bool:
     """Call the view alone, so that nothing counts it as a visit."""
     base_url = f"http://localhost{os.environ.get('SCRIPT_NAME', '')}"  # addresses get cached
     with app.app_context(), app.test_request_context(path, base_url):
-        g._login_user = SessionUser("", _NOBODY)  # noqa: SLF001 -- where Flask-Login looks first
+        g._login_user = SessionUser("", _WARM_UP_ACTOR)  # noqa: SLF001 -- where Flask-Login looks first
         try:
             app.view_functions[str(request.endpoint)](**(request.view_args or {}))
         except (HTTPException, NotFound):  # such as a feature that is turned off

@@ -122,7 +122,7 @@ def add(
     variables = env_files.read_env_file(settings_file) if settings_file else {}
     if url is not None:
         try:
-            variables["KLUBBA_URL"] = environment.address(url)
+            variables["KLUBBA_URL"] = environment.normalize_url(url)
         except ValueError:
             raise click.BadParameter(f"{url} är ingen adress.", param_hint="--url") from None
     newcomer = membership.Newcomer(name, variables, admin_url, source, seal, backup)

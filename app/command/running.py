@@ -27,7 +27,7 @@ from app.config import ROOT, data_home
 
 _LAST_PORT = 65535
 _STOP_TIMEOUT = 30  # seconds; more than gunicorn and the worker give their own work to finish
-_PATIENCE = 5.0  # seconds that a server which was just told to stop may keep its port
+_PORT_RELEASE_SECONDS = 5.0  # seconds that a server which was just told to stop may keep its port
 
 
 @click.command("run")
@@ -43,7 +43,7 @@ def run(context: click.Context, port: int, *, empty: bool) -> None:
     """
     if environment.is_whole_fleet(os.environ):
         raise click.ClickException("KLUBBA_FLEET är satt. Starta kommandona web och worker.")
-    _refuse_taken(port)
+    _require_free_port(port)
     click.echo("Klubba startar.")
     os.environ["PORT"] = str(port)
     program = str(Path(__file__).parents[2])
@@ -98,7 +98,7 @@ def web() -> None:
         raise click.ClickException(
             f"PORT ska vara ett tal från 1 till {_LAST_PORT}, inte {port!r}."
         )
-    _refuse_taken(int(port), patience=_PATIENCE)
+    _require_free_port(int(port), wait_seconds=_PORT_RELEASE_SECONDS)
     _run_gunicorn(load_app)
 
 
@@ -118,16 +118,16 @@ def _run_web(app: Flask) -> None:
     _run_gunicorn(lambda: app)
 
 
-def _refuse_taken(port: int, *, patience: float = 0.0) -> None:
+def _require_free_port(port: int, *, wait_seconds: float = 0.0) -> None:
     """Raise ClickException if the port is still in use after ``wait_seconds``."""
-    until = time.monotonic() + patience
-    while _taken(port):
-        if time.monotonic() >= until:
+    deadline = time.monotonic() + wait_seconds
+    while _is_port_in_use(port):
+        if time.monotonic() >= deadline:
             raise click.ClickException(f"Porten {port} är upptagen. Välj en annan med PORT.")
         time.sleep(0.1)
 
 
-def _taken(port: int) -> bool:
+def _is_port_in_use(port: int) -> bool:
     with socket.socket() as probe:
         return probe.connect_ex(("127.0.0.1", port)) == 0
 
@@ -137,11 +137,11 @@ def _serve(context: click.Context, app: Flask, port: int) -> int:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     processes: list[BaseProcess] = []
     try:
-        _start(processes, lambda: _run_web(app))
-        if _answers(port, processes[0]):
+        _fork_detached(processes, lambda: _run_web(app))
+        if _wait_until_healthy(port, processes[0]):
             click.echo(f"\nKlubba svarar på http://127.0.0.1:{port}")
             click.echo(f"Mappen för data är {data_home()}\nAvsluta med Ctrl+C.")
-        _start(processes, lambda: _run_command(context, ["worker"]))
+        _fork_detached(processes, lambda: _run_command(context, ["worker"]))
         while all(process.is_alive() for process in processes):
             time.sleep(0.3)
     except KeyboardInterrupt:
@@ -158,7 +158,7 @@ def _serve(context: click.Context, app: Flask, port: int) -> int:
                 os.killpg(process.pid, signal.SIGKILL)  # its own session, with its children
 
 
-def _start(processes: list[BaseProcess], work: Callable[[], object]) -> None:
+def _fork_detached(processes: list[BaseProcess], work: Callable[[], object]) -> None:
     """Fork a child that only this process stops: Ctrl-C does not reach it."""
     stop_signals = {signal.SIGINT, signal.SIGTERM}
 
@@ -194,14 +194,14 @@ def fork(work: Callable[[], object]) -> BaseProcess:
     return process
 
 
-def _answers(port: int, web: BaseProcess) -> bool:
+def _wait_until_healthy(port: int, web: BaseProcess) -> bool:
     """Wait until the health page answers; False when the server has ended."""
     while web.is_alive():
         # Asked directly: urllib would go by the proxy that a workplace sets for everything.
-        with closing(HTTPConnection("127.0.0.1", port, timeout=5)) as asked:
+        with closing(HTTPConnection("127.0.0.1", port, timeout=5)) as connection:
             try:
-                asked.request("GET", "/halsa")
-                if asked.getresponse().status == HTTPStatus.OK:
+                connection.request("GET", "/halsa")
+                if connection.getresponse().status == HTTPStatus.OK:
                     return True
             except (OSError, HTTPException):
                 pass

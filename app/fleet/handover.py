@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from app import environment
-from app.config import SettingsError, make_private
+from app.config import SettingsError, make_private_folder
 from app.fleet import env_files
 from app.fleet.register import Tenant
 
@@ -14,7 +14,7 @@ _FILE_VARIABLES = (
     *("KLUBBA_SEAL_KEY", "KLUBBA_SEAL_TRUST", "KLUBBA_SEAL_PASSWORD_FILE", "KLUBBA_SIGNING"),
     *("SMTP_PASSWORD_FILE", "SMTP_CA_FILE", "SMTP_OAUTH_CLIENT_SECRET_FILE"),
 )
-_OPERATORS_OWN = environment.PROCESS_VARIABLES | {
+_OPERATOR_VARIABLES = environment.PROCESS_VARIABLES | {
     *("DATABASE_URL", "KLUBBA_HOME", "KLUBBA_FILES", "KLUBBA_ENV", "KLUBBA_DEVELOPER"),
     *("KLUBBA_PROXIES", "KLUBBA_METRICS_TOKEN", "KLUBBA_LOGIN", environment.FLEET_NAME),
 }
@@ -25,21 +25,21 @@ def _select_portable(values: Mapping[str, str]) -> dict[str, str]:
         name: value
         for name, value in env_files.tidy(values).items()
         if environment.is_setting(name)
-        and name not in _OPERATORS_OWN
+        and name not in _OPERATOR_VARIABLES
         and not name.startswith("KLUBBA_S3_")
     }
 
 
-def write_settings(tenant: Tenant, own: Mapping[str, str], folder: Path) -> None:
+def write_settings(tenant: Tenant, tenant_variables: Mapping[str, str], folder: Path) -> None:
     """Write the secret, the association's own variables, and the files that they name.
 
     Of ``common.env`` only the seal's settings follow: the rest are the operator's credentials.
     """
     settings = tenant.require_settings()
     seal = {name: value for name, value in tenant.env.items() if name.startswith("KLUBBA_SEAL_")}
-    values = _select_portable({**seal, **own, "SECRET_KEY": settings.secret_key})
+    values = _select_portable({**seal, **tenant_variables, "SECRET_KEY": settings.secret_key})
     for name in values.keys() & _FILE_VARIABLES:
-        make_private(folder / KEYS)
+        make_private_folder(folder / KEYS)
         shutil.copyfile(values[name], folder / KEYS / name)
         values[name] = f"{KEYS}/{name}"
     env_files.write_env_file(folder / SETTINGS, values)
@@ -60,9 +60,9 @@ def read_settings(folder: Path) -> dict[str, str]:
 
 def install_keys(values: Mapping[str, str], folder: Path, home: Path) -> dict[str, str]:
     """Copy a handover's key files to the new home, and return the variables that name them."""
-    moved = {}
+    installed_paths = {}
     for name, value in values.items():
         if Path(value) == folder.resolve() / KEYS / name:
-            make_private(home / KEYS)
-            moved[name] = str(shutil.copyfile(value, home / KEYS / name))
-    return moved
+            make_private_folder(home / KEYS)
+            installed_paths[name] = str(shutil.copyfile(value, home / KEYS / name))
+    return installed_paths

@@ -20,8 +20,8 @@ from app.fleet.register import (
     NAME_RULE,
     Register,
     Tenant,
+    flag_shared_resources,
     refuse_bad_settings,
-    refuse_sharing,
 )
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
@@ -53,31 +53,33 @@ def add(register: Register, newcomer: Newcomer, run: RunCommand) -> Tenant:
         raise SettingsError(f"Förbundet {name} finns redan: {register.get_file(name)}.")
     if not os.access(register.folder, os.W_OK):
         raise SettingsError(f"Programmets användare får inte skriva i {register.folder}.")
-    own = {"SECRET_KEY": secrets.token_urlsafe(48)}
-    own |= handover.read_settings(newcomer.handover) if newcomer.handover else {}
-    own |= newcomer.variables
-    if not own.get("KLUBBA_URL"):
+    tenant_variables = {"SECRET_KEY": secrets.token_urlsafe(48)}
+    tenant_variables |= handover.read_settings(newcomer.handover) if newcomer.handover else {}
+    tenant_variables |= newcomer.variables
+    if not tenant_variables.get("KLUBBA_URL"):
         raise SettingsError("Ange förbundets adress med --url https://NAMN.")
     url = databases.build_url(newcomer.admin_url, name) if newcomer.admin_url else None
     if url:
-        own["DATABASE_URL"] = url.render_as_string(hide_password=False)
-    tenant = _check_newcomer(register, name, own)
+        tenant_variables["DATABASE_URL"] = url.render_as_string(hide_password=False)
+    tenant = _check_newcomer(register, name, tenant_variables)
     home = data_home(tenant.env)
-    own["KLUBBA_HOME"] = str(home)
+    tenant_variables["KLUBBA_HOME"] = str(home)
     with ExitStack() as steps:
         steps.enter_context(_creating_folder(home))
         if url:
             steps.enter_context(databases.creating(newcomer.admin_url, url))
         if newcomer.handover:
-            own |= handover.install_keys(own, newcomer.handover, home)
-        tenant = register.build_tenant(name, own)
-        _fill(tenant, newcomer, run)
-        env_files.write_env_file(tenant.file, own)
+            tenant_variables |= handover.install_keys(tenant_variables, newcomer.handover, home)
+        tenant = register.build_tenant(name, tenant_variables)
+        _initialize_data(tenant, newcomer, run)
+        env_files.write_env_file(tenant.file, tenant_variables)
     return tenant
 
 
-def _check_newcomer(register: Register, name: str, own: Mapping[str, str]) -> Tenant:
-    *_, tenant = refuse_sharing([*register.list_tenants(), register.build_tenant(name, own)])
+def _check_newcomer(register: Register, name: str, tenant_variables: Mapping[str, str]) -> Tenant:
+    *_, tenant = flag_shared_resources(
+        [*register.list_tenants(), register.build_tenant(name, tenant_variables)]
+    )
     refuse_bad_settings(tenant.require_settings())
     return tenant
 
@@ -98,7 +100,7 @@ def _creating_folder(folder: Path) -> Iterator[None]:
         raise
 
 
-def _fill(tenant: Tenant, newcomer: Newcomer, run: RunCommand) -> None:
+def _initialize_data(tenant: Tenant, newcomer: Newcomer, run: RunCommand) -> None:
     """Migrate the new database or restore the handover, then check the bucket and seal."""
     settings, command = tenant.require_settings(), ["db", "upgrade"]
     if newcomer.handover:
@@ -126,11 +128,11 @@ def leave(tenant: Tenant, folder: Path, run: RunCommand) -> Path:
     Nothing is deleted. If the handover cannot be written, the association opens again.
     """
     tenant.require_settings()
-    own = env_files.read_env_file(tenant.file)
+    tenant_variables = env_files.read_env_file(tenant.file)
     with _creating_folder(folder), _closing(tenant.file) as closed_file:
         if run(tenant, ["backup", str(folder / handover.BACKUP)]):
             raise SettingsError(f"Säkerhetskopian misslyckades, så {tenant.name} är kvar.")
-        handover.write_settings(tenant, own, folder)
+        handover.write_settings(tenant, tenant_variables, folder)
     return closed_file
 
 

@@ -41,7 +41,7 @@ class Tenant:
 
     @property
     def host(self) -> str:
-        origin = environment.origin(self.env.get("KLUBBA_URL", ""))
+        origin = environment.get_origin(self.env.get("KLUBBA_URL", ""))
         return (urlsplit(origin).hostname or "").rstrip(".")
 
     def require_settings(self) -> Settings:
@@ -96,7 +96,7 @@ class Register:
     def list_tenants(self) -> list[Tenant]:
         """Return all associations by name; any that share a resource get a problem."""
         names = sorted(file.stem for file in self.folder.glob("[!.]*.env") if file.stem != COMMON)
-        return refuse_sharing([self._read_tenant(name) for name in names])
+        return flag_shared_resources([self._read_tenant(name) for name in names])
 
     def list_unread_files(self) -> list[str]:
         """Return the files that look like settings but are not read, as after ``fleet leave``."""
@@ -105,8 +105,8 @@ class Register:
     def get_tenant(self, name: str) -> Tenant:
         tenants = {tenant.name: tenant for tenant in self.list_tenants()}
         if name not in tenants:
-            known = ", ".join(tenants) or "inga"
-            message = f"Förbundet {name} finns inte i {self.folder}. Där finns: {known}."
+            known_names = ", ".join(tenants) or "inga"
+            message = f"Förbundet {name} finns inte i {self.folder}. Där finns: {known_names}."
             for file in self.list_unread_files():
                 if file.startswith(f"{name}.env"):
                     message += f" Filen {file} läses bara om den heter {name}.env."
@@ -124,10 +124,14 @@ class Register:
         except SettingsError as error:
             return Tenant(name, file, problem=error.message)
 
-    def build_tenant(self, name: str, own: Mapping[str, str]) -> Tenant:
+    def build_tenant(self, name: str, tenant_variables: Mapping[str, str]) -> Tenant:
         """Combine an association's own variables with the common ones; an empty one unsets."""
-        own = {key: value for key, value in own.items() if key not in environment.PROCESS_VARIABLES}
-        env = env_files.tidy({**self.common, "KLUBBA_HOME": "", **own})
+        tenant_variables = {
+            key: value
+            for key, value in tenant_variables.items()
+            if key not in environment.PROCESS_VARIABLES
+        }
+        env = env_files.tidy({**self.common, "KLUBBA_HOME": "", **tenant_variables})
         env.setdefault("KLUBBA_HOME", str(data_home(self.common) / name))
         tenant = Tenant(name, self.get_file(name), env | {environment.FLEET_NAME: name})
         if not tenant.host:
@@ -151,10 +155,12 @@ class Register:
 def refuse_bad_settings(settings: Settings) -> None:
     """Raise SettingsError for settings that a new installation may not start with."""
     if problems := [problem for problem in startup.find_problems(settings) if problem.refused]:
-        raise SettingsError(" ".join(f"{row.sentence} {row.advice}" for row in problems))
+        raise SettingsError(
+            " ".join(f"{problem.sentence} {problem.advice}" for problem in problems)
+        )
 
 
-def refuse_sharing(tenants: Iterable[Tenant]) -> list[Tenant]:
+def flag_shared_resources(tenants: Iterable[Tenant]) -> list[Tenant]:
     """Mark every association that shares a host, database or other resource as faulty.
 
     All of them are marked, since there is no way to know which one owns it.

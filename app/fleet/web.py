@@ -57,7 +57,11 @@ class Dispatcher:
         host = _parse_host(environ.get("HTTP_HOST", ""))
         if site := self._sites.get(host):
             return site.admit(environ, start_response)
-        refusal = admission.refuse(_UNAVAILABLE) if host in self._hosts else _refuse_unknown()
+        refusal = (
+            admission.build_unavailable_response(_UNAVAILABLE)
+            if host in self._hosts
+            else _refuse_unknown()
+        )
         return refusal(environ, start_response)
 
     def start_watching(self, listening: socket.socket) -> None:
@@ -92,7 +96,7 @@ def create_dispatcher(env: MutableMapping[str, str]) -> Dispatcher:
     register = Register.open(env)
     logs.configure(env)
     warm_up.configure_models()
-    with warm_up.loading_for_good():
+    with warm_up.freeze_loaded_objects():
         dispatcher = Dispatcher(register.list_tenants())
         lemmas.load_dictionary()
         if dispatcher.apps:

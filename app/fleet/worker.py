@@ -90,12 +90,12 @@ class _Loop:
         stop.wait(delay)
         self._call(partial(worker.run_in_transaction, outbox.resume_postponed))
         while not stop.is_set():
-            if self._call(self._look_for_news):
+            if self._call(self._poll_for_changes):
                 self._start_due_tasks()
             is_quiet = time.monotonic() - self._changed_at > _SHORTEST_REST
             stop.wait(self._fleet.pause * (2 if is_quiet else 1))
 
-    def _look_for_news(self) -> None:
+    def _poll_for_changes(self) -> None:
         if (mark := read_change_mark()) != self._mark:
             self._mark, self._changed_at = mark, time.monotonic()
 
@@ -138,7 +138,7 @@ class FleetWorker:
     def __init__(self, tenants: Sequence[Tenant], stop: threading.Event, pause: float) -> None:
         self.stop, self.pause = stop, pause
         self._slots: dict[object, threading.Semaphore] = {}
-        with warm_up.loading_for_good():
+        with warm_up.freeze_loaded_objects():
             self.apps = loading.load_apps(tenants, pool_size=1, serving=False)
             lemmas.load_dictionary()  # or it is read while a database is locked
         self._loops = [

@@ -15,7 +15,7 @@ from flask import Flask, current_app
 from flask.cli import AppGroup, with_appcontext
 from sqlalchemy.orm import Session
 
-from app.config import Settings, SettingsError, make_private
+from app.config import Settings, SettingsError, make_private_folder
 from app.kernel.core import clock
 from app.kernel.core.settings import get_home, settings
 from app.kernel.database import audit_chain, db
@@ -43,7 +43,7 @@ def upgrade(revision: str) -> None:
     A SQLite database is first copied to a new file beside it, when there is something to migrate.
     """
     if file := db.sqlite_path(settings().database_url):
-        make_private(file.parent)
+        make_private_folder(file.parent)
     upgrade_database(db.engine(), revision, click.echo)
 
 
@@ -200,7 +200,7 @@ def restore_command(source: Path, *, verify: bool, moved: bool) -> None:
     A backup of an older version is upgraded; a SQLite backup can be restored to PostgreSQL.
     """
     if settings().fleet_name and not moved:
-        _refuse_other_address(backup.read_manifest(source).url)
+        _require_same_host(backup.read_manifest(source).url)
     with translate_errors(
         "Det gick inte att återställa", _nearest_existing_parent(settings().storage_dir)
     ):
@@ -212,7 +212,7 @@ def restore_command(source: Path, *, verify: bool, moved: bool) -> None:
             _verify_copy(session, manifest.seal, secret_check.list_problems())
 
 
-def _refuse_other_address(url: str) -> None:
+def _require_same_host(url: str) -> None:
     """Refuse a backup that was taken at another host name.
 
     One wrong folder name would put an authority's records under another's host name.

@@ -102,7 +102,7 @@ def test_a_port_that_is_none_is_refused_in_one_line(environment, port):
 
 
 def test_a_port_that_is_taken_is_refused_with_what_to_do(monkeypatch):
-    monkeypatch.setattr(running, "_PATIENCE", 0.2)
+    monkeypatch.setattr(running, "_PORT_RELEASE_SECONDS", 0.2)
     with socket.socket() as other:
         other.bind(("127.0.0.1", 0))
         other.listen()

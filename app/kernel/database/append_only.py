@@ -242,14 +242,14 @@ def drop_triggers(connection: Connection, trigger_names: Iterable[str]) -> None:
 
 
 def create_triggers(
-    connection: Connection, wanted: Mapping[str, str], known_names: Iterable[str]
+    connection: Connection, ddl_by_name: Mapping[str, str], known_names: Iterable[str]
 ) -> None:
     """Create the given triggers, which must not exist, and drop functions no longer used."""
-    for statement in wanted.values():
+    for statement in ddl_by_name.values():
         connection.execute(text(statement))
     if connection.dialect.name == "postgresql":
         for name in known_names:
-            if name not in wanted and name.startswith("klubba_"):
+            if name not in ddl_by_name and name.startswith("klubba_"):
                 connection.execute(text(f"DROP FUNCTION IF EXISTS {name}()"))
 
 

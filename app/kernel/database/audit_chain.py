@@ -341,9 +341,12 @@ def _verify_erased_rows(session: Session) -> Iterator[Verification]:
             table = SEALED_TABLES[name][0]
             erased_ids = select(ErasedRow.row_id).where(ErasedRow.table_name == name)
             # Who acted stays in an erased log entry, unless that login has been deleted.
-            words = {key: blank for key, blank in blanks.items() if key != "actor_name"}
+            text_blanks = {key: blank for key, blank in blanks.items() if key != "actor_name"}
             has_text = or_(
-                *(in_sql(table.c[key], Text).not_in([blank, ""]) for key, blank in words.items())
+                *(
+                    in_sql(table.c[key], Text).not_in([blank, ""])
+                    for key, blank in text_blanks.items()
+                )
             )
             row_ids = select(table.c.id).where(table.c.id.in_(erased_ids), has_text)
             findings += (

@@ -80,10 +80,14 @@ long_writers: Hook[[], str] = Hook()
 """Answers with a sentence on long work that holds the write lock just now, or with nothing."""
 
 
-def name_writer(outage: Outage) -> Outage:
+def attribute_lock_to_writer(outage: Outage) -> Outage:
     """Return the outage with a message naming Klubba's own long job, if that holds the lock."""
-    words = next(filter(None, long_writers()), "") if outage is DATABASE_LOCKED else ""
-    return Outage(words, outage.reason, "Låset släpps när det är klart.") if words else outage
+    writer_message = next(filter(None, long_writers()), "") if outage is DATABASE_LOCKED else ""
+    return (
+        Outage(writer_message, outage.reason, "Låset släpps när det är klart.")
+        if writer_message
+        else outage
+    )
 
 
 def explain_error(error: BaseException, settings: Settings | None) -> str | None:

@@ -279,7 +279,7 @@ def check_public_url() -> Iterator[CheckResult]:
 
 def _check_proxy(base_url: str, seen_url: str) -> CheckResult:
     """Check that the URL the application saw has the same origin as the one the visitor used."""
-    if environment.origin(seen_url) == environment.origin(base_url):
+    if environment.get_origin(seen_url) == environment.get_origin(base_url):
         return CheckResult("Proxy", HealthState.OK, "Programmet ser samma adress som besökaren.")
     message = f"Programmet ser {seen_url.removesuffix('/halsa')}: ingen kan logga in på {base_url}."
     advice = (

@@ -15,7 +15,7 @@ from flask import Response
 from app.kernel.database.db import SAFE_METHODS
 
 _MAX_RUNNING = 4
-_MAX_PATIENT = 16  # running or waiting; more are kept only while the queue moves
+_MAX_WITHOUT_TIMEOUT = 16  # running or waiting; more are kept only while the queue moves
 _STALLED_SECONDS = 3.0
 _POLL_SECONDS = 0.5
 _BUSY = (
@@ -27,22 +27,22 @@ _BUSY = (
 class _Queue:
     def __init__(self) -> None:
         self._running = threading.Semaphore(_MAX_RUNNING)
-        self._patient = threading.Semaphore(_MAX_PATIENT)
+        self._patient = threading.Semaphore(_MAX_WITHOUT_TIMEOUT)
         self._moved_at = time.monotonic()
 
     def run(
         self, app: WSGIApplication, environ: WSGIEnvironment, start_response: StartResponse
     ) -> Iterable[bytes]:
-        is_patient = self._patient.acquire(blocking=False)
-        while not self._running.acquire(timeout=None if is_patient else _POLL_SECONDS):
+        may_wait_forever = self._patient.acquire(blocking=False)
+        while not self._running.acquire(timeout=None if may_wait_forever else _POLL_SECONDS):
             if time.monotonic() - self._moved_at > _STALLED_SECONDS:
-                return refuse(_BUSY)(environ, start_response)
+                return build_unavailable_response(_BUSY)(environ, start_response)
         self._moved_at = time.monotonic()
         try:
             return app(environ, start_response)
         finally:
             self._running.release()
-            if is_patient:
+            if may_wait_forever:
                 self._patient.release()
 
 
@@ -57,7 +57,7 @@ class Admission:
         return queue.run(self._app, environ, start_response)
 
 
-def refuse(message: str) -> WSGIApplication:
+def build_unavailable_response(message: str) -> WSGIApplication:
     """Return a plain 503 response that does not involve the application, which may be hung."""
     headers = {"Cache-Control": "no-store", "Retry-After": "60"}
     return Response(message, HTTPStatus.SERVICE_UNAVAILABLE, headers, "text/plain")

@@ -11,7 +11,7 @@ from flask_login import AnonymousUserMixin, UserMixin, current_user
 from flask_wtf.csrf import CSRFError, CSRFProtect, generate_csrf
 from werkzeug.exceptions import Unauthorized
 
-from app.environment import origin
+from app.environment import get_origin
 from app.kernel.core.actor import Actor, Permission, allow_anyone, is_signed_in, permission
 from app.kernel.core.settings import settings
 from app.kernel.database.db import SAFE_METHODS
@@ -43,19 +43,21 @@ def request_origin() -> RequestOrigin:
     if source is None:
         return RequestOrigin.OTHERS
     is_insecure = source.scheme == "http" and current_app.config["SESSION_COOKIE_SECURE"]
-    if is_insecure and source.hostname in {own.hostname for own in own_origins if own}:
+    if is_insecure and source.hostname in {
+        own_origin.hostname for own_origin in own_origins if own_origin
+    }:
         return RequestOrigin.INSECURE
     # Ignore the scheme: a proxy may hide that the visitor used https.
     return (
         RequestOrigin.OURS
-        if source.netloc in {own.netloc for own in own_origins if own}
+        if source.netloc in {own_origin.netloc for own_origin in own_origins if own_origin}
         else RequestOrigin.OTHERS
     )
 
 
 def _parse_origin(url: str) -> SplitResult | None:
     """Parse the scheme, host and port of a URL, ignoring the rest, which may be malformed."""
-    normalized = origin("/".join(url.split("/", 3)[:3]))
+    normalized = get_origin("/".join(url.split("/", 3)[:3]))
     return urlsplit(normalized) if normalized else None
 
 

@@ -51,7 +51,7 @@ def load_saved_url() -> None:
     if not current_app.extensions.get("unknown_address"):
         return
     try:
-        saved_url = environment.origin(_saved_url_path().read_text("utf-8"))
+        saved_url = environment.get_origin(_saved_url_path().read_text("utf-8"))
     except OSError:
         saved_url = ""
     if settings().base_url != saved_url:
@@ -65,7 +65,7 @@ def _saved_url_path() -> Path:
 def _save_origin(response: Response) -> Response:
     """Save the ``Origin`` of a verified same-origin https POST by an office user."""
     if g.get("csrf_valid") and request.headers.get("Sec-Fetch-Site") == "same-origin":
-        origin = environment.origin(request.headers.get("Origin", ""))
+        origin = environment.get_origin(request.headers.get("Origin", ""))
         is_public = origin.startswith("https:") and not environment.is_local(origin)
         if is_public and origin != settings().base_url and is_office(current_actor(), None):
             try:

@@ -529,14 +529,14 @@ class EditForm(VersionForm):
         """Tell the user which fields kept a value that was saved after the page was opened."""
         super()._on_success()
         theirs = self._three_way.theirs if self._is_behind and self._three_way else ()
-        kept = [
+        kept_labels = [
             field.label.text for field in self if any(_belongs_to(name, field) for name in theirs)
         ]
-        if kept and not wants_json():
+        if kept_labels and not wants_json():
             names = (
-                join_words(f"”{label}”" for label in kept)
-                if len(kept) <= _MAX_LABELS
-                else f"{len(kept)} fält"
+                join_words(f"”{label}”" for label in kept_labels)
+                if len(kept_labels) <= _MAX_LABELS
+                else f"{len(kept_labels)} fält"
             )
             flash(f"Det som hade sparats sedan du öppnade sidan finns kvar: {names}.", "info")
 

@@ -28,8 +28,8 @@ def init_app(app: Flask) -> None:
 def show_metrics() -> Response:
     """Serve Prometheus metrics to a client with the bearer token; a login gives no access."""
     scheme, _, token = request.headers.get("Authorization", "").partition(" ")
-    is_right = hmac.compare_digest(token.strip().encode(), settings().metrics_token.encode())
-    if scheme.lower() != "bearer" or not is_right:
+    is_valid_token = hmac.compare_digest(token.strip().encode(), settings().metrics_token.encode())
+    if scheme.lower() != "bearer" or not is_valid_token:
         return Response(status=401, headers={"WWW-Authenticate": "Bearer"})
     totals = current_app.extensions["request_counts"].read()
     return Response(metrics.render(totals), content_type=metrics.CONTENT_TYPE)

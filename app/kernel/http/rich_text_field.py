@@ -77,10 +77,10 @@ class RichTextField(LongTextField):
         if len(words) > self.limit:  # refused at once, as it was posted
             self.data = words
             return
-        shown = self._read_tree() if self._posted_tree else stored
-        if words == stored and shown.normalized == stored.normalized:
+        displayed_text = self._read_tree() if self._posted_tree else stored
+        if words == stored and displayed_text.normalized == stored.normalized:
             return  # older text, posted with its signs
-        text = shown.retype(words)
+        text = displayed_text.retype(words)
         if text.normalized != stored.normalized or text != cleaning.remove_unprintable(text):
             self.data = text
             self._problem = self._problem or next(filter(None, map(_check_size, text.blocks)), "")

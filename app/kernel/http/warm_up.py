@@ -25,7 +25,7 @@ _LOADED = "warm_up.loaded"
 
 
 @contextmanager
-def loading_for_good() -> Iterator[None]:
+def freeze_loaded_objects() -> Iterator[None]:
     """Keep what the block loads out of garbage collection, which would be slow and find nothing."""
     gc.disable()
     try:
@@ -36,12 +36,12 @@ def loading_for_good() -> Iterator[None]:
         gc.enable()
 
 
-@loading_for_good()
+@freeze_loaded_objects()
 def configure_models() -> None:
     configure_mappers()
 
 
-@loading_for_good()
+@freeze_loaded_objects()
 def load_shared(app: Flask) -> None:
     """Load what needs no database. Calling it again does nothing."""
     if app.extensions.get(_LOADED):

@@ -392,7 +392,7 @@ def _handle_exception(error: Exception) -> ViewResponse:
     if cause is None:
         log.error("Ett fel i programmet", exc_info=error)
         return _render_error(500)
-    cause = outages.name_writer(cause)
+    cause = outages.attribute_lock_to_writer(cause)
     log.error("%s", outages.format_for_log(cause, error))
     if wants_json():
         return jsonify(error=503, sentence=cause.words), 503

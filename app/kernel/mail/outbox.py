@@ -96,13 +96,14 @@ def pending_filters() -> tuple[ColumnElement[bool], ...]:
     return OutboxMessage.sent_at.is_(None), OutboxMessage.failed_at.is_(None)
 
 
-def _is_due(now: datetime) -> tuple[ColumnElement[bool], ...]:
+def _due_filters(now: datetime) -> tuple[ColumnElement[bool], ...]:
     return *pending_filters(), OutboxMessage.next_try_at <= now
 
 
 def has_due_messages(session: Session) -> bool:
     return (
-        session.scalar(select(OutboxMessage.id).where(*_is_due(clock.now())).limit(1)) is not None
+        session.scalar(select(OutboxMessage.id).where(*_due_filters(clock.now())).limit(1))
+        is not None
     )
 
 
@@ -114,7 +115,7 @@ def claim_next(session: Session) -> OutboxMessage | None:
     now = clock.now()
     next_id = session.scalar(
         select(OutboxMessage.id)
-        .where(*_is_due(now))
+        .where(*_due_filters(now))
         .order_by(OutboxMessage.next_try_at, OutboxMessage.id)
         .limit(1)
         .with_for_update(skip_locked=True)
@@ -123,7 +124,7 @@ def claim_next(session: Session) -> OutboxMessage | None:
         return None
     return session.scalar(
         update(OutboxMessage)
-        .where(OutboxMessage.id == next_id, *_is_due(now))
+        .where(OutboxMessage.id == next_id, *_due_filters(now))
         .values(next_try_at=now + LEASE_DURATION, attempts=OutboxMessage.attempts + 1)
         .returning(OutboxMessage)
     )
@@ -167,7 +168,7 @@ def postpone(session: Session, error: str, *, until: datetime) -> None:
     """Postpone all due messages during a mail outage, without counting an attempt."""
     session.execute(
         update(OutboxMessage)
-        .where(*_is_due(clock.now()))
+        .where(*_due_filters(clock.now()))
         .values(
             last_error=sa.case(
                 (
@@ -185,7 +186,7 @@ def get_outage(session: Session) -> tuple[str, datetime] | None:
     """The reason for the current mail outage and when to retry, or None if there is none."""
     row = session.execute(
         select(OutboxMessage.last_error, OutboxMessage.next_try_at)
-        .where(*_is_postponed(), OutboxMessage.next_try_at > clock.now())
+        .where(*_postponed_filters(), OutboxMessage.next_try_at > clock.now())
         .order_by(OutboxMessage.next_try_at)
         .limit(1)
     ).first()
@@ -194,13 +195,15 @@ def get_outage(session: Session) -> tuple[str, datetime] | None:
     )
 
 
-def _is_postponed() -> tuple[ColumnElement[bool], ...]:
+def _postponed_filters() -> tuple[ColumnElement[bool], ...]:
     return *pending_filters(), OutboxMessage.last_error.startswith(statuses.OUTAGE_PREFIX)
 
 
 def resume_postponed(session: Session) -> None:
     """Make the messages that an outage postponed due now, in case it has been fixed."""
-    session.execute(update(OutboxMessage).where(*_is_postponed()).values(next_try_at=clock.now()))
+    session.execute(
+        update(OutboxMessage).where(*_postponed_filters()).values(next_try_at=clock.now())
+    )
 
 
 def resend(message: OutboxMessage) -> None:

@@ -75,8 +75,8 @@ def _snapshot_options(engine: Engine) -> dict[str, Any]:
 
 
 def _reject_unknown_tables(connection: Connection) -> None:
-    known = {*Base.metadata.tables, "alembic_version"}
-    if unknown := sorted(set(inspect(connection).get_table_names()) - known):
+    known_tables = {*Base.metadata.tables, "alembic_version"}
+    if unknown := sorted(set(inspect(connection).get_table_names()) - known_tables):
         raise BackupError(f"Programmet känner inte tabellerna {', '.join(unknown)}.")
 
 

@@ -46,7 +46,7 @@ def translate_errors(prefix: str, *paths: Path) -> Iterator[None]:
 
 
 _BIN_DIRECTORIES = ("usr/lib/postgresql/*/bin", "usr/pgsql-*/bin")  # Debian's and Red Hat's
-_QUESTION_TIMEOUT = 60  # seconds for --version and --list; copying takes the time it needs
+_PROBE_TIMEOUT = 60  # seconds for --version and --list; copying takes the time it needs
 _SETTING = re.compile(rb"SET (\w+) = ")
 _BODY_PREFIXES = (b"CREATE ", b"ALTER ", b"COPY ")
 
@@ -132,7 +132,7 @@ def _find_pg_restore(source: Path, version: int) -> Path:
     """Return the oldest pg_restore that can read the dump, which a newer pg_dump may have made."""
     for program in find_programs("pg_restore", version):
         process = subprocess.run(  # noqa: S603 -- a fixed command
-            [program, "--list", source], check=False, capture_output=True, timeout=_QUESTION_TIMEOUT
+            [program, "--list", source], check=False, capture_output=True, timeout=_PROBE_TIMEOUT
         )
         if process.returncode == 0:
             return program
@@ -168,7 +168,7 @@ def _program_version(program: Path) -> int:
     """Ask a program for its major version. Debian's wrappers on PATH choose one at run time."""
     command = (program, "--version")
     process = subprocess.run(  # noqa: S603 -- a fixed command
-        command, check=False, capture_output=True, text=True, timeout=_QUESTION_TIMEOUT
+        command, check=False, capture_output=True, text=True, timeout=_PROBE_TIMEOUT
     )
     match = re.search(r"\) (\d+)", process.stdout)
     return int(match[1]) if match else 0

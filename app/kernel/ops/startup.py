@@ -64,7 +64,7 @@ def _check_production(config: Settings) -> Iterator[SettingProblem]:
         yield SettingProblem(
             "SECRET_KEY",
             "SECRET_KEY saknas eller går att gissa: då kan andra logga in som vem som helst.",
-            f"{environment.HOW_TO_MAKE_ONE} När den byts loggar alla in på nytt och lägger till "
+            f"{environment.SECRET_KEY_ADVICE} När den byts loggar alla in på nytt och lägger till "
             "sin autentiseringsapp igen.",
         )
     yield from _check_data_locations(config)
@@ -113,7 +113,7 @@ def _check_base_url(config: Settings) -> Iterator[SettingProblem]:
         else:
             sentence = "KLUBBA_URL saknas: länkar i e-post och på anslagstavlan leder ingenstans."
         yield SettingProblem("KLUBBA_URL", sentence, example)
-    elif not environment.origin(config.base_url):
+    elif not environment.get_origin(config.base_url):
         yield SettingProblem(
             "KLUBBA_URL", f"KLUBBA_URL={config.base_url} är ingen adress.", example
         )
@@ -161,13 +161,13 @@ def _check_spelling(config: Settings) -> Iterator[SettingProblem]:
 
 
 @cache  # Översikt asks at every view, and a process's environment does not change
-def _find_misspelt(given: frozenset[str]) -> dict[str, str]:
-    return environment.misspelt(given, _known_variables())
+def _find_misspelt(set_names: frozenset[str]) -> dict[str, str]:
+    return environment.find_misspelt_names(set_names, _known_variables())
 
 
 def _known_variables() -> frozenset[str]:
     """Return the name of every environment variable that Klubba reads."""
-    watched = environment.WatchedEnvironment({"SECRET_KEY": "x" * environment.LEAST_SECRET})
+    watched = environment.WatchedEnvironment({"SECRET_KEY": "x" * environment.MIN_SECRET_LENGTH})
     Settings.from_env(watched)
     return frozenset(watched.asked) | environment.PROCESS_VARIABLES
 
@@ -198,7 +198,7 @@ def load_settings(env: Mapping[str, str]) -> Settings:
         return Settings.from_env(env)
     except SettingsError:
         # Raises again unless it was the secret, or the folder that keeps one.
-        config = Settings.from_env({**env, "SECRET_KEY": "x" * environment.LEAST_SECRET})
+        config = Settings.from_env({**env, "SECRET_KEY": "x" * environment.MIN_SECRET_LENGTH})
         if not config.production:
             raise
         raise SettingsError(_format_refusal(find_problems(config))) from None

@@ -148,13 +148,16 @@ def _join(parts: Iterable[list[Letter]], separator: str) -> list[Letter]:
 
 def _parse_point(attrs: Node) -> Block:
     level, number = range(MAX_LIST_DEPTH).index(attrs["level"]), attrs["number"]
-    look: Block = {}
+    list_attributes: Block = {}
     if attrs["list"] != "bullet":
         lowest = {"number": 0, "letter": 1}[attrs["list"]]
         if type(number) is not int or not lowest <= number <= _MAX_NUMBER:
             raise ValueError(number)
-        look = {"nummer": number, **({"bokstav": True} if attrs["list"] == "letter" else {})}
-    return look | ({"niva": level} if level else {})
+        list_attributes = {
+            "nummer": number,
+            **({"bokstav": True} if attrs["list"] == "letter" else {}),
+        }
+    return list_attributes | ({"niva": level} if level else {})
 
 
 def _parse_letters(node: Node, node_type: str) -> list[Letter]:

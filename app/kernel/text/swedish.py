@@ -31,9 +31,9 @@ def join_words(words: Iterable[str], last: str = "och") -> str:
     return f" {last} ".join(filter(None, [", ".join(parts[:-1]), *parts[-1:]]))
 
 
-def pluralize(number: int, one: str, many: str) -> str:
+def pluralize(number: int, singular: str, plural: str) -> str:
     """Return ``singular`` unchanged ("en person") for 1, otherwise the number and ``plural``."""
-    return one if number == 1 else f"{number} {many}"
+    return singular if number == 1 else f"{number} {plural}"
 
 
 def capfirst(text: str) -> str:

@@ -46,7 +46,7 @@ def read_sheets(content: bytes) -> list[FileSheet]:
             raise ParseError("Filen är låst med lösenord. Spara den utan lösenord.")
         raise ParseError(f"Filen har ett äldre format som inte kan läsas. {_SAVE_AS_HINT}")
     if content.startswith(ZIP_MAGIC):
-        return [_leave_out(sheet) if sheet.hidden else sheet for sheet in _read_zip(content)]
+        return [_as_unread_sheet(sheet) if sheet.hidden else sheet for sheet in _read_zip(content)]
     text = None if b"%PDF-" in content[:1024] else as_plain_text(decode_text(content))
     if text is None:
         raise ParseError(f"Filen är ingen tabell. {_SAVE_AS_HINT}")
@@ -59,7 +59,7 @@ def read_sheets(content: bytes) -> list[FileSheet]:
     return [FileSheet("", [[SheetCell(cell) for cell in row] for row in rows])]
 
 
-def _leave_out(sheet: FileSheet) -> FileSheet:
+def _as_unread_sheet(sheet: FileSheet) -> FileSheet:
     unread = (describe_sheet(sheet.name, sheet.rows, hidden=True),) if sheet.cells else ()
     return FileSheet(sheet.name, [], hidden=True, unread=unread)
 

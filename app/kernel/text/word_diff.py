@@ -21,9 +21,9 @@ def diff_words(before: str, after: str) -> tuple[tuple[TextPiece, ...], tuple[Te
     if len(old) + len(new) > _MAX_TOKENS or not old or not new:
         return _all_changed(before), _all_changed(after)
     opcodes = SequenceMatcher(None, old, new, autojunk=False).get_opcodes()
-    left = _join_runs((tag != "equal", old[i:j]) for tag, i, j, _, _ in opcodes)
-    right = _join_runs((tag != "equal", new[i:j]) for tag, _, _, i, j in opcodes)
-    return left, right
+    before_pieces = _join_runs((tag != "equal", old[i:j]) for tag, i, j, _, _ in opcodes)
+    after_pieces = _join_runs((tag != "equal", new[i:j]) for tag, _, _, i, j in opcodes)
+    return before_pieces, after_pieces
 
 
 def _all_changed(text: str) -> tuple[TextPiece, ...]:

@@ -208,7 +208,7 @@ class _Reader:
         names = [(get_value(style, "name") or "").lower() for style in holders[1:]]
         worded = [run for run in runs if run.findtext(f"{W}t", "").strip()]
         yield Paragraph(
-            _join_standing(pieces),
+            _join_unstruck(pieces),
             struck=tuple(text.strip() for struck, text in pieces if struck and text.strip()),
             label=self._numbering.count_paragraph(holders),
             is_list_item=get_value(paragraph, "pPr/numPr/numId") not in {None, "0"},
@@ -221,7 +221,7 @@ class _Reader:
                 yield from self.iter_blocks(box, boxed=True)
 
 
-def _join_standing(pieces: list[tuple[bool, str]]) -> str:
+def _join_unstruck(pieces: list[tuple[bool, str]]) -> str:
     """Join the pieces that are not struck through, keeping struck white space as separators."""
     line = ""
     for is_struck, text in pieces:

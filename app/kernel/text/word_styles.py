@@ -70,10 +70,13 @@ class Numbering:
         list_id = _get_first_value(holders, "pPr/numPr/numId")
         if list_id not in self._lists:
             return ""
-        own, depth = self._lists[list_id], int(_get_first_value(holders, "pPr/numPr/ilvl") or 0)
-        abstract_id = get_value(own, "abstractNumId")
-        levels = _index(self._abstract.get(abstract_id, own), "lvl", "ilvl")
-        overrides = _index(own, "lvlOverride", "ilvl")
+        list_element, depth = (
+            self._lists[list_id],
+            int(_get_first_value(holders, "pPr/numPr/ilvl") or 0),
+        )
+        abstract_id = get_value(list_element, "abstractNumId")
+        levels = _index(self._abstract.get(abstract_id, list_element), "lvl", "ilvl")
+        overrides = _index(list_element, "lvlOverride", "ilvl")
         levels |= {n: lvl for n, holder in overrides.items() for lvl in holder.iterfind(f"{W}lvl")}
         level, counts = levels.get(str(depth)), self._counts.setdefault(abstract_id, {})
         if get_value(level, "numFmt") == "bullet":
@@ -89,18 +92,24 @@ class Numbering:
 
         def write_level(match: re.Match[str]) -> str:
             at = int(match[1]) - 1
-            return _write_number(counts.get(at, 1), get_value(levels.get(str(at)), "numFmt") or "")
+            return _format_list_number(
+                counts.get(at, 1), get_value(levels.get(str(at)), "numFmt") or ""
+            )
 
         return re.sub(r"%(\d)", write_level, get_value(level, "lvlText") or "")
 
 
-def _write_number(count: int, form: str) -> str:
-    text = "" if form == "none" else str(count).zfill(2 if form == "decimalZero" else 1)
-    if form.endswith("Letter"):
+def _format_list_number(count: int, number_format: str) -> str:
+    text = (
+        ""
+        if number_format == "none"
+        else str(count).zfill(2 if number_format == "decimalZero" else 1)
+    )
+    if number_format.endswith("Letter"):
         text = chr(ord("a") + (count - 1) % 26)
-    elif form.endswith("Roman"):
-        text, left = "", min(count, 39)
+    elif number_format.endswith("Roman"):
+        text, remainder = "", min(count, 39)
         for worth, sign in _ROMAN:
-            times, left = divmod(left, worth)
+            times, remainder = divmod(remainder, worth)
             text += sign * times
-    return text.upper() if form.startswith("upper") else text
+    return text.upper() if number_format.startswith("upper") else text

@@ -272,10 +272,13 @@ class _Workbook:
         ]
         letter = self._references.get_column_letter
         remarks = (
-            (_write_ranges(grid.hidden_rows), "är rad {} dold. " + _CHECK),
-            (_write_ranges(columns, letter), "är kolumn {} dold. " + _CHECK),
-            (_write_ranges(grid.struck_rows), "har rad {} överstruken text. " + _CHECK),
-            (_write_ranges(grid.partly_struck_rows), "har rad {} överstrukna ord, som inte läses."),
+            (_format_ranges(grid.hidden_rows), "är rad {} dold. " + _CHECK),
+            (_format_ranges(columns, letter), "är kolumn {} dold. " + _CHECK),
+            (_format_ranges(grid.struck_rows), "har rad {} överstruken text. " + _CHECK),
+            (
+                _format_ranges(grid.partly_struck_rows),
+                "har rad {} överstrukna ord, som inte läses.",
+            ),
         )
         return tuple(
             f"På bladet {name} {text.format(places)}" for places, text in remarks if places
@@ -304,8 +307,8 @@ def _read_styles(root: etree._Element) -> dict[int, _Style]:
     from openpyxl.styles import numbers  # noqa: PLC0415 -- slow to import, rarely needed
 
     formats = dict(numbers.BUILTIN_FORMATS) | {
-        int(own.get("numFmtId", 0)): own.get("formatCode", "")
-        for own in root.iterfind("{*}numFmts/{*}numFmt")
+        int(custom_format.get("numFmtId", 0)): custom_format.get("formatCode", "")
+        for custom_format in root.iterfind("{*}numFmts/{*}numFmt")
     }
     fonts = {
         index: (_is_on(font, "b"), _is_on(font, "strike"))
@@ -330,10 +333,14 @@ def _read_runs(string: etree._Element) -> _Runs:
 def _join_runs(runs: _Runs, *, struck: bool) -> tuple[str, bool, bool]:
     """Return the text, whether all of it is struck through, and whether a part was left out."""
     whole = "".join(text for text, _ in runs)
-    standing = "".join(text for text, own in runs if not (struck if own is None else own))
-    if not standing.strip():
+    unstruck = "".join(
+        text
+        for text, is_run_struck in runs
+        if not (struck if is_run_struck is None else is_run_struck)
+    )
+    if not unstruck.strip():
         return whole, True, False
-    return standing, False, standing.split() != whole.split()
+    return unstruck, False, unstruck.split() != whole.split()
 
 
 def _simplify_moment(value: Any) -> Any:
@@ -342,7 +349,7 @@ def _simplify_moment(value: Any) -> Any:
     return value.date() if isinstance(value, datetime) and value.time() == time(0) else value
 
 
-def _write_ranges(numbers: Iterable[int], write: Callable[[int], str] = str) -> str:
+def _format_ranges(numbers: Iterable[int], write: Callable[[int], str] = str) -> str:
     """Write 2, 3, 4 and 7 as "2–4 och 7"."""
     ranges = []
     for _, group in groupby(enumerate(sorted(numbers)), lambda pair: pair[1] - pair[0]):

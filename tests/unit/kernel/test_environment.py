@@ -25,7 +25,7 @@ from app.config import ROOT
     ],
 )
 def test_an_address_is_written_as_browsers_write_it(written, meant):
-    assert environment.address(written) == meant
+    assert environment.normalize_url(written) == meant
 
 
 @pytest.mark.parametrize(
@@ -43,8 +43,8 @@ def test_an_address_is_written_as_browsers_write_it(written, meant):
 )
 def test_what_is_no_address_is_not_taken_for_one(written):
     with pytest.raises(ValueError, match=r"."):
-        environment.address(written)
-    assert environment.origin(written) == ""
+        environment.normalize_url(written)
+    assert environment.get_origin(written) == ""
 
 
 @pytest.mark.parametrize(
@@ -84,7 +84,7 @@ def test_a_misspelt_name_is_told_with_the_one_that_is_meant():
     known = {"KLUBBA_URL", "KLUBBA_FILES", "KLUBBA_ENV", "SECRET_KEY"}
     given = ["KLUBBA_FILE", "klubba_url", "KLUBBA_EVN", "KLUBBA_SECRET_KEY", "KLUBBA_X", "PATH"]
 
-    assert environment.misspelt([*given, *known], known) == {
+    assert environment.find_misspelt_names([*given, *known], known) == {
         "KLUBBA_EVN": "KLUBBA_ENV",
         "KLUBBA_FILE": "KLUBBA_FILES",
         "KLUBBA_SECRET_KEY": "SECRET_KEY",
@@ -97,11 +97,11 @@ def test_a_misspelt_name_that_does_not_begin_as_ours_is_told_when_the_right_one_
     known = {"DATABASE_URL", "SECRET_KEY", "SMTP_HOST", "MAIL_FROM", "PORT", "KLUBBA_HOME"}
     others = ["PATH", "HOME", "LANG", "PGPORT", "PORTS", "LOGNAME", "SMTP_SERVER", "EMAIL"]
 
-    assert environment.misspelt([*others, "DATABAS_URL", "SMTP_HOSTT"], known) == {
+    assert environment.find_misspelt_names([*others, "DATABAS_URL", "SMTP_HOSTT"], known) == {
         "DATABAS_URL": "DATABASE_URL",
         "SMTP_HOSTT": "SMTP_HOST",
     }
-    assert environment.misspelt(["DATABASE_URI", "DATABASE_URL"], known) == {}
+    assert environment.find_misspelt_names(["DATABASE_URI", "DATABASE_URL"], known) == {}
 
 
 @pytest.mark.parametrize(

@@ -315,18 +315,18 @@ def _check_references(
 
 def _find_duplicates(file_format: Format, document: Json) -> Iterator[JsonProblem]:
     """Report rows in a list that would violate a unique constraint."""
-    seen: set[tuple[Any, ...]] = set()
+    seen_identities: set[tuple[Any, ...]] = set()
     for path, part, row_json, container in walk_rows(file_format, document):
         for keys in _unique_keys(file_format, part):
             values = [row_json.get(key) for key in keys]
             if None in values:
                 continue
             identity = (id(container), part, keys, json.dumps(values, sort_keys=True))
-            if identity in seen:
+            if identity in seen_identities:
                 noun = _DUPLICATE_NOUNS.get(keys[0], "raden") if len(keys) == 1 else "raden"
                 error_path = f"{path}.{keys[0]}" if len(keys) == 1 else path
                 yield JsonProblem(error_path, f"{noun} finns redan i listan. Behåll en av dem.")
-            seen.add(identity)
+            seen_identities.add(identity)
 
 
 @cache
