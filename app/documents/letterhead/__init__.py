@@ -92,8 +92,8 @@ class _BrandingApplier:
     def apply(self, default_template: WordDocument) -> None:
         sections = list(wordxml.iter_sections(self.document))
         if self.letterhead:
-            wanted = self.letterhead.styles.infer_typography()
-            apply_typography(self.styles, wanted, Styles(default_template).read_typography())
+            typography = self.letterhead.styles.infer_typography()
+            apply_typography(self.styles, typography, Styles(default_template).read_typography())
             self._apply_margins(
                 self.letterhead.page,
                 Page.from_section(next(wordxml.iter_sections(default_template))[0]),
@@ -116,14 +116,14 @@ class _BrandingApplier:
         for index, (section, stories) in enumerate(sections):
             self._rebuild_section(section, stories, is_first=index == 0)
 
-    def _apply_margins(self, wanted: Page, default: Page) -> None:
+    def _apply_margins(self, page: Page, default: Page) -> None:
         sections = [section for section, _ in wordxml.iter_sections(self.document)]
         before = Page.from_section(sections[0])
         if not before.has_same_side_margins(default) or any(
             Page.from_section(other) != before for other in sections
         ):
             return
-        after = wanted.with_paper_size(before)
+        after = page.with_paper_size(before)
         stories = {
             part
             for _, by_page in wordxml.iter_sections(self.document)

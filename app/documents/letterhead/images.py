@@ -109,7 +109,7 @@ def _open_image(content: bytes, subject: str = "logotypen") -> Image:
     except (Image.DecompressionBombError, Image.DecompressionBombWarning):
         raise too_large from None
     except (OSError, ValueError, SyntaxError, EOFError):
-        what = next(
+        format_name = next(
             (
                 label
                 for signature, label in _VECTOR_FORMATS.items()
@@ -117,12 +117,13 @@ def _open_image(content: bytes, subject: str = "logotypen") -> Image:
             ),
             "",
         )
-        if not what:
+        if not format_name:
             raise UnusableFileError(
                 "bilden går inte att läsa – spara den som PNG eller JPEG"
             ) from None
         raise UnusableFileError(
-            f"det är {what}, som inte kan visas i alla dokument – spara {subject} som PNG eller "
+            f"det är {format_name}, som inte kan visas i alla dokument – spara {subject} som "
+            "PNG eller "
             "JPEG, eller be den som har gjort den om en sådan"
         ) from None
     return image

@@ -199,12 +199,12 @@ def _is_readable(colour: str) -> bool:
     return bool(0.2126 * red + 0.7152 * green + 0.0722 * blue <= _MAX_LUMINANCE)
 
 
-def apply_typography(styles: Styles, wanted: Typography, default: Typography) -> None:
+def apply_typography(styles: Styles, typography: Typography, default: Typography) -> None:
     """Apply typography to a template, except where it already differs from the ``default``."""
     current = styles.read_typography()
     changes = {
         (style, prop): _clamp_size(style, setting) if prop == "size" else setting
-        for (style, prop), setting in wanted.items()
+        for (style, prop), setting in typography.items()
         if setting
         and (style, prop) in current
         and current[style, prop] == default.get((style, prop))
@@ -275,17 +275,19 @@ def import_styles(root: Element, source: Styles, target: Styles) -> list[Element
         if paragraph.style not in source.by_id:
             paragraph.style = source.ids["normal"]
         _apply_table_spacing(paragraph, source)
-    wanted = {_PREFIX: _make_defaults_style(source)}
+    styles_by_id = {_PREFIX: _make_defaults_style(source)}
     for reference in find(root, ".//w:pStyle | .//w:rStyle | .//w:tblStyle"):
         chain = source.inheritance_chain(find_text(reference, "@w:val"))
-        wanted |= {
+        styles_by_id |= {
             _PREFIX + find_text(style, "@w:styleId"): _copy_with_prefix(style, source)
             for style in chain
         }
         reference.set(qname("w:val"), _PREFIX + (find_text(reference, "@w:val") if chain else ""))
         if not chain and reference.tag != qname("w:pStyle"):
             remove(reference)
-    added = {style_id: style for style_id, style in wanted.items() if style_id not in target.by_id}
+    added = {
+        style_id: style for style_id, style in styles_by_id.items() if style_id not in target.by_id
+    }
     target.by_id |= added
     target.root.extend(added.values())
     return list(added.values())

@@ -107,7 +107,7 @@ def _filter_content(
     resources = pikepdf.Dictionary(owner.get("/Resources") or {})
     layers: Any = resources.get("/Properties") or pikepdf.Dictionary()
     xobjects: Any = resources.get("/XObject") or pikepdf.Dictionary()
-    kept: list[Any] = []
+    remaining: list[Any] = []
     used: set[str] = set()
     visibility: list[bool] = []  # one entry per open marked-content section
     for instruction in pikepdf.parse_content_stream(source):
@@ -121,10 +121,10 @@ def _filter_content(
         if all(visibility) and (
             not xobject_name or is_visible(xobjects.get(xobject_name, {}).get("/OC"))
         ):
-            kept.append((operands, operator))
+            remaining.append((operands, operator))
             used.add(xobject_name)
         else:
-            kept += _without_drawing(operands, operator)
+            remaining += _without_drawing(operands, operator)
     used_xobjects = {name: xobject for name, xobject in xobjects.items() if name in used}
     for form in used_xobjects.values():
         if form.get("/Subtype") == Name.Form and form.objgen not in visited:
@@ -134,7 +134,7 @@ def _filter_content(
             form.write(_filter_content(form, form, is_visible, visited))
     resources.XObject = pikepdf.Dictionary(used_xobjects)
     owner.Resources = resources
-    return pikepdf.unparse_content_stream(kept)
+    return pikepdf.unparse_content_stream(remaining)
 
 
 def _without_drawing(operands: Any, operator: Operator) -> list[tuple[Any, Operator]]:
@@ -190,18 +190,18 @@ def _flatten_layers_and_fields(content: bytes) -> bytes:
 
 def _flatten_fields(pdf: pikepdf.Pdf) -> None:
     """Draw the form fields into the page content, leaving comments and links alone."""
-    others = []
+    other_annotations_by_page = []
     for page in pdf.pages:
         annotations = list(page.obj.get("/Annots", ()))
         fields = [
             annotation for annotation in annotations if annotation.get("/Subtype") == "/Widget"
         ]
-        others.append(
+        other_annotations_by_page.append(
             [annotation for annotation in annotations if annotation.get("/Subtype") != "/Widget"]
         )
         page.obj.Annots = pikepdf.Array(fields)
     pdf.flatten_annotations("screen")
-    for page, kept in zip(pdf.pages, others, strict=True):
+    for page, kept in zip(pdf.pages, other_annotations_by_page, strict=True):
         page.obj.Annots = pikepdf.Array(kept)
 
 

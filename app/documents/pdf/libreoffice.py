@@ -330,8 +330,10 @@ def check_fonts() -> Iterator[CheckResult]:
         message = "Det gick inte att se vilka teckensnitt som finns."
         yield CheckResult(FONTS, HealthState.WARNING, message, "Installera fontconfig.")
         return
-    wanted = _fonts_used_in((ROOT / "docs_templates").glob("*/*.docx")) | set(_METRIC_COMPATIBLE)
-    matches = {name: _match_font(name) for name in sorted(wanted)}
+    font_names = _fonts_used_in((ROOT / "docs_templates").glob("*/*.docx")) | set(
+        _METRIC_COMPATIBLE
+    )
+    matches = {name: _match_font(name) for name in sorted(font_names)}
     missing = {
         name: family for name, family in matches.items() if not _is_metric_compatible(name, family)
     }

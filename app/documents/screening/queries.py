@@ -46,9 +46,9 @@ def list_file_findings(session: Session, files: dict[str, str]) -> list[Sensitiv
     ]
 
 
-def to_file_finding(sha256: str, name: str, what: str, place: str, text: str) -> SensitiveFinding:
+def to_file_finding(sha256: str, name: str, kind: str, place: str, text: str) -> SensitiveFinding:
     where = f"{name}, {place}" if place else name
-    return SensitiveFinding(SensitiveKind(what), f"file:{sha256}:{place}", where, text)
+    return SensitiveFinding(SensitiveKind(kind), f"file:{sha256}:{place}", where, text)
 
 
 def scan_generated_documents(

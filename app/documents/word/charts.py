@@ -113,8 +113,8 @@ def _text_props_xml(font: str) -> str:
 
 def _show_flags(*, value: bool) -> str:
     return "".join(
-        f'<c:show{what} val="{int(value and what == "Val")}"/>'
-        for what in ("LegendKey", "Val", "CatName", "SerName", "Percent", "BubbleSize")
+        f'<c:show{flag} val="{int(value and flag == "Val")}"/>'
+        for flag in ("LegendKey", "Val", "CatName", "SerName", "Percent", "BubbleSize")
     )
 
 
@@ -156,9 +156,9 @@ def _height(chart: Mapping[str, Any]) -> int:
 
 def _plot_layout_xml(chart: Mapping[str, Any], width: int) -> str:
     """Position the plot area right of the category labels, which get at most half the width."""
-    left = min(0.5, (_CHAR_WIDTH * max(map(len, chart["etiketter"])) + 2 * _PADDING) / width)
-    top = _PADDING / _height(chart)
-    sides = {"x": left, "y": top, "w": 0.99 - left, "h": 0.99 - top}
+    left_share = min(0.5, (_CHAR_WIDTH * max(map(len, chart["etiketter"])) + 2 * _PADDING) / width)
+    top_share = _PADDING / _height(chart)
+    sides = {"x": left_share, "y": top_share, "w": 0.99 - left_share, "h": 0.99 - top_share}
     return (
         '<c:layout><c:manualLayout><c:layoutTarget val="inner"/><c:xMode val="edge"/>'
         '<c:yMode val="edge"/>'

@@ -418,9 +418,9 @@ def _read_style_numbering(root: Element) -> dict[str, tuple[int, int]]:
     styles = {style.get(qname("w:styleId")) or "": style for style in find(root, "./w:style")}
     numbering: dict[str, tuple[int, int]] = {}
     for style_id in styles:
-        style, seen = style_id, set[str]()
-        while style in styles and style not in seen:
-            seen.add(style)
+        style, visited = style_id, set[str]()
+        while style in styles and style not in visited:
+            visited.add(style)
             num_prs = find(styles[style], "./w:pPr/w:numPr")
             if num_prs:
                 numbering[style_id] = _parse_num_pr(num_prs[0])

@@ -183,7 +183,7 @@ def _group_columns(table: Data, width: int) -> Iterator[_ColumnGroup]:
 
 def _widen(widths: list[int], preferred: Sequence[int], total: int) -> None:
     """Share the unused width among the columns below their preferred width, in place."""
-    deficits = [max(0, wanted - current) for current, wanted in zip(widths, preferred, strict=True)]
+    deficits = [max(0, target - current) for current, target in zip(widths, preferred, strict=True)]
     spare = min(max(0, total - sum(widths)), sum(deficits))
     for index, deficit in enumerate(deficits):
         widths[index] += spare * deficit // (sum(deficits) or 1)

@@ -391,11 +391,11 @@ def _row_xml(
 
 def _column_widths(table: ProseTable) -> list[int]:
     """Size each column by its content. Headers may wrap between words."""
-    wanted = []
+    preferred = []
     for index in range(len(table.heads or table.rows[0])):
         column = [row[index] for row in table.rows]
         head = cell_text(table.heads[index]) if table.heads else ""
         words = (f"{word}  " for word in head.split())
         longest = max(map(len, (*map(cell_text, column), *words)), default=0)
-        wanted.append(min(longest, _MAX_COLUMN_CHARS) + 3)
-    return [_GRID_WIDTH * chars // sum(wanted) for chars in wanted]
+        preferred.append(min(longest, _MAX_COLUMN_CHARS) + 3)
+    return [_GRID_WIDTH * chars // sum(preferred) for chars in preferred]

@@ -32,7 +32,7 @@ def papers() -> ViewResponse:
     if form.validate_on_submit():
         gone = request.form.get("remove", "")
         if gone in _WORDS and form.run_service(
-            file_services.remove_branding, actor=require_actor(), what=gone
+            file_services.remove_branding, actor=require_actor(), asset=gone
         ):
             return flash_and_redirect(
                 f"{_WORDS[gone]} är borttagen. {_FROM_NOW}", "association.papers"

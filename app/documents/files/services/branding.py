@@ -33,7 +33,7 @@ AssetRows = Mapping[str, Stationery]
 Upload = tuple[str, bytes]
 """A file name and the file's content."""
 
-_audit = audit_log.Recorder("documents")
+_record_audit = audit_log.Recorder("documents")
 
 _ASSET_LABELS = {domain.LOGOTYPE: "logotypen", domain.LETTERHEAD: "brevmallen"}
 
@@ -118,10 +118,10 @@ def upload_template(session: Session, *, actor: Actor, kind: DocumentKind, file:
     )
 
 
-def remove_branding(session: Session, *, actor: Actor, what: str) -> None:
+def remove_branding(session: Session, *, actor: Actor, asset: str) -> None:
     """Stop using the logotype or the letterhead."""
-    session.add(row := Stationery(name=what))
-    _audit(session, actor, row, "stationery_removed", f"tog bort {_ASSET_LABELS[what]}")
+    session.add(row := Stationery(name=asset))
+    _record_audit(session, actor, row, "stationery_removed", f"tog bort {_ASSET_LABELS[asset]}")
 
 
 def reset_template(session: Session, *, actor: Actor, kind: DocumentKind) -> None:
@@ -130,7 +130,7 @@ def reset_template(session: Session, *, actor: Actor, kind: DocumentKind) -> Non
         hashlib.sha256(read_disk_template(kind)).hexdigest() if find_folder_template(kind) else ""
     )
     session.add(row := Stationery(name=kind.name, passed_over=ignored_sha256))
-    _audit(session, actor, row, "stationery_removed", f"tog bort {_template_label(kind)}")
+    _record_audit(session, actor, row, "stationery_removed", f"tog bort {_template_label(kind)}")
 
 
 def clean_picture(filename: str, uploaded: bytes, *, field: str) -> images.CleanPicture:
@@ -190,4 +190,4 @@ def _store_upload(
         data=metadata,
     )
     session.add(row := Stationery(name=name, file_version=version))
-    _audit(session, actor, row, "stationery", f"laddade upp {title}, {version.filename}")
+    _record_audit(session, actor, row, "stationery", f"laddade upp {title}, {version.filename}")

@@ -145,6 +145,6 @@ def render_for_meeting(
     """
     renderer = _renderers.get(kind_name)
     if renderer is None:
-        known = ", ".join(sorted(_renderers))
-        raise DomainError("documents.no_renderer", kind=kind_name, known=known)
+        kind_names = ", ".join(sorted(_renderers))
+        raise DomainError("documents.no_renderer", kind=kind_name, known=kind_names)
     return renderer(session, day, paragraph)

@@ -15,7 +15,7 @@ from app.kernel.database import audit_log
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.database.storage import get_storage, hash_file
 
-_audit = audit_log.Recorder("documents")
+_record_audit = audit_log.Recorder("documents")
 
 files_detached: Hook[[Session, Actor | None, Collection[int]], None] = Hook()
 """Called with uploads (their ids) that were taken off a draft. Those never sent are erased."""
@@ -68,7 +68,7 @@ def store(
 
 def log_stored(session: Session, actor: Actor | None, version: FileVersion, kind: str) -> None:
     description = f"sparade fil {version.id}"
-    _audit(session, actor, version, "stored", description, kind=kind, sha256=version.sha256)
+    _record_audit(session, actor, version, "stored", description, kind=kind, sha256=version.sha256)
 
 
 class StoredFile(Protocol):

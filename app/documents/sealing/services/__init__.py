@@ -213,7 +213,9 @@ def verify_pdfs(session: Session) -> list[Verification]:
     pdfs = queries.list_finished(session)
     sealed_count = sum(pdf.sealed for pdf in pdfs)
     findings = tuple(
-        Finding(f"pdf_export {pdf.id}", message) for pdf in pdfs for message in _faults(pdf)
+        Finding(f"pdf_export {pdf.id}", message)
+        for pdf in pdfs
+        for message in _iter_pdf_faults(pdf)
     )
     return [
         Verification(
@@ -222,7 +224,7 @@ def verify_pdfs(session: Session) -> list[Verification]:
     ]
 
 
-def _faults(pdf: queries.FinishedPdf) -> Iterator[str]:
+def _iter_pdf_faults(pdf: queries.FinishedPdf) -> Iterator[str]:
     name = pdf.stored.filename
     try:
         content = files.read_content(pdf.stored)

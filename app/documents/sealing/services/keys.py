@@ -313,10 +313,10 @@ def _from_p12(content: bytes, password: bytes | None) -> SealKey:
 
 def _split_chain(key: PrivateKeyTypes, certificates: list[x509.Certificate]) -> SealKey:
     """Separate the key's own certificate from the chain; ``ValueError`` if it is missing."""
-    own = [cert for cert in certificates if cert.public_key() == key.public_key()]
-    if not own:
+    matching = [cert for cert in certificates if cert.public_key() == key.public_key()]
+    if not matching:
         raise ValueError("no certificate belongs to the key")
-    return SealKey(key, own[0], tuple(cert for cert in certificates if cert != own[0]))
+    return SealKey(key, matching[0], tuple(cert for cert in certificates if cert != matching[0]))
 
 
 def _find_root(key: SealKey) -> x509.Certificate:
